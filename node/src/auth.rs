@@ -24,6 +24,7 @@ pub mod owners;
 pub mod password;
 pub mod refresh;
 pub mod reset;
+mod restored;
 pub mod resume_token;
 pub mod session_status;
 pub mod sessions;
@@ -55,7 +56,7 @@ use self::{
     session_status::SessionStatuses,
     token::{Claims, TokenError},
 };
-use crate::store::store_refusal;
+use crate::{backup::restored::restored_at, store::store_refusal};
 
 /// Longest life of an access token.
 pub const ACCESS_TTL_MAX: Duration = Duration::from_secs(15 * 60);
@@ -162,6 +163,8 @@ struct Parts {
     /// Tokens whose use was recorded lately.
     recently_used: moka::sync::Cache<DeviceId, ()>,
     refresh: RefreshTokens,
+    /// When the store was last restored; that needs all its nodes stopped.
+    restored_at: Option<Timestamp>,
     sign_out: Arc<dyn SignOut>,
     /// Held from reading an account to writing it back, so that no change undoes another.
     account_lock: Mutex<()>,
@@ -195,6 +198,7 @@ impl Auth {
                 .build(),
             sessions: SessionStatuses::new(Arc::clone(&store), access_ttl),
             refresh: RefreshTokens::new(&refresh_key),
+            restored_at: restored_at(&*store).await?,
             config: AuthConfig { access_ttl, ..config },
             store,
             clock,

@@ -7,6 +7,7 @@ pub mod folder;
 pub mod hook;
 pub mod opening;
 pub mod plan;
+pub mod restored;
 pub mod schedule;
 pub mod sealing;
 pub mod settings;

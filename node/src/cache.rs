@@ -8,6 +8,8 @@ use crate::{failure::Failure, membership::Membership};
 
 /// What stands for the cluster of a node that is in none.
 const NO_CLUSTER: &str = "alone";
+/// The name under which the store keeps the key of hints.
+pub const KEY: &str = "cache-key";
 
 /// Whether `url` names a cache that there is, or none.
 #[must_use]
@@ -55,7 +57,7 @@ pub(crate) fn to_redis(url: &str, membership: Option<&Membership>, secret: &[u8]
 /// What values are sealed with, the same on every node.
 async fn secret(store: &dyn Store) -> Result<Vec<u8>, StoreError> {
     let fresh: [u8; 32] = rand::random();
-    store.secret_or("cache-key", &fresh).await
+    store.secret_or(KEY, &fresh).await
 }
 
 #[cfg(test)]

@@ -104,7 +104,18 @@ pub enum NotifyReason {
 #[expect(missing_docs, reason = "the fields are those of the contract, docs/protocol.md")]
 pub enum Push {
     /// The server's first word.
-    Hello { protocol: u32, node: String, version: String, time: Timestamp, heartbeat_ms: u64, limits: Limits },
+    Hello {
+        protocol: u32,
+        node: String,
+        version: String,
+        time: Timestamp,
+        heartbeat_ms: u64,
+        limits: Limits,
+        /// When the store was last restored from a backup. A client that knew another time drops what it remembers.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[schema(nullable = false)]
+        restored_at: Option<Timestamp>,
+    },
     /// Who is typing: at most three, and how many more.
     Typing { room: RoomId, users: Vec<UserId>, more: u64 },
     /// Presence of watched people changed.

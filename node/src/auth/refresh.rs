@@ -10,7 +10,7 @@
 //! * The tag proves that a token was issued here. Whoever knows only a session's id cannot present a token that looks
 //!   *used*, and so cannot end the session.
 //! * [`judge`] ends a family exactly when an issued token comes back that is neither the one in force nor the one
-//!   before within [`REPEAT_MS`].
+//!   before within [`REPEAT_MS`]. After a restore it may also be a later one: see `restored.rs`.
 
 use std::fmt;
 

@@ -1,7 +1,7 @@
 //! Tokens with which a client session is resumed: sealed, not secret.
 //!
 //! A token is the session's number, its user and an HMAC-SHA256 over both under a key that all nodes
-//! share through the store; it outlives a restart of any node.
+//! share through the store; it outlives a restart of any node, but not a restore, which replaces the key.
 //! It proves nothing alone: `resume` takes it together with an access token of the same user.
 
 use std::fmt;
@@ -14,6 +14,8 @@ use hubbub_storage::{Store, StoreError};
 
 use super::mac::{HmacSha256, hmac};
 
+/// The name under which the store keeps the key.
+pub const KEY: &str = "resume-key";
 /// Session and user, eight bytes each, then the tag.
 const TOKEN_BYTES: usize = 8 + 8 + 16;
 
@@ -36,7 +38,7 @@ impl ResumeTokens {
     /// [`StoreError::Read`], [`StoreError::Write`].
     pub async fn load(store: &dyn Store) -> Result<Self, StoreError> {
         let fresh: [u8; 32] = rand::random();
-        Ok(Self::new(&store.secret_or("resume-key", &fresh).await?))
+        Ok(Self::new(&store.secret_or(KEY, &fresh).await?))
     }
 
     /// Takes the key.

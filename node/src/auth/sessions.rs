@@ -198,6 +198,9 @@ impl Auth {
                     let issued = self.repeat_issued(used, now);
                     return self.answer(&user, &next, issued, life).await;
                 }
+                Verdict::Reused if self.is_newer_than_backup(&session, &old).await => {
+                    self.catch_up(&session, &old).await.map_err(lost)?;
+                }
                 Verdict::Reused => {
                     tracing::warn!(session.id = %old.sid, "a used refresh token came back");
                     self.end(old.sid).await?;

@@ -96,6 +96,7 @@ impl ClientConnection {
             time: self.edge.hub.now(),
             heartbeat_ms: config.heartbeat_ms,
             limits: Limits::default(),
+            restored_at: self.edge.auth.restored_at(),
         }));
     }
 

@@ -43,7 +43,7 @@ use std::io;
 use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-pub use restore::{RestoreSummary, RestoreTarget, restore, unfinished};
+pub use restore::{RestoreSummary, RestoreTarget, SecretChange, restore, unfinished};
 pub use write::{BackupInfo, Snapshot, UnfinishedBackup};
 
 use crate::{

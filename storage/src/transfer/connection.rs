@@ -4,6 +4,7 @@ use futures_util::{TryStreamExt as _, stream::BoxStream};
 use sqlx::{AssertSqlSafe, Connection as _, Executor as _, PgConnection, Row, SqliteConnection};
 
 use super::{
+    backup::SecretChange,
     digest::{Cell, Digests},
     shape::Shape,
     tables::Kind,
@@ -16,6 +17,8 @@ pub(crate) const BATCH_ROWS: usize = 4_000;
 pub(crate) const BATCH_BYTES: usize = 1024 * 1024;
 /// Values given to one statement of SQLite; more of them cost more to bind than the statements they save.
 const VALUES_MAX: usize = 1_000;
+/// Removes a secret unless it has the given value; none has the value NULL.
+const REMOVE_SECRET: &str = "DELETE FROM secret WHERE name = $1 AND bytes IS DISTINCT FROM $2";
 
 /// The connection.
 #[derive(Debug)]
@@ -97,15 +100,22 @@ impl StoreConnection {
         }
     }
 
-    /// Takes a secret away, unless it has this value.
-    pub(crate) async fn forget_secret_unless(&mut self, (name, value): (&str, &[u8])) -> Result<(), sqlx::Error> {
-        let sql = "DELETE FROM secret WHERE name = $1 AND bytes <> $2";
+    pub(crate) async fn change_secret(&mut self, change: &SecretChange) -> Result<(), sqlx::Error> {
+        let (sql, name, value) = match change {
+            SecretChange::Set(name, value) => (
+                "INSERT INTO secret (name, bytes) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET bytes = $2",
+                name,
+                Some(value.clone()),
+            ),
+            SecretChange::Remove(name) => (REMOVE_SECRET, name, None),
+            SecretChange::RemoveUnless(name, value) => (REMOVE_SECRET, name, Some(value.clone())),
+        };
         match self {
             Self::Sqlite(connection) => {
-                sqlx::query(sql).bind(name.to_owned()).bind(value.to_vec()).execute(connection).await.map(drop)
+                sqlx::query(sql).bind(*name).bind(value).execute(connection).await.map(drop)
             }
             Self::Postgres(connection) => {
-                sqlx::query(sql).bind(name).bind(value).execute(connection).await.map(drop)
+                sqlx::query(sql).bind(*name).bind(value).execute(connection).await.map(drop)
             }
         }
     }

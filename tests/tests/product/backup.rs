@@ -25,27 +25,27 @@ use uuid::Uuid;
 /// Longest wait for what must come.
 const SOON: Duration = Duration::from_secs(30);
 
-fn hubbub(data_dir: &Path, arguments: &[&str]) -> Output {
+pub(crate) fn hubbub(data_dir: &Path, arguments: &[&str]) -> Output {
     let done = Command::new(program()).arg("--data-dir").arg(data_dir).args(arguments).output();
     done.expect("the program starts")
 }
 
 /// What a command that must succeed prints as JSON.
-fn json(data_dir: &Path, arguments: &[&str]) -> Value {
+pub(crate) fn json(data_dir: &Path, arguments: &[&str]) -> Value {
     let done = hubbub(data_dir, arguments);
     assert!(done.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&done.stderr));
     serde_json::from_slice(&done.stdout).expect("JSON")
 }
 
 /// Exit code and sentence of a command that must fail.
-fn refused(data_dir: &Path, arguments: &[&str]) -> (i32, String) {
+pub(crate) fn refused(data_dir: &Path, arguments: &[&str]) -> (i32, String) {
     let done = hubbub(data_dir, arguments);
     let said = String::from_utf8_lossy(&done.stderr).into_owned();
     assert!(!done.status.success(), "{arguments:?} went well: {said}");
     (done.status.code().expect("it ended by itself"), said)
 }
 
-fn text(path: &Path) -> &str {
+pub(crate) fn text(path: &Path) -> &str {
     path.to_str().expect("a path of the test's own")
 }
 
@@ -153,7 +153,7 @@ fn killed(data_dir: &Path, arguments: &[&str], begun: impl Fn() -> bool) {
     let _ = child.wait();
 }
 
-fn names(folder: &Path) -> Vec<String> {
+pub(crate) fn names(folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect()
 }

@@ -24,6 +24,7 @@ mod redis;
 mod releases;
 mod removed;
 mod replay;
+mod restore;
 mod search;
 mod serve;
 mod starting;

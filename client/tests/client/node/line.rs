@@ -81,7 +81,8 @@ impl Line {
     async fn run(&mut self, queue: &mut mpsc::Receiver<Out>) {
         let heartbeat_ms = self.state().faults.heartbeat_ms;
         let (node, version, time) = ("n1".into(), "0".into(), Timestamp(0));
-        let hello = Push::Hello { protocol: 1, node, version, time, heartbeat_ms, limits: Limits::default() };
+        let (limits, restored_at) = (Limits::default(), None);
+        let hello = Push::Hello { protocol: 1, node, version, time, heartbeat_ms, limits, restored_at };
         self.frame(&serde_json::to_value(hello).expect("plain data")).await;
         loop {
             let going_on = tokio::select! {

@@ -7,6 +7,7 @@ use std::{
 
 use clap::Args;
 use hubbub_cluster::disk;
+use hubbub_protocol::ports::Clock;
 use hubbub_storage::{
     AccountStore as _, MetaStore as _, PostgresUrl, SqliteStore, StoreError,
     transfer::{
@@ -18,13 +19,16 @@ use serde_json::json;
 
 use super::{Sealing, Verify, on_thread, scratch::Scratch};
 use crate::{
-    backup::opening::{OpenBackup, flawed, open},
+    backup::{
+        opening::{OpenBackup, flawed, open},
+        restored,
+    },
     cli::{bar::Bar, failure::Failure, output},
+    clock::SystemClock,
     config::NodeConfig,
     datadir::DataDir,
     membership::{self, Membership},
     store::{self, EMBEDDED},
-    store_cluster,
 };
 
 /// The file with the settings of the node that was backed up.
@@ -55,10 +59,10 @@ async fn fill(
     onto: RestoreTarget<'_>,
     cluster: Option<u128>,
 ) -> Result<RestoreSummary, Failure> {
-    let cluster = cluster.map(|cluster| cluster.to_be_bytes().to_vec()).unwrap_or_default();
+    let changes = restored::changes(SystemClock.now(), cluster);
     let mut bar = Bar::counting("rows");
     let show = |step: hubbub_storage::transfer::Progress| bar.show_count(step.done, step.total);
-    let restored = restore(backup.content, onto, (store_cluster::NAME, &cluster), show).await;
+    let restored = restore(backup.content, onto, &changes, show).await;
     bar.clear();
     restored.map_err(|error| match error {
         RestoreError::Backup(flaw) => flawed(file, &flaw),

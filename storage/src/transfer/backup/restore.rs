@@ -38,6 +38,17 @@ pub enum RestoreTarget<'a> {
     Database(&'a PostgresUrl),
 }
 
+/// A change to a secret, by its name, that is committed together with the restored rows.
+#[derive(Debug, Clone)]
+pub enum SecretChange {
+    /// Gives it this value.
+    Set(&'static str, Vec<u8>),
+    /// Removes it.
+    Remove(&'static str),
+    /// Removes it unless it has this value.
+    RemoveUnless(&'static str, Vec<u8>),
+}
+
 /// What was restored.
 #[derive(Debug)]
 pub struct RestoreSummary {
@@ -53,14 +64,14 @@ pub fn unfinished(file: &Path) -> Option<PathBuf> {
     Some(beside(file, PART)).filter(|part| part.exists())
 }
 
-/// Restores `backup`. `only_as` is the name and value of a secret that is left out if it has another value.
+/// Restores `backup`, and applies `changes` once its rows have been compared.
 ///
 /// # Errors
 /// [`RestoreError`]: the store is as empty as before.
 pub async fn restore(
     backup: impl Read + Send + 'static,
     target: RestoreTarget<'_>,
-    only_as: (&str, &[u8]),
+    changes: &[SecretChange],
     mut progress: impl FnMut(Progress) + Send,
 ) -> Result<RestoreSummary, RestoreError> {
     let (to, mut parts) = mpsc::channel(PARTS_AHEAD);
@@ -68,7 +79,7 @@ pub async fn restore(
     let Some(Part::Header(header)) = parts.recv().await.transpose()? else {
         return Err(Flaw::Damaged("it has no header").into());
     };
-    let mut job = RestoreJob { header: &header, parts, only_as, progress: &mut progress, done: 0 };
+    let mut job = RestoreJob { header: &header, parts, changes, progress: &mut progress, done: 0 };
     let moved = match target {
         RestoreTarget::File(file) => into_file(file, &mut job).await,
         RestoreTarget::Database(url) => into_database(url, &mut job).await,
@@ -80,7 +91,7 @@ pub async fn restore(
 struct RestoreJob<'a> {
     header: &'a Header,
     parts: mpsc::Receiver<Result<Part, Flaw>>,
-    only_as: (&'a str, &'a [u8]),
+    changes: &'a [SecretChange],
     progress: &'a mut (dyn FnMut(Progress) + Send),
     done: u64,
 }
@@ -134,7 +145,9 @@ impl RestoreJob<'_> {
         }
         let mut step = |rows| self.step(rows);
         let moved = transfer::compare(tables, &digests, connection, &mut step).await?;
-        connection.forget_secret_unless(self.only_as).await.map_err(&failed)?;
+        for change in self.changes {
+            connection.change_secret(change).await.map_err(&failed)?;
+        }
         connection.run("COMMIT").await.map_err(&failed)?;
         Ok(moved)
     }

@@ -8,7 +8,7 @@ use tempfile::TempDir;
 use tokio::sync::mpsc;
 
 use super::{
-    BackupInfo, Flaw, Header, RestoreError, RestoreSummary, RestoreTarget, Schemas, Snapshot,
+    BackupInfo, Flaw, Header, RestoreError, RestoreSummary, RestoreTarget, Schemas, SecretChange, Snapshot,
     frame::{END_BYTES, Frame, Kind, MARK, Splitter},
     restore,
 };
@@ -38,7 +38,8 @@ async fn backup(store: &dyn LogStore) -> Vec<u8> {
 }
 
 async fn restored(backup: &[u8], target: RestoreTarget<'_>) -> Result<RestoreSummary, RestoreError> {
-    restore(std::io::Cursor::new(backup.to_vec()), target, ("cluster", b""), |_| ()).await
+    let changes = [SecretChange::RemoveUnless("cluster", Vec::new())];
+    restore(std::io::Cursor::new(backup.to_vec()), target, &changes, |_| ()).await
 }
 
 fn frames(backup: &[u8]) -> Vec<Frame> {
@@ -202,7 +203,7 @@ async fn a_changed_name_of_a_table_or_column_is_the_fault_of_the_backup() {
         let file = folder.path().join("again.sqlite");
         for target in [RestoreTarget::File(&file), RestoreTarget::Database(&database.url)] {
             let backup = std::io::Read::chain(std::io::Cursor::new(damaged.clone()), WrongSums);
-            let refused = restore(backup, target, ("cluster", b""), |_| ()).await.expect_err("it is damaged");
+            let refused = restore(backup, target, &[], |_| ()).await.expect_err("it is damaged");
             assert!(matches!(refused, RestoreError::Backup(Flaw::Damaged(_))), "{refused}");
         }
     }

@@ -618,6 +618,8 @@ export type Me = User & {
 
 /** A member of a community or room. */
 export type Member = {
+    /** True for an author of an imported archive, who cannot sign in; absent otherwise. */
+    imported?: boolean;
     /** Since when, in a community. */
     joined_at?: Timestamp;
     /** Roles held. */
@@ -800,6 +802,12 @@ export type Nodes = {
 /** Why a user is notified. */
 export type NotifyReason = "mention" | "reply" | "dm" | "keyword";
 
+/** An item of `GET /v1/directory`. */
+export type OpenCommunity = Community & {
+    /** Whether the caller is a member. */
+    joined: boolean;
+};
+
 /** A community and whose it is. */
 export type OwnedCommunity = {
     /** Its id. */
@@ -891,6 +899,8 @@ export type Push = {
     limits: Limits;
     node: string;
     protocol: number;
+    /** When the store was last restored from a backup. A client that knew another time drops what it remembers. */
+    restored_at?: Timestamp;
     time: Timestamp;
     version: string;
 } | {
