@@ -1,15 +1,25 @@
 // Runs before everything else, so that a page in the dark never flashes white, and asks for what the page's own script will
 // want first (src/lib/asked.ts), while that is on its way.
+let mark = {};
 try {
     const kept = (name) => JSON.parse(localStorage.getItem(`hubbub.${name}`) ?? "{}");
     const chosen = kept("preferences");
     if (chosen.theme === "light" || chosen.theme === "dark") document.documentElement.dataset.theme = chosen.theme;
     if (chosen.density === "compact") document.documentElement.dataset.density = "compact";
     if (chosen.textSize > 0) document.documentElement.style.setProperty("--text-size", String(chosen.textSize / 100));
-    if (kept("session").signedIn) askAhead();
+    mark = kept("session");
+    if (mark.signedIn) askAhead();
     else loadSignIn();
 } catch {
     // Storage is forbidden here: the system's choice holds.
+}
+
+// Browsers clear the mark of the last visit (Safari after a week) or keep none, while the cookie is good. No script can
+// see that cookie, so the server is asked, by a call that is no error for a stranger (src/lib/session.ts).
+if (mark?.signedIn === undefined) {
+    globalThis.hasCookie = fetch("/v1/auth/cookie")
+        .then((answer) => answer.json())
+        .catch(() => false);
 }
 
 /** A new token, and the messages of the room that the address names, unless they are kept here. */

@@ -4,6 +4,8 @@
  * What is kept follows the page itself: when the server gives another one than before, its files are fetched and kept
  * beside those of the last, which open tabs may still ask for. So no version waits to be let in, and none gets stuck.
  * Nothing of `/v1` passes through here.
+ *
+ * Failure: a storage that is full, broken or forbidden keeps nothing. No answer waits for it or fails with it.
  */
 
 const PAGE = "/";
@@ -19,7 +21,7 @@ self.addEventListener("install", (event) => {
     // Where browsers can, they ask the network and their own cache at once, without waiting for this worker to wake up.
     const condition = { or: [{ requestMode: "navigate" }, { urlPattern: "/assets/*" }] };
     event.addRoutes?.({ condition, source: "race-network-and-fetch-handler" }).catch(() => {});
-    event.waitUntil(fetch(PAGE, { cache: "no-cache" }).then(keep));
+    event.waitUntil(fetch(PAGE, { cache: "no-cache" }).then(keepIfPossible));
 });
 
 self.addEventListener("activate", (event) => {
@@ -52,7 +54,7 @@ async function show(address) {
 
 async function page(event) {
     const answer = Promise.resolve(event.preloadResponse).then((early) => early ?? fetch(event.request));
-    event.waitUntil(answer.then(keep, () => {}));
+    event.waitUntil(answer.then(keepIfPossible, () => {}));
     const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
     const first = await Promise.race([answer.catch(() => null), patience]);
     if (first && first.status < 500) return first;
@@ -60,13 +62,17 @@ async function page(event) {
 }
 
 /** A part's name changes with its content, so a kept one is right for ever. */
-async function part({ request }) {
-    const found = await kept(request);
+async function part(event) {
+    const found = await kept(event.request);
     if (found) return found;
-    const answer = await fetch(request);
-    const [newest] = await builds();
-    if (answer.ok && newest) await newest.put(request, answer.clone());
+    const answer = await fetch(event.request);
+    if (answer.ok) event.waitUntil(keepPart(event.request, answer.clone()).catch(() => {}));
     return answer;
+}
+
+async function keepPart(request, answer) {
+    const [newest] = await builds();
+    await newest?.put(request, answer);
 }
 
 async function file(request) {
@@ -86,12 +92,19 @@ async function builds() {
 }
 
 async function kept(request) {
-    for (const build of await builds()) {
-        const found = await build.match(request, { ignoreVary: true });
-        if (found) return found;
+    try {
+        for (const build of await builds()) {
+            const found = await build.match(request, { ignoreVary: true });
+            if (found) return found;
+        }
+    } catch {
+        // Then the server is asked.
     }
     return undefined;
 }
+
+/** A worker whose installation fails leaves the one before in charge, so this never fails. */
+const keepIfPossible = (answer) => keep(answer).catch(() => {});
 
 /** Keeps a page and its files, unless they are kept already. The names of its scripts are the name of the build. */
 async function keep(answer) {
@@ -101,17 +114,27 @@ async function keep(answer) {
     const files = [...text.matchAll(/(?:src|href)="(\/[^"]+)"/g)].map(([, path]) => path);
     const name = files.join(" ");
     if (!files.length || (await caches.has(name))) return;
-    const build = await caches.open(name);
-    try {
-        await build.addAll(files);
-        await build.put(PAGE, copy);
-    } catch {
-        // Half a page is none: the one before stays.
-        await caches.delete(name);
-        return;
-    }
+    const build = await keepBuild(name, files, copy.clone()).catch(async (error) => {
+        if (error.name !== "QuotaExceededError") throw error;
+        // Older builds make room: otherwise the page would start without a connection as the old one for ever.
+        for (const old of await caches.keys()) await caches.delete(old);
+        return keepBuild(name, files, copy);
+    });
     for (const old of (await caches.keys()).slice(0, -BUILDS_MAX)) await caches.delete(old);
     await keepParts(build);
+}
+
+async function keepBuild(name, files, page) {
+    try {
+        const build = await caches.open(name);
+        await build.addAll(files);
+        await build.put(PAGE, page);
+        return build;
+    } catch (error) {
+        // Half a page is none.
+        await caches.delete(name);
+        throw error;
+    }
 }
 
 /** What is loaded when it is needed, so that it is there when the connection is not. */

@@ -23,11 +23,34 @@ export class Refusal extends Error {
     }
 }
 
+/** `localStorage` that may be full or forbidden: what it does not take lasts as long as the page. */
+export function safeStorage(local = () => globalThis.localStorage) {
+    const unstored = new Map();
+    const attempt = (use) => {
+        try {
+            return use(local());
+        } catch {
+            return null;
+        }
+    };
+    const removeItem = (key) => (unstored.delete(key), attempt((it) => it.removeItem(key)));
+    return {
+        getItem: (key) => attempt((it) => it.getItem(key)) ?? unstored.get(key) ?? null,
+        setItem(key, value) {
+            if (attempt((it) => (it.setItem(key, value), true))) return void unstored.delete(key);
+            // The old value must not outlive the new one: a refresh token that is used twice ends the session.
+            removeItem(key);
+            unstored.set(key, value);
+        },
+        removeItem,
+    };
+}
+
 /** Makes the page's one `api`. What meets the world is passed in, so that tests can stand in for it. */
 export function makeApi({
     base = "",
     fetch = globalThis.fetch.bind(globalThis),
-    storage = globalThis.localStorage,
+    storage = safeStorage(),
     locks = globalThis.navigator?.locks,
     now = () => Date.now(),
 } = {}) {

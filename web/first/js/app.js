@@ -4,7 +4,7 @@
  * Everything is drawn from the session's state, at most once a frame and part by part.
  */
 
-import { makeApi } from "./api.js";
+import { makeApi, safeStorage } from "./api.js";
 import { avatar, copyField, h, iconButton } from "./dom.js";
 import { ask, HOME, signInPage } from "./forms.js";
 import { messageList } from "./messages.js";
@@ -17,7 +17,8 @@ const AWAY = "Reconnecting… What you write is sent when the connection is back
 /** Spoken news at most this often. */
 const ANNOUNCE_MS = 2_000;
 const SEND_BIT = 1;
-const api = makeApi();
+const storage = safeStorage();
+const api = makeApi({ storage });
 
 function gate(notice) {
     const invite = new URLSearchParams(location.search).get("invite") ?? "";
@@ -85,6 +86,7 @@ function chat() {
     function draw() {
         const now = new Set(parts);
         parts.clear();
+        if (now.has("restored")) stopContext();
         if (now.has("open")) openFirst();
         if (now.has("rooms") || now.has("open")) drawRooms();
         if (state.me && ["feed", "people", "open", "rooms"].some((it) => now.has(it)) && state.open) drawFeed();
@@ -96,7 +98,7 @@ function chat() {
 
     function openFirst() {
         if (state.open || !state.me) return;
-        const wanted = location.hash.slice(1) || localStorage.getItem("hubbub.room");
+        const wanted = location.hash.slice(1) || storage.getItem("hubbub.room");
         const first = state.roster.rooms.has(wanted) ? wanted : state.roster.rooms.keys().next().value;
         if (first) void go(first);
     }
@@ -105,7 +107,7 @@ function chat() {
         drawer(false);
         if (id === state.open) return;
         history.replaceState(null, "", `#${id}`);
-        localStorage.setItem("hubbub.room", id);
+        storage.setItem("hubbub.room", id);
         drafts.set(state.open, input.value);
         input.value = drafts.get(id) ?? "";
         editing = replyTo = null;

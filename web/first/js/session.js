@@ -2,7 +2,7 @@
  * One signed-in person's session: the connection on one side, feeds and rooms on the other. No DOM.
  *
  * The page reads `state` and is told by `changed(part)` what to draw again:
- * `connection`, `rooms`, `feed`, `people`, `typing`, `presence`, `open`.
+ * `connection`, `rooms`, `feed`, `people`, `typing`, `presence`, `open`, `restored`.
  *
  * Invariants
  *  - the open room is subscribed `live`, the others `unread`;
@@ -42,6 +42,8 @@ export function startSession({ api, url, changed, ended, connect = openConnectio
     const reading = new Map();
     let watched = "";
     let typingAt = 0;
+    /** The server's last restore, as the last `hello` told it. */
+    let restoredAt;
 
     const link = connect({
         url,
@@ -52,6 +54,7 @@ export function startSession({ api, url, changed, ended, connect = openConnectio
             state(connection, hello) {
                 state.connection = connection;
                 if (hello) state.limits = { ...state.limits, ...hello.limits };
+                if (hello && hello.restored_at !== restoredAt) forgetRestored(hello.restored_at);
                 changed("connection");
             },
             ready,
@@ -75,6 +78,18 @@ export function startSession({ api, url, changed, ended, connect = openConnectio
     }
 
     // ── Coming and coming back ───────────────────────────────────────────────────────────────────
+
+    /** After a restore from a backup a seq may name another message: only what is not sent yet stays. */
+    function forgetRestored(at) {
+        restoredAt = at;
+        if (!state.me) return;
+        for (const [room, { outgoing }] of feeds)
+            feeds.set(room, { ...newFeed(state.me.id), outgoing: outgoing.map((it) => ({ ...it, replyTo: null })) });
+        state.people.clear();
+        lookups.clear();
+        changed("restored");
+        changed("feed");
+    }
 
     async function ready(answer, resumed) {
         watched = "";

@@ -178,3 +178,17 @@ test("what came and went while the connection was away is there after a resume",
     await it.settle();
     assert.deepEqual(names(it), []);
 });
+
+test("after a restore the room is read anew, though it has grown past the cursor", async () => {
+    let text = "lost";
+    let head = 2;
+    const it = world({
+        subscribe: () => ({ head, permissions: "3" }),
+        history: () => ({ messages: [{ seq: 2, by: "me", text, reactions: [] }], more_before: false, head }),
+    });
+    await it.begin();
+    [text, head] = ["new", 5];
+    it.on.state("ready", { restored_at: "2026-11-22T11:00:00.000Z" });
+    await it.on.ready(identified, false);
+    assert.deepEqual(it.session.feed().messages.map((message) => message.text), ["new"]);
+});

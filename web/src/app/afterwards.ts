@@ -2,23 +2,16 @@
 
 // Code is read in the computer's own font until this one is there: it is as large as half of the first script.
 import "@fontsource-variable/geist-mono/index.css";
-import { client } from "@/lib/client.ts";
-import { session, signedIn } from "@/lib/session.ts";
+import { session } from "@/lib/session.ts";
 import { settleSignOut } from "@/lib/sign-out.ts";
-import { isKept } from "@/lib/storage.ts";
 import { keepLook } from "./keep-look.ts";
 import { followOtherTabs } from "./other-tabs.ts";
+import { showRefusedChanges } from "./refused-changes.ts";
 
 followOtherTabs();
 keepLook();
+showRefusedChanges();
 if (session.get() !== "signed-in") void settleSignOut();
-
-// Where no mark of the last visit can be kept, its cookie may be there all the same.
-if (!isKept() && session.get() === "signed-out") {
-    client.api.token().then(signedIn, () => {
-        // Nobody is signed in.
-    });
-}
 
 /** Lets `sw.js` keep the page. Not while developing: it would show yesterday's files. */
 async function keepPage(): Promise<void> {

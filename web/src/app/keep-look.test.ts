@@ -2,7 +2,7 @@ import { beforeEach, expect, test } from "vitest";
 import { client } from "@/lib/client.ts";
 import { recallLook } from "@/lib/look.ts";
 import { load, save } from "@/lib/storage.ts";
-import { keepNow } from "./keep-look.ts";
+import { keepLook, keepNow } from "./keep-look.ts";
 
 const ROOM = "0AWXJ91Y80400";
 const me = { id: "0AWXJ91Y80401", name: "ada", display: "Ada", avatar: null };
@@ -27,6 +27,26 @@ test("begins with what was on screen", () => {
     recallLook();
     expect(client.timelines.get(ROOM)).toMatchObject({ loaded: true, applied: 9, messages: [message] });
     expect(client.state.users.get(me.id)?.display).toBe("Ada");
+});
+
+test("keeps no reaction that the server does not have", () => {
+    show();
+    const confirmed = client.timelines.get(ROOM);
+    const reacted = { ...message, reactions: [{ emoji: "👍", count: 1, me: true }] };
+    client.state.timelines.set(ROOM, { ...confirmed, messages: [reacted as never], confirmed });
+    keepNow();
+    expect(JSON.stringify(load("look", {}))).not.toContain("👍");
+});
+
+test("drops the last look once there is a connection, since its words may have been taken back", () => {
+    show();
+    keepNow();
+    keepLook();
+    client.state.changeConnection({ phase: "ready" });
+    client.state.notifications.flush();
+    expect(load("look", {})).toEqual({});
+    dispatchEvent(new Event("pagehide"));
+    expect(load("look", {})).toMatchObject({ line: { room: ROOM } });
 });
 
 test("keeps nothing of who has signed out", () => {

@@ -7,11 +7,23 @@ const MESSAGES_KEPT = 60;
 /** Longer ones would take longer to read than the browser's database. */
 const CHARACTERS_MAX = 200_000;
 
-/** Writes down what is on screen whenever the page is put away, which may be for good. */
+/**
+ * Writes down what is on screen whenever the page is put away, which may be for good. Until then the last one is dropped
+ * as soon as it may hold words that were taken back: with an edit or a deletion, and with each new connection.
+ */
 export function keepLook(): void {
     document.addEventListener("visibilitychange", () => {
         if (document.visibilityState === "hidden") keepNow();
     });
+    // A page that is hidden already is told nothing else when it is closed.
+    addEventListener("pagehide", keepNow);
+    client.on("push", (push) => {
+        if (push.ev === "room" && /^messages?\.(edited|deleted|purged)$/.test(push.type)) forgetLook();
+    });
+    const { connection } = client.state;
+    const forgetIfConnected = () => connection.get().phase === "ready" && forgetLook();
+    connection.subscribe(forgetIfConnected);
+    forgetIfConnected();
 }
 
 export function keepNow(): void {
@@ -25,6 +37,7 @@ export function keepNow(): void {
     const seen = new Set(line?.messages.flatMap(({ by, mentions }) => [by, ...mentions.users]));
     const look: Look = {
         shape: SHAPE,
+        restoredAt: client.state.restoredAt,
         me,
         communities: [...client.state.communities.get().values()],
         rooms: [...client.state.rooms.get().values()],
@@ -37,7 +50,8 @@ export function keepNow(): void {
 
 /** The end of a room, if that is what is shown of it. */
 function lineOf(room: RoomId): Look["line"] {
-    const line = client.state.timelines.get(room);
+    const shown = client.state.timelines.get(room);
+    const line = shown?.confirmed ?? shown;
     if (!line?.loaded || line.moreAfter || line.stale) return null;
     const messages = line.messages.slice(-MESSAGES_KEPT);
     const moreBefore = line.moreBefore || messages.length < line.messages.length;

@@ -8,10 +8,12 @@ import { client } from "./client.ts";
 import { load, save } from "./storage.ts";
 
 /** Another number for another shape. */
-export const SHAPE = 1;
+export const SHAPE = 2;
 
 export interface Look {
     shape: typeof SHAPE;
+    /** As in the client's `state`. */
+    restoredAt: string | undefined;
     me: User | Me;
     communities: Community[];
     rooms: RoomEntry[];
@@ -26,6 +28,7 @@ export function recallLook(): void {
     const look = load<Look | { shape?: never }>("look", {});
     if (look.shape !== SHAPE) return;
     const { state, timelines } = client;
+    state.restoredAt = look.restoredAt ?? "";
     state.me.set(look.me);
     state.communities.set(byId(look.communities));
     state.rooms.set(byId(look.rooms));

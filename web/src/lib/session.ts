@@ -23,6 +23,8 @@ if (session.get() === "signed-in") {
     // Not within the page's first script, which tools that watch the line would read once more to say where it began.
     queueMicrotask(() => client.start());
 }
+// Without a mark, `public/appearance.js` has asked whether the cookie is still there.
+void (globalThis as { hasCookie?: Promise<unknown> }).hasCookie?.then((isThere) => isThere === true && signedIn());
 addEventListener("online", () => client.wake());
 document.addEventListener("visibilitychange", () => {
     if (document.visibilityState === "visible") client.wake();

@@ -13,9 +13,10 @@ import { load, save } from "./storage.ts";
 const PATIENCE_MS = 4_000;
 
 export async function signOut(): Promise<void> {
-    save("session", { signedIn: false, isOwed: true });
-    save("recent-searches", null);
+    // First, since it makes room for the mark in a storage that is full.
     forgetLook();
+    save("recent-searches", null);
+    save("session", { signedIn: false, isOwed: true });
     const patience = new Promise<false>((resolve) => setTimeout(resolve, PATIENCE_MS, false));
     if (await Promise.race([client.signOut(), patience])) {
         save("session", { signedIn: false });

@@ -43,7 +43,7 @@ export class Api {
     private readonly url: string;
     private readonly fetch: typeof fetch;
     private cookies: boolean;
-    private readonly locks: LockManager | undefined;
+    readonly locks: LockManager | undefined;
     private readonly now: () => number;
     private accessToken: string | null = null;
     private expiresAt = 0;

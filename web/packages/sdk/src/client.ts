@@ -1,10 +1,11 @@
 /** One signed-in person: the connection on one side, `state` on the other. No DOM. */
 
-import { Api, type ApiOptions } from "./api.ts";
-import type { Readable } from "./cell.ts";
+import { Api } from "./api.ts";
+import type { ClientEvents, ClientOptions, Drafts } from "./client-options.ts";
 import { Clock } from "./clock.ts";
-import { Connection, type Phase, type Socket } from "./connection.ts";
+import { Connection, type Phase } from "./connection.ts";
 import { Directory } from "./directory.ts";
+import { LaterChanges } from "./later-changes.ts";
 import { LaterThreads } from "./later-threads.ts";
 import type { OfflineCache } from "./offline-cache.ts";
 import { Outbox } from "./outbox.ts";
@@ -12,43 +13,13 @@ import { People } from "./people.ts";
 import { Pushes } from "./pushes.ts";
 import { ReadMarkers } from "./read-markers.ts";
 import { Refusal } from "./refusal.ts";
-import { withHead } from "./rooms.ts";
+import type { RoomEntry } from "./rooms.ts";
 import { socketUrl } from "./socket-url.ts";
 import { State } from "./state.ts";
-import type { Storage } from "./storage.ts";
 import type { TimelineAction } from "./timeline.ts";
 import { Timelines } from "./timelines.ts";
-import { plainTimers, type Timers } from "./timers.ts";
-import type { Hello, Identified, Me, Push, Resumed, RoomId, Seq, SignedIn, Status, UserId } from "./types.ts";
-
-export interface ClientOptions extends ApiOptions {
-    /** What the list of sessions calls this one; at most 64 characters. */
-    device?: string;
-    makeSocket?: (url: string) => Socket;
-    timers?: Timers;
-    /** When watchers of `state` are told: a page passes `requestAnimationFrame`. */
-    schedule?: (flush: () => void) => void;
-    /** Where things are kept for the next start. Without one, the client begins empty. */
-    storage?: Storage | "browser" | undefined;
-    /** Until then the storage is left alone, for a page that has something to show without it. */
-    storageAfter?: Promise<unknown>;
-    /** What nobody waits for is asked for after it. */
-    restAfter?: Promise<unknown>;
-}
-
-export interface Drafts {
-    of(room: RoomId): Readable<string>;
-    set(room: RoomId, text: string): void;
-}
-
-export interface ClientEvents {
-    /** Every push, after `state` has it. */
-    push: Push;
-    /** A message wants the person's attention. */
-    notify: Extract<Push, { ev: "notify" }>;
-    /** The session is over: sign in again. */
-    ended: Refusal;
-}
+import { plainTimers } from "./timers.ts";
+import type { Hello, Identified, Me, Resumed, RoomId, Seq, SignedIn, Status, UserId } from "./types.ts";
 
 type Listener<E extends keyof ClientEvents> = (event: ClientEvents[E]) => void;
 
@@ -64,7 +35,10 @@ export class Client {
     private readonly clock: Clock;
     /** Loaded apart, so that a page is there first. */
     private readonly cache: Promise<OfflineCache | null>;
+    private readonly changes: LaterChanges;
     private readonly markers: ReadMarkers;
+    /** As the last `hello` told it. */
+    private restoredAt = "";
     private readonly now: () => number;
     readonly outbox: Outbox;
     private readonly pushes: Pushes;
@@ -72,10 +46,9 @@ export class Client {
     private readonly listeners = new Map<keyof ClientEvents, Set<Listener<never>>>();
 
     constructor(private readonly options: ClientOptions = {}) {
-        const { timers = plainTimers, now = Date.now, storage, storageAfter } = options;
+        const { timers = plainTimers, now = Date.now, storage, storageAfter, restAfter } = options;
         const connection = () => this.connection;
         const isOpen = (room: RoomId) => this.timelines.isOpen(room);
-        const apply = (room: RoomId, action: TimelineAction) => this.timelines.apply(room, action);
         this.now = now;
         this.clock = new Clock(now);
         this.api = new Api(options);
@@ -89,8 +62,8 @@ export class Client {
         });
         this.threads = new LaterThreads(
             this.timelines,
-            (Threads) => new Threads(this.api, connection, timers, this.timelines),
-            options.restAfter,
+            (Threads) => new Threads(this.state, this.api, connection, timers, this.timelines),
+            restAfter,
         );
         this.outbox = new Outbox({
             state: this.state,
@@ -98,7 +71,7 @@ export class Client {
             timers,
             now,
             connection,
-            apply,
+            apply: (room, action) => this.timelines.apply(room, action),
             changed: (room, key, row) => this.keep((cache) => cache.outgoing(room, key, row)),
         });
         this.markers = new ReadMarkers(this.state, connection, timers);
@@ -106,14 +79,17 @@ export class Client {
         this.pushes = new Pushes(this.state, this.people, this.timelines, this.directory, (room) =>
             this.threads.news(room),
         );
-        const unsent: Outbox["restore"] = (room, rows) => this.outbox.restore(room, rows);
+        const { state, api, timelines, outbox, markers, clock } = this;
+        const parts = { state, api, timelines, outbox, markers, clock, timers, connection };
         const cache =
             storage &&
             Promise.resolve(storageAfter)
                 .then(() => import("./offline-cache.ts"))
-                .then(({ OfflineCache }) => new OfflineCache(this.state, storage, timers, apply, unsent));
+                .then(({ OfflineCache }) => new OfflineCache({ ...parts, storage }));
         // Without it the client forgets, and nothing else.
         this.cache = cache ? cache.catch(() => null) : Promise.resolve(null);
+        this.changes = new LaterChanges({ ...parts, cache: this.cache }, restAfter);
+        if (storage) this.changes.resume();
         this.drafts = {
             of: (room) => this.state.drafts.of(room),
             set: (room, text) => {
@@ -178,6 +154,7 @@ export class Client {
         this.connection = null;
         this.closeParts();
         this.threads.close();
+        this.keep((cache) => cache.pause());
         this.save();
     }
 
@@ -200,6 +177,12 @@ export class Client {
         this.stop();
         this.api.forget();
         await (await this.cache)?.forget(keepUnsent);
+        this.forget();
+    }
+
+    private forget(): void {
+        this.markers.unconfirmed.clear();
+        this.changes.forget();
         this.state.clear();
     }
 
@@ -238,18 +221,18 @@ export class Client {
     }
 
     private phase(phase: Phase, retryInMs?: number): void {
-        const { connection } = this.state;
-        const before = connection.get();
+        const before = this.state.connection.get();
         const retryAt = retryInMs === undefined ? null : this.now() + retryInMs;
-        connection.set({ ...before, phase, since: phase === before.phase ? before.since : this.now(), retryAt });
+        this.state.changeConnection({ phase, since: phase === before.phase ? before.since : this.now(), retryAt });
     }
 
-    private hello({ node, version, limits, time }: Hello): void {
-        const { connection } = this.state;
-        const before = connection.get();
+    private hello({ node, version, limits, time, restored_at = "" }: Hello): void {
+        if (restored_at !== this.restoredAt) this.connection?.forgetSession();
+        this.restoredAt = restored_at;
+        const before = this.state.connection.get();
         this.learnTime(time);
         const isOutdated = before.isOutdated || (before.version !== null && before.version !== version);
-        connection.set({ ...before, node, version, isOutdated, limits: { ...before.limits, ...limits } });
+        this.state.changeConnection({ node, version, isOutdated, limits: { ...before.limits, ...limits } });
     }
 
     private learnTime(time: Hello["time"]): void {
@@ -261,8 +244,9 @@ export class Client {
         const known = this.state.me.get();
         if (known && known.id !== answer.user.id) {
             this.closeParts();
-            this.state.clear();
+            this.forget();
         }
+        if (!this.state.accepts(this.restoredAt)) this.restored();
         this.state.me.set({ ...this.state.me.get(), ...answer.user });
         this.keep((cache) => void cache.own(answer.user));
         this.people.learn([answer.user]);
@@ -272,6 +256,17 @@ export class Client {
         const entered = this.openRooms().map((room) => this.timelines.enter(room));
         // What is on screen comes first.
         void Promise.all([...entered, this.options.restAfter]).then(() => this.readRest());
+    }
+
+    /** Forgets all that was read before the server was restored from a backup. The new session fills it again. */
+    private restored(): void {
+        this.state.restoredAt = this.restoredAt;
+        this.markers.unconfirmed.clear();
+        this.state.setRooms([]);
+        this.timelines.reset();
+        this.people.reset();
+        this.keep((cache) => cache.restored());
+        this.tell("restored", this.restoredAt);
     }
 
     /** Reads what the server does not tell by itself when a session begins. */
@@ -286,14 +281,12 @@ export class Client {
         );
     }
 
-    private resumed({ rooms = {} }: Resumed): void {
-        for (const [room, { head, gap }] of Object.entries(rooms)) {
-            this.state.changeRoom(room, (entry) => withHead(entry, head));
-            if (gap && this.timelines.isOpen(room)) void this.timelines.enter(room);
-        }
-        // Opened while the line was gone; the others go on by themselves.
+    private resumed(answer: Resumed): void {
+        const { rooms = {} } = answer;
+        this.directory.resumed(answer);
+        // Too far behind, or opened while the line was gone; the others go on by themselves.
         for (const room of this.openRooms()) {
-            if (!rooms[room] || !this.state.access.get(room)) void this.timelines.enter(room);
+            if (!rooms[room] || rooms[room].gap || !this.state.access.get(room)) void this.timelines.enter(room);
         }
         this.comeBack();
         this.threads.follow(this.openRooms());
@@ -311,6 +304,8 @@ export class Client {
         this.outbox.resume();
         this.markers.tell();
         this.people.watchSoon();
+        this.keep((cache) => cache.sweepSoon());
+        this.changes.resume();
     }
 
     private changed(room: RoomId, action: TimelineAction): void {
@@ -319,6 +314,11 @@ export class Client {
             // Older servers tell no names with the messages.
             this.people.learn(action.page.users ?? []);
             for (const { by } of action.page.messages) this.people.need(by);
+        }
+        if (action.type === "event") this.threads.hear(action.event);
+        if (action.type === "thread") {
+            const { room: id, title: name } = action.thread;
+            this.state.changeRoom(id, (entry) => (name && name !== entry.name ? { ...entry, name } : entry));
         }
         const bringsThreads = "page" in action || (action.type === "event" && action.event.type === "thread.created");
         if (bringsThreads && this.connection?.isReady && this.timelines.isOpen(room)) this.threads.follow([room]);
@@ -349,28 +349,29 @@ export class Client {
         this.outbox.discard(room, key);
     }
 
+    /** Refused without a connection. Once it is on its way it arrives once, whatever becomes of line or page. */
     edit(room: RoomId, seq: Seq, text: string): Promise<unknown> {
-        return this.request("edit", { room, seq, text });
+        return this.changes.add({ op: "edit", room, seq, text });
     }
 
+    /** Like `edit`. */
     delete(room: RoomId, seq: Seq, reason?: string): Promise<unknown> {
-        return this.request("delete", { room, seq, ...(reason ? { reason } : {}) });
+        return this.changes.add({ op: "delete", room, seq, ...(reason ? { reason } : {}) });
     }
 
-    /** Shown at once, and taken back when the server refuses it. */
+    /** Shown at once, sent when there is a connection, and taken back if the server refuses it. */
     async react(room: RoomId, seq: Seq, emoji: string, on = true): Promise<void> {
-        this.timelines.apply(room, { type: "reacting", seq, emoji, on });
-        this.state.notifications.flush();
-        try {
-            await this.request(on ? "react" : "unreact", { room, seq, emoji });
-        } catch (refusal) {
-            this.timelines.apply(room, { type: "reacting", seq, emoji, on: !on });
-            throw refusal;
-        }
+        await this.changes.add({ op: on ? "react" : "unreact", room, seq, emoji });
     }
 
+    /** Like `react`. */
     pin(room: RoomId, seq: Seq, on = true): Promise<unknown> {
-        return this.request(on ? "pin" : "unpin", { room, seq });
+        return this.changes.add({ op: on ? "pin" : "unpin", room, seq });
+    }
+
+    /** A room or thread by its id, looked up and added to `state.rooms` if it is not there. */
+    findRoom(id: RoomId): Promise<RoomEntry | undefined> {
+        return this.directory.find(id);
     }
 
     /** The thread of a message, begun if there is none. */

@@ -11,7 +11,7 @@
  */
 
 import { backoffMs } from "./backoff.ts";
-import { encode } from "./encode.ts";
+import { decode, encode } from "./encode.ts";
 import { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
 import { plainTimers, type Timer, type Timers } from "./timers.ts";
 import type { Hello, Identified, Push, Resumed, RoomId, Seq, Timestamp } from "./types.ts";
@@ -146,6 +146,11 @@ export class Connection {
         else this.probe();
     }
 
+    /** The next exchange begins a new session. */
+    forgetSession(): void {
+        this.session = null;
+    }
+
     close(): void {
         const last = this.socket;
         this.over = true;
@@ -179,7 +184,7 @@ export class Connection {
     }
 
     private hear(text: string): void {
-        const frame = read(text);
+        const frame = decode<Answer | Push>(text);
         if (!frame) {
             // Not a Hubbub node, or a proxy between: a new connection may be better.
             this.drop(this.socket);
@@ -384,15 +389,5 @@ export class Connection {
     private clear(name: keyof typeof this.running): void {
         this.options.timers.clear(this.running[name]);
         this.running[name] = null;
-    }
-}
-
-/** A frame of the server; null for what is none. */
-function read(text: string): Answer | Push | null {
-    try {
-        const frame: unknown = JSON.parse(text);
-        return frame !== null && typeof frame === "object" && !Array.isArray(frame) ? (frame as Answer | Push) : null;
-    } catch {
-        return null;
     }
 }

@@ -1,85 +1,60 @@
-/** Communities and their rooms: read once, and again whenever something about them changed. */
+/** Communities and their rooms. What a session tells is taken over here; `DirectoryReader`, loaded apart, reads the rest. */
 
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
-import { inLanes } from "./lanes.ts";
+import type { DirectoryReader } from "./directory-reader.ts";
 import type { People } from "./people.ts";
-import { asRefusal } from "./refusal.ts";
-import { entryOfRoom, entryOfState, isConversation, type RoomEntry } from "./rooms.ts";
+import { entryOfState, type RoomEntry } from "./rooms.ts";
 import type { State } from "./state.ts";
-import type { Community, CommunityId, Identified, Member, Page, Room, RoomId, Subscribed } from "./types.ts";
-
-/** Other rooms followed for unread messages. A person in more rooms sees badges in the first 1,000. */
-const FOLLOWED_MAX = 1_000;
-/** Requests at a time for what nobody waits for. */
-const LANES = 3;
+import type { CommunityId, Identified, Resumed, RoomId, ThreadState } from "./types.ts";
 
 export class Directory {
-    private readonly reading = new Map<CommunityId | null, { again: boolean; done: Promise<void> }>();
+    private readonly reader: () => Promise<DirectoryReader>;
 
     constructor(
         private readonly state: State,
-        private readonly api: Api,
-        private readonly connection: () => Connection | null,
+        api: Api,
+        connection: () => Connection | null,
         private readonly isOpen: (room: RoomId) => boolean,
-        private readonly people: People,
-    ) {}
+        people: People,
+    ) {
+        let reader: DirectoryReader | undefined;
+        this.reader = async () => {
+            if (reader) return reader;
+            const { DirectoryReader } = await import("./directory-reader.ts");
+            reader ??= new DirectoryReader(state, api, connection, isOpen, people, (id) => this.forget(id));
+            return reader;
+        };
+    }
 
     /** Takes over what a new session is told. */
-    identified({ communities = [], rooms = [] }: Identified): void {
-        const known = this.state.rooms.get();
-        const entries = rooms.map((room) => {
-            const entry = entryOfState(room);
-            const before = known.get(room.room);
-            if (!before) return entry;
-            const { head, read, mentions } = entry;
-            return { ...before, name: entry.name || before.name, head, read, mentions };
-        });
+    identified({ communities = [], rooms = [], threads = [] }: Identified): void {
+        const known = [...this.state.rooms.get().values()];
+        const open = known.filter(({ id, parent }) => parent && this.isOpen(id));
         this.state.communities.set(new Map(communities.map((community) => [community.id, community])));
-        this.state.rooms.set(new Map(entries.map((entry) => [entry.id, entry])));
+        this.state.setRooms([...open, ...this.merged([...rooms, ...threads])]);
     }
 
-    /** Reads what a new session was not told: topics, categories and positions. */
-    readRest(): void {
-        void this.follow([...this.state.rooms.get().keys()]);
-        const rooms = [...this.state.rooms.get().values()];
-        const first = rooms.find((room) => this.isOpen(room.id))?.community ?? null;
-        // Few at a time: browsers open six connections to a node, and names and messages need some of them.
-        const places = [null, ...this.state.communities.get().keys()];
-        places.sort((one, other) => Number(other === first) - Number(one === first));
-        void inLanes(places, LANES, (id) => this.read(id));
+    /** Takes over what a session that goes on is told: how far rooms have got, and the threads with unread mentions. */
+    resumed({ rooms = {}, markers = {}, threads = [] }: Resumed): void {
+        const known = this.state.rooms.get();
+        const entries = [...known.values()].map((room) => {
+            const head = rooms[room.id]?.head ?? room.head;
+            const told = markers[room.id] ?? room;
+            const read = Math.min(head, Math.max(room.read, told.read));
+            return { ...room, head, read, mentions: read < head ? told.mentions : 0 };
+        });
+        this.state.setRooms([...entries, ...this.merged(threads)]);
+        void this.use((reader) => reader.follow(threads.map(({ room }) => room).filter((id) => !known.has(id))));
     }
 
-    /** A resume tells of the rooms we knew; others may have come or gone while we were away. */
-    async readAll(): Promise<void> {
-        const communities = await this.api.list<Community>("/v1/communities");
-        const mine = new Set(communities.map((community) => community.id));
-        for (const id of this.state.communities.get().keys()) if (!mine.has(id)) this.forget(id);
-        await Promise.all([...mine, null].map((id) => this.read(id)));
-    }
-
-    /** Reads a community and its rooms, or direct messages. News that comes meanwhile has them read once more. */
-    read(id: CommunityId | null): Promise<void> {
-        const running = this.reading.get(id);
-        if (running) {
-            running.again = true;
-            return running.done;
-        }
-        const read = { again: true, done: Promise.resolve() };
-        this.reading.set(id, read);
-        const run = async () => {
-            while (read.again) {
-                read.again = false;
-                await (id === null ? this.readDirect() : this.readCommunity(id));
-            }
-        };
-        read.done = run()
-            .catch((error) => {
-                // Otherwise the line went; the next connection reads it.
-                if (id !== null && ["not_found", "forbidden"].includes(asRefusal(error).code)) this.forget(id);
-            })
-            .finally(() => this.reading.delete(id));
-        return read.done;
+    private merged(rooms: readonly ThreadState[]): RoomEntry[] {
+        return rooms.map((room) => {
+            const entry = entryOfState(room);
+            const before = this.state.rooms.get().get(room.room);
+            const { head, read, mentions } = entry;
+            return before ? { ...before, name: entry.name || before.name, head, read, mentions } : entry;
+        });
     }
 
     forget(id: CommunityId): void {
@@ -89,57 +64,34 @@ export class Directory {
         this.state.rooms.set(new Map([...this.state.rooms.get()].filter(([, room]) => room.community !== id)));
     }
 
+    /** A room or thread, looked up and added if it is not known; undefined if it cannot be had. */
+    async find(id: RoomId): Promise<RoomEntry | undefined> {
+        await this.use((reader) => reader.find(id));
+        return this.state.rooms.get().get(id);
+    }
+
+    /** Reads what a new session was not told: topics, categories and positions. */
+    readRest(): void {
+        void this.use((reader) => reader.readRest());
+    }
+
+    /** Reads all communities and conversations again. */
+    readAll(): Promise<void> {
+        return this.use((reader) => reader.readAll());
+    }
+
+    /** Reads a community and its rooms, or direct messages. */
+    read(id: CommunityId | null): Promise<void> {
+        return this.use((reader) => reader.read(id));
+    }
+
     /** Reads who is in a conversation, and calls it by their names. */
-    async readPeople(room: RoomId): Promise<void> {
-        const members = await this.api.call<Page<Member>>("GET", `/v1/rooms/${room}/members?limit=100`);
-        const me = this.state.me.get();
-        const users = members.items.map(({ user }) => user);
-        this.people.learn(users);
-        const others = users.filter((user) => user.id !== me?.id);
-        const named = others.length ? others : users;
-        const name = named.map((user) => user.display || user.name).join(", ");
-        this.state.changeRoom(room, (entry) => ({ ...entry, name, people: others.map((user) => user.id) }));
+    readPeople(room: RoomId): Promise<void> {
+        return this.use((reader) => reader.readPeople(room));
     }
 
-    private async readCommunity(id: CommunityId): Promise<void> {
-        const path = `/v1/communities/${id}`;
-        const [community, rooms] = await Promise.all([
-            this.api.call<Community>("GET", path),
-            this.api.list<Room>(`${path}/rooms`),
-        ]);
-        this.state.communities.set(new Map(this.state.communities.get()).set(id, community));
-        this.replace(rooms, (room) => room.community === id && room.kind !== "thread");
-    }
-
-    private async readDirect(): Promise<void> {
-        const rooms = await this.api.list<Room>("/v1/dms");
-        this.replace(rooms, (room) => room.community === null && room.kind !== "thread");
-        const entries = this.state.rooms.get();
-        const unnamed = rooms.filter((room) => isConversation(room) && !entries.get(room.id)?.people.length);
-        await inLanes(unnamed, LANES, (room) => this.readPeople(room.id));
-    }
-
-    /** Puts `rooms` in the place of all that `isOfList`. */
-    private replace(rooms: readonly Room[], isOfList: (room: RoomEntry) => boolean): void {
-        const known = this.state.rooms.get();
-        const next = new Map([...known].filter(([, room]) => !isOfList(room)));
-        for (const room of rooms) next.set(room.id, entryOfRoom(room, known.get(room.id)));
-        this.state.rooms.set(next);
-        void this.follow(
-            rooms.map((room) => room.id).filter((id) => !known.has(id)),
-            true,
-        );
-    }
-
-    /** Has unread messages of rooms told that are not on screen. */
-    private async follow(rooms: readonly RoomId[], areNew = false): Promise<void> {
-        await inLanes(rooms.slice(0, FOLLOWED_MAX), LANES, async (room) => {
-            if (this.isOpen(room)) return;
-            const told = await this.connection()?.request<Subscribed>("subscribe", { room, mode: "unread" });
-            if (!told || !areNew || this.isOpen(room)) return;
-            // REST does not say how far the person has read: in a conversation that somebody began, not at all.
-            const { head, read } = told;
-            this.state.changeRoom(room, (entry) => ({ ...entry, head: Math.max(entry.head, head), read }));
-        });
+    private use(use: (reader: DirectoryReader) => Promise<void> | void): Promise<void> {
+        // Without the reader there is no line either; the next connection reads it all.
+        return this.reader().then(use, () => {});
     }
 }

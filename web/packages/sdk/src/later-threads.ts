@@ -1,6 +1,6 @@
 import type { Threads } from "./threads.ts";
 import type { Timelines } from "./timelines.ts";
-import type { RoomId } from "./types.ts";
+import type { RoomEvent, RoomId } from "./types.ts";
 
 /** `Threads`, loaded with the first that is shown. Where that fails, the counts of replies stay as they were read. */
 export class LaterThreads {
@@ -25,6 +25,10 @@ export class LaterThreads {
 
     news(room: RoomId): void {
         this.use((threads) => threads.news(room));
+    }
+
+    hear(event: RoomEvent): void {
+        this.use((threads) => threads.hear(event));
     }
 
     close(): void {

@@ -20,8 +20,7 @@ export const PLAIN = {
 /** The message that a `message.created` event brings. */
 export function messageOf(event: Extract<RoomEvent, { type: "message.created" }>): Message {
     const { room, seq, ts, by, key = null, data } = event;
-    const { text, reply_to = null, files = [], mentions } = data;
-    return { ...PLAIN, room, seq, ts, by, key, text, reply_to, files, mentions };
+    return { ...PLAIN, ...data, room, seq, ts, by, key };
 }
 
 /** `message` after an event that may be about it, for the person `me`. One that it was read with is left out. */
@@ -68,10 +67,10 @@ export function withOwnReaction<M extends Message>(message: M, emoji: string, on
 }
 
 /** An emoji is the same with and without its variation selectors. */
-const plain = (emoji: string) => emoji.replace(/[\uFE0E\uFE0F]/g, "");
+export const withoutSelectors = (emoji: string): string => emoji.replace(/[\uFE0E\uFE0F]/g, "");
 
 function counted(reactions: Reaction[], emoji: string, by: number, mine: boolean): Reaction[] {
-    const known = reactions.find((reaction) => plain(reaction.emoji) === plain(emoji));
+    const known = reactions.find((reaction) => withoutSelectors(reaction.emoji) === withoutSelectors(emoji));
     if (!known) return by > 0 ? [...reactions, { emoji, count: by, me: mine }] : reactions;
     // Everybody reacts once with an emoji: one's own may have been shown before it was told.
     if (mine && known.me === by > 0) return reactions;

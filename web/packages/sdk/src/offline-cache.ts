@@ -1,52 +1,75 @@
 /**
- * What is found again after a reload: the account, its rooms, the last messages of those that were on screen, what was
- * not sent, and drafts. Each account's things have keys of their own, and signing out clears all. Other tabs are told of
- * drafts, and of messages that are no longer on their way.
+ * What is found again after a reload: the account, its rooms, the last messages of those that were on screen, drafts, and
+ * what was not sent. Each account's things have keys of their own, and signing out clears all. Other tabs are told of
+ * drafts, and of what is no longer on its way.
+ *
+ * Invariant: whatever names a seq is stored with the server's last restore, and its seqs are not used after another.
  *
  * Failure: a storage that is missing, full or forbidden makes a client that forgets, and nothing else.
  */
 
+import type { ChangeNews } from "./changes.ts";
+import type { Connection } from "./connection.ts";
+import { type AccountStorage, KeptRooms, type KeptRoomsOptions } from "./kept-rooms.ts";
+import type { Outbox } from "./outbox.ts";
+import type { ReadMarkers } from "./read-markers.ts";
 import { type ErrorBody, Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";
 import type { State } from "./state.ts";
 import { browserStorage, type Storage } from "./storage.ts";
-import type { Outgoing, TimelineAction, TimelineMessage } from "./timeline.ts";
+import type { Outgoing } from "./timeline.ts";
 import type { Timer, Timers } from "./timers.ts";
 import type { Community, Me, RoomId, Seq, User, UserId } from "./types.ts";
 
 /** Changed things are written together. */
 const SAVE_AFTER_MS = 1_000;
-const MESSAGES_KEPT = 60;
-const ROOMS_KEPT = 30;
+/** Copies are compared with the server once a new connection has done its urgent work, and then now and again. */
+const SWEEP_AFTER_MS = 2_000;
+const SWEEP_EVERY_MS = 600_000;
 const PEOPLE_KEPT = 1_000;
 
 /** What is written when it has changed. */
 type Part = "directory" | "people" | `room/${RoomId}`;
 
-interface KeptRoom {
-    messages: TimelineMessage[];
-    applied: Seq;
-    moreBefore: boolean;
+interface Stamped {
+    /** Missing in what earlier releases wrote. */
+    restoredAt?: string | undefined;
 }
 
-interface KeptDirectory {
+interface KeptDirectory extends Stamped {
     communities: Community[];
     rooms: RoomEntry[];
 }
 
-interface KeptOutgoing {
+interface KeptMarker extends Stamped {
+    seq: Seq;
+}
+
+interface KeptOutgoing extends Stamped {
     room: RoomId;
     /** Without `refusal`, which is no plain value. */
     row: Outgoing;
     why: ErrorBody | null;
 }
 
-/** What tabs tell each other of a room: its draft, or the key of a message that was sent or discarded. */
-type News = { owner: UserId; room: RoomId } & ({ draft: string } | { gone: string });
+/** What tabs tell each other: a room's draft, the key of a message that was sent or discarded, or news of a change. */
+type News = { owner: UserId } & (({ room: RoomId } & ({ draft: string } | { gone: string })) | { change: ChangeNews });
 
-export class OfflineCache {
+export interface OfflineCacheOptions extends KeptRoomsOptions {
+    storage: Storage | "browser";
+    timers: Timers;
+    connection: () => Connection | null;
+    outbox: Outbox;
+    markers: ReadMarkers;
+}
+
+export class OfflineCache implements AccountStorage {
     /** Settled once everything but timelines was read. */
     readonly loaded: Promise<void>;
+    onChangeNews: ((news: ChangeNews) => void) | undefined;
+    private readonly state: State;
+    private readonly timers: Timers;
+    private readonly rooms: KeptRooms;
     private readonly storage: Storage;
     private readonly tell: ((news: News) => void) | undefined;
     private owner: UserId | null = null;
@@ -56,16 +79,16 @@ export class OfflineCache {
     private readonly drafts = new Set<RoomId>();
     /** Drafts as all tabs know them. */
     private readonly shared = new Map<RoomId, string>();
-    private recent: RoomId[] = [];
+    /** Read markers in the storage, which the server had not confirmed. */
+    private readonly markers = new Map<RoomId, Seq>();
     private timer: Timer | null = null;
+    private sweepTimer: Timer | null = null;
 
-    constructor(
-        private readonly state: State,
-        storage: Storage | "browser",
-        private readonly timers: Timers,
-        private readonly apply: (room: RoomId, action: TimelineAction) => void,
-        private readonly unsent: (room: RoomId, rows: readonly Outgoing[]) => void,
-    ) {
+    constructor(private readonly options: OfflineCacheOptions) {
+        const { state, storage, timers } = options;
+        this.state = state;
+        this.timers = timers;
+        this.rooms = new KeptRooms(this, options);
         this.storage = storage === "browser" ? browserStorage() : storage;
         this.tell = this.storage.join?.((news) => this.hear(news as News));
         this.loaded = this.load().catch(() => {});
@@ -77,27 +100,31 @@ export class OfflineCache {
         const me = (await storage.get("account")) as Me | undefined;
         if (!me || (this.owner ?? me.id) !== me.id) return;
         this.owner = me.id;
-        const [directory, people, recent, outgoing, drafts] = await Promise.all([
-            storage.get(this.key("directory")),
-            storage.get(this.key("people")),
-            storage.get(this.key("recent")),
-            storage.entries(this.key("outgoing/")),
-            storage.entries(this.key("draft/")),
+        const [directory, people, recent, outgoing, drafts, markers] = await Promise.all([
+            this.read("directory") as Promise<KeptDirectory | undefined>,
+            this.read("people") as Promise<User[] | undefined>,
+            this.read("recent") as Promise<RoomId[] | undefined>,
+            this.list("outgoing/"),
+            this.list("draft/"),
+            this.list("read/") as Promise<[RoomId, KeptMarker][]>,
         ]);
         // Somebody else has signed in meanwhile.
         if (this.owner !== me.id) return;
-        this.recent = [...((recent as RoomId[] | undefined) ?? [])];
-        if (!this.state.me.get()) {
-            this.state.me.set(me);
-            const { communities, rooms } = (directory as KeptDirectory | undefined) ?? { communities: [], rooms: [] };
-            this.state.communities.set(new Map(communities.map((community) => [community.id, community])));
-            this.state.rooms.set(new Map(rooms.map((room) => [room.id, room])));
+        const { state } = this;
+        this.rooms.recent = [...(recent ?? [])];
+        const isCurrent = directory && state.accepts(directory.restoredAt);
+        if (!state.me.get()) {
+            state.me.set(me);
+            const { communities, rooms } = isCurrent ? directory : { communities: [], rooms: [] };
+            state.communities.set(new Map(communities.map((community) => [community.id, community])));
+            state.setRooms(rooms);
         }
-        for (const user of (people as User[] | undefined) ?? []) {
-            if (!this.state.users.get(user.id)) this.state.users.set(user.id, user);
+        for (const user of (isCurrent && people) || []) if (!state.users.get(user.id)) state.users.set(user.id, user);
+        for (const [room, { seq, restoredAt }] of markers) {
+            this.markers.set(room, seq);
+            if (state.accepts(restoredAt)) this.options.markers.add(room, seq);
         }
-        for (const [key, text] of drafts) {
-            const room = key.slice(this.key("draft/").length);
+        for (const [room, text] of drafts) {
             this.shared.set(room, String(text));
             if (!this.state.drafts.get(room)) this.state.drafts.set(room, String(text));
         }
@@ -105,8 +132,8 @@ export class OfflineCache {
             a.row.at < b.row.at ? -1 : 1,
         );
         for (const room of new Set(unsent.map((kept) => kept.room))) {
-            const rows = unsent.filter((kept) => kept.room === room).map(rowOf);
-            this.unsent(room, rows);
+            const rows = unsent.filter((kept) => kept.room === room).map((kept) => rowOf(kept, state));
+            this.options.outbox.restore(room, rows);
         }
     }
 
@@ -123,11 +150,26 @@ export class OfflineCache {
     /** Shows the messages that a room had at the last visit, unless newer ones are there. */
     async restore(room: RoomId): Promise<void> {
         await this.loaded;
-        if (this.owner === null) return;
-        const kept = (await this.storage.get(this.key(`room/${room}`)).catch(() => undefined)) as KeptRoom | undefined;
-        if (!kept) return;
-        const { messages, applied, moreBefore } = kept;
-        this.apply(room, { type: "kept", messages, applied, moreBefore });
+        if (this.owner !== null) await this.rooms.restore(room);
+    }
+
+    /** Has the copies of rooms compared with the server, for as long as this connection lasts. */
+    sweepSoon(ms = SWEEP_AFTER_MS): void {
+        this.timers.clear(this.sweepTimer);
+        const goesOn = () => this.sweepTimer === timer && this.options.connection()?.isReady === true;
+        const sweep = async () => {
+            await this.loaded;
+            if (goesOn()) await this.rooms.sweep(goesOn);
+            if (goesOn()) this.sweepSoon(SWEEP_EVERY_MS);
+        };
+        const timer = this.timers.set(() => void sweep(), ms);
+        this.sweepTimer = timer;
+    }
+
+    /** The server was restored from a backup: removes the copies, and has the new state written. */
+    restored(): void {
+        void this.dropCopies();
+        this.touch("directory");
     }
 
     /** Has something written soon. */
@@ -149,10 +191,17 @@ export class OfflineCache {
     outgoing(room: RoomId, key: string, row: Outgoing | undefined): void {
         if (this.owner === null) return;
         const isOver = !row || row.state === "sent";
-        const kept = isOver ? undefined : { room, row: { ...row, refusal: null }, why: row.refusal?.body() ?? null };
-        this.set(this.key(`outgoing/${key}`), kept satisfies KeptOutgoing | undefined);
+        const { restoredAt } = this.state;
+        const why = row?.refusal?.body() ?? null;
+        const kept = isOver ? undefined : { room, row: { ...row, refusal: null }, why, restoredAt };
+        void this.write(`outgoing/${key}`, kept satisfies KeptOutgoing | undefined);
         if (isOver) this.tell?.({ owner: this.owner, room, gone: key });
         this.saveSoon();
+    }
+
+    /** Tells other tabs. */
+    share(change: ChangeNews): void {
+        if (this.owner !== null) this.tell?.({ owner: this.owner, change });
     }
 
     /** Writes now what has changed: the page may be on its way out. */
@@ -162,18 +211,19 @@ export class OfflineCache {
         if (this.owner === null) return;
         // Each time: without it nothing else is found, and the browser may have cleared all.
         const me = this.state.me.get();
-        if (me) this.set("account", me);
+        if (me) void this.set("account", me);
         for (const room of this.drafts) {
             const draft = this.state.drafts.get(room) ?? "";
-            this.set(this.key(`draft/${room}`), draft || undefined);
+            void this.write(`draft/${room}`, draft || undefined);
             this.shared.set(room, draft);
             this.tell?.({ owner: this.owner, room, draft });
         }
         this.drafts.clear();
+        this.saveMarkers();
         for (const what of this.changed) {
             if (what === "directory") this.saveDirectory();
             else if (what === "people") this.savePeople();
-            else this.saveRoom(what.slice("room/".length));
+            else this.rooms.save(what.slice("room/".length));
         }
         this.changed.clear();
     }
@@ -181,33 +231,36 @@ export class OfflineCache {
     private saveDirectory(): void {
         const communities = [...this.state.communities.get().values()];
         const rooms = [...this.state.rooms.get().values()];
-        this.set(this.key("directory"), { communities, rooms } satisfies KeptDirectory);
+        void this.write("directory", { communities, rooms, restoredAt: this.state.restoredAt } satisfies KeptDirectory);
     }
 
     private savePeople(): void {
         const ids = [...this.state.users.keys()].slice(-PEOPLE_KEPT);
         const people = ids.map((id) => this.state.users.get(id)).filter((user) => !!user);
-        this.set(this.key("people"), people);
+        void this.write("people", people);
     }
 
-    private saveRoom(room: RoomId): void {
-        const line = this.state.timelines.get(room);
-        if (!line?.loaded || line.moreAfter || line.stale) return;
-        const messages = line.messages.slice(-MESSAGES_KEPT);
-        const moreBefore = line.moreBefore || messages.length < line.messages.length;
-        this.set(this.key(`room/${room}`), { messages, applied: line.applied, moreBefore } satisfies KeptRoom);
-        if (this.recent[0] === room) return;
-        this.recent = [room, ...this.recent.filter((other) => other !== room)];
-        for (const old of this.recent.splice(ROOMS_KEPT)) this.set(this.key(`room/${old}`), undefined);
-        this.set(this.key("recent"), this.recent);
+    private saveMarkers(): void {
+        const { unconfirmed } = this.options.markers;
+        for (const room of new Set([...this.markers.keys(), ...unconfirmed.keys()])) {
+            const seq = unconfirmed.get(room);
+            if (seq === this.markers.get(room)) continue;
+            void this.write(`read/${room}`, seq && ({ seq, restoredAt: this.state.restoredAt } satisfies KeptMarker));
+            if (seq) this.markers.set(room, seq);
+            else this.markers.delete(room);
+        }
     }
 
     /** Another tab has written to a room, sent there, or thought better of it. */
     private hear(news: News): void {
-        const { owner, room } = news;
-        if (owner !== this.owner) return;
+        if (news.owner !== this.owner) return;
+        if ("change" in news) {
+            this.onChangeNews?.(news.change);
+            return;
+        }
+        const { room } = news;
         if ("gone" in news) {
-            this.apply(room, { type: "discarded", key: news.gone });
+            this.options.timelines.apply(room, { type: "discarded", key: news.gone });
             return;
         }
         // What was written here and is not told yet stays.
@@ -219,49 +272,77 @@ export class OfflineCache {
     /** Forgets what was kept, here and in the storage; with `keepUnsent` all but what only this person has written. */
     async forget(keepUnsent = false): Promise<void> {
         this.stop();
-        if (keepUnsent) this.dropCopies();
+        const dropped = keepUnsent ? this.dropCopies() : this.storage.clear().catch(() => {});
         this.owner = null;
-        this.recent = [];
+        this.rooms.recent = [];
         this.isLeft = keepUnsent;
-        if (!keepUnsent) await this.storage.clear().catch(() => {});
+        await dropped;
     }
 
     /** Removes what the server has as well. */
-    private dropCopies(): void {
-        const rooms = this.recent.map((room) => `room/${room}`);
-        for (const name of ["directory", "people", "recent", ...rooms]) this.set(this.key(name), undefined);
+    private async dropCopies(): Promise<void> {
+        const prefix = this.key("");
+        const remove = (name: string) => this.set(prefix + name, undefined);
+        const named = ["directory", "people", "recent"].map(remove);
+        const rooms = (await this.list("room/")).map(([room]) => remove(`room/${room}`));
+        await Promise.all([...named, ...rooms]);
+    }
+
+    /** Ends the sweeping; what has changed is still written. */
+    pause(): void {
+        this.timers.clear(this.sweepTimer);
+        this.sweepTimer = null;
     }
 
     stop(): void {
+        this.pause();
         this.timers.clear(this.timer);
         this.timer = null;
-        this.changed.clear();
-        this.drafts.clear();
-        this.shared.clear();
+        for (const part of [this.changed, this.drafts, this.shared, this.markers]) part.clear();
+    }
+
+    read(name: string): Promise<unknown> {
+        return this.storage.get(this.key(name));
+    }
+
+    /** What is stored below `prefix`, by the rest of its name. */
+    async list(prefix: string): Promise<[string, unknown][]> {
+        const begin = this.key(prefix);
+        const entries = await this.storage.entries(begin).catch(() => []);
+        return entries.map(([key, value]) => [key.slice(begin.length), value]);
+    }
+
+    /** Says whether it is stored; `undefined` removes. */
+    async write(name: string, value: unknown): Promise<boolean> {
+        if (this.owner === null) return false;
+        const key = this.key(name);
+        if (await this.set(key, value)) return true;
+        if (value === undefined || !/^(draft|outgoing|change)\//.test(name)) {
+            // An older copy may hold words that were taken back.
+            await this.set(key, undefined);
+            return false;
+        }
+        // Full: what the server has as well makes room for what only this person has.
+        await this.dropCopies();
+        return this.set(key, value);
     }
 
     private key(name: string): string {
         return `${this.owner}/${name}`;
     }
 
-    private set(key: string, value: unknown): void {
-        const isCopy = !/\/(draft|outgoing)\//.test(key);
-        this.storage
-            .set(key, value)
-            .catch(() => {
-                if (isCopy || value === undefined) return;
-                // Full: what only this person has goes before what the server has as well.
-                this.dropCopies();
-                return this.storage.set(key, value);
-            })
-            .catch(() => {
-                // Still full, or forbidden: it lasts as long as the page.
-            });
+    /** Where the storage is full or forbidden, a value lasts as long as the page. */
+    private set(key: string, value: unknown): Promise<boolean> {
+        return this.storage.set(key, value).then(
+            () => true,
+            () => false,
+        );
     }
 }
 
 /** An unsent message as it goes on after a reload: it may have been sent before. */
-function rowOf({ row, why }: KeptOutgoing): Outgoing {
+function rowOf({ row, why, restoredAt }: KeptOutgoing, known: State): Outgoing {
     const state = row.state === "refused" ? "refused" : "waiting";
-    return { ...row, state, refusal: why && new Refusal(why), retryAt: null, retry: true };
+    const replyTo = known.accepts(restoredAt) ? row.replyTo : null;
+    return { ...row, state, replyTo, refusal: why && new Refusal(why), retryAt: null, retry: true };
 }

@@ -63,6 +63,14 @@ export class People {
         this.learned();
     }
 
+    /** Forgets everybody, and looks up again those who are on screen. */
+    reset(): void {
+        this.close();
+        this.state.presence.clear();
+        this.state.users.clear();
+        for (const user of this.state.users.keys()) this.need(user);
+    }
+
     private lookUp(): void {
         while (this.waiting.length) {
             const users = this.waiting.splice(0, LOOKED_UP_MAX);

@@ -34,6 +34,7 @@ export class Pushes {
             case "unread":
                 this.state.changeRoom(push.room, (room) => withHead(room, push.head, push.mentions));
                 this.inThread(push.room);
+                if (push.mentions) void this.directory.find(push.room);
                 break;
             case "read":
                 this.state.changeRoom(push.room, (room) => withRead(room, push.seq));
@@ -50,8 +51,8 @@ export class Pushes {
                 else void this.directory.read(push.community);
                 break;
             case "notify":
-                // Somebody began a conversation with this person.
-                if (push.reason === "dm" && !this.state.rooms.get().has(push.room)) void this.directory.read(null);
+                // In a thread, or in a conversation that somebody has just begun.
+                void this.directory.find(push.room);
                 break;
         }
     }
@@ -62,7 +63,7 @@ export class Pushes {
         const before = this.timelines.get(room).messages.find(({ seq }) => seq === target);
         this.timelines.event(event);
         const me = this.state.me.get()?.id;
-        const isNews = type === "message.created" && event.by !== me;
+        const isNews = type === "message.created" && event.by !== me && !data.imported;
         this.state.changeRoom(room, (entry) => {
             const mentions = me && event.seq > entry.head ? newMentions(event, before, me, entry.read) : 0;
             // What is no news leaves a room read that was read.

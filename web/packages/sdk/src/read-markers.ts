@@ -1,6 +1,10 @@
-/** How far the person has read. Shown at once; the server is told of each room once a second, and after a lost line. */
+/**
+ * How far the person has read. Shown at once; the server is told of each room once a second, until it has answered.
+ * A marker only moves forward, so telling it twice does no harm.
+ */
 
 import type { Connection } from "./connection.ts";
+import { asRefusal } from "./refusal.ts";
 import { withRead } from "./rooms.ts";
 import type { State } from "./state.ts";
 import type { Timer, Timers } from "./timers.ts";
@@ -9,8 +13,9 @@ import type { RoomId, Seq } from "./types.ts";
 const TELL_EVERY_MS = 1_000;
 
 export class ReadMarkers {
-    private readonly markers = new Map<RoomId, Seq>();
-    private readonly untold = new Set<RoomId>();
+    /** What the server has not answered yet. */
+    readonly unconfirmed = new Map<RoomId, Seq>();
+    private readonly asked = new Set<RoomId>();
     private timer: Timer | null = null;
 
     constructor(
@@ -20,34 +25,43 @@ export class ReadMarkers {
     ) {}
 
     read(room: RoomId, seq: Seq): void {
-        const entry = this.state.rooms.get().get(room);
-        if (seq <= Math.max(entry?.read ?? 0, this.markers.get(room) ?? 0)) return;
-        this.state.changeRoom(room, (known) => withRead(known, seq));
-        this.markers.set(room, seq);
-        this.untold.add(room);
-        if (this.timer !== null) return;
-        this.tell();
-        this.timer = this.timers.set(() => {
-            this.timer = null;
-            this.tell();
-        }, TELL_EVERY_MS);
+        if (seq > (this.state.rooms.get().get(room)?.read ?? 0)) this.add(room, seq);
+    }
+
+    /** Has the server told, whatever is shown already. */
+    add(room: RoomId, seq: Seq): void {
+        if (seq <= (this.unconfirmed.get(room) ?? 0)) return;
+        this.state.changeRoom(room, (entry) => withRead(entry, seq));
+        this.unconfirmed.set(room, seq);
+        if (this.timer === null) this.tell();
     }
 
     tell(): void {
         const connection = this.connection();
-        if (!connection?.isReady) return;
-        for (const room of this.untold) {
-            this.untold.delete(room);
-            connection.request("read", { room, seq: this.markers.get(room) }).catch((refusal) => {
-                if (refusal.retryable) this.untold.add(room);
-            });
+        this.timers.clear(this.timer);
+        this.timer = null;
+        if (!connection?.isReady || !this.unconfirmed.size) return;
+        for (const [room, seq] of this.unconfirmed) {
+            if (this.asked.has(room)) continue;
+            this.asked.add(room);
+            void this.send(connection, room, seq).finally(() => this.asked.delete(room));
         }
+        this.timer = this.timers.set(() => this.tell(), TELL_EVERY_MS);
+    }
+
+    private async send(connection: Connection, room: RoomId, seq: Seq): Promise<void> {
+        try {
+            await connection.request("read", { room, seq });
+            // A new session has brought the server's older marker meanwhile.
+            this.state.changeRoom(room, (entry) => withRead(entry, Math.min(seq, entry.head)));
+        } catch (error) {
+            if (asRefusal(error).retryable) return;
+        }
+        if (this.unconfirmed.get(room) === seq) this.unconfirmed.delete(room);
     }
 
     close(): void {
         this.timers.clear(this.timer);
         this.timer = null;
-        this.untold.clear();
-        this.markers.clear();
     }
 }

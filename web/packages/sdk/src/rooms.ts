@@ -1,6 +1,6 @@
-/** The rooms a person has, with what is unread there. Pure. `read` and `head` only move forward. */
+/** The rooms a person has, with what is unread there. Pure. `read` and `head` move back only after a restore. */
 
-import type { CommunityId, Room, RoomId, RoomKind, RoomState, Seq, UserId } from "./types.ts";
+import type { CommunityId, Room, RoomId, RoomKind, Seq, ThreadState, UserId } from "./types.ts";
 
 export interface RoomEntry {
     readonly id: RoomId;
@@ -26,12 +26,19 @@ export interface RoomEntry {
 
 export const isUnread = (room: RoomEntry): boolean => room.head > room.read;
 
+/** The unread mentions in a room and in its threads. */
+export function mentionsIn(rooms: ReadonlyMap<RoomId, RoomEntry>, id: RoomId): number {
+    let count = 0;
+    for (const room of rooms.values()) if (room.id === id || room.parent?.room === id) count += room.mentions;
+    return count;
+}
+
 /** Whether it is a direct conversation or a group, and so is called by its people. */
 export const isConversation = (room: { readonly kind: RoomKind }): boolean =>
     room.kind === "dm" || room.kind === "group";
 
 /** What `identify` tells of a room. Its topic and settings come with the community's list. */
-export function entryOfState(state: RoomState): RoomEntry {
+export function entryOfState(state: ThreadState): RoomEntry {
     return {
         id: state.room,
         community: state.community ?? null,
@@ -44,7 +51,7 @@ export function entryOfState(state: RoomState): RoomEntry {
         slowModeS: 0,
         archived: false,
         published: false,
-        parent: null,
+        parent: state.parent ?? null,
         people: [],
         head: state.head,
         read: state.read,

@@ -1,6 +1,7 @@
 /** Everything a client knows, as values that views can watch one by one. */
 
 import { Cell, Cells, Notifications } from "./cell.ts";
+import type { RefusedChange } from "./change.ts";
 import type { Phase } from "./connection.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";
@@ -47,6 +48,10 @@ export class State {
     readonly slowUntil: Cells<RoomId, number>;
     /** What was written and not sent, as Markdown. */
     readonly drafts: Cells<RoomId, string>;
+    /** Changes that were refused after their caller had gone. Whoever shows them empties the list. */
+    readonly refusedChanges: Cell<readonly RefusedChange[]>;
+    /** The server's last restore at the time when all this was read: "" for none, undefined while unknown. */
+    restoredAt: string | undefined;
 
     constructor(schedule?: (flush: () => void) => void) {
         const notifications = new Notifications(schedule);
@@ -74,6 +79,17 @@ export class State {
         this.typing = cells<RoomId, readonly UserId[]>(() => []);
         this.slowUntil = cells<RoomId, number>(() => 0);
         this.drafts = cells<RoomId, string>(() => "");
+        this.refusedChanges = cell<readonly RefusedChange[]>([]);
+    }
+
+    /** Whether a stored copy fits what is in memory: there was no restore between the two. The first one decides. */
+    accepts(restoredAt = ""): boolean {
+        this.restoredAt ??= restoredAt;
+        return this.restoredAt === restoredAt;
+    }
+
+    changeConnection(change: Partial<ConnectionState>): void {
+        this.connection.set({ ...this.connection.get(), ...change });
     }
 
     /** Changes one room, if it is known. */
@@ -87,14 +103,22 @@ export class State {
     /** Forgets everything: the next person sees nothing of this one. */
     clear(): void {
         this.me.set(null);
+        this.restoredAt = undefined;
         this.communities.set(new Map());
         this.rooms.set(new Map());
         const { timelines, access, failures, users, presence, typing, slowUntil, drafts } = this;
         for (const cells of [timelines, access, failures, users, presence, typing, slowUntil, drafts]) cells.clear();
     }
 
+    /** Removes a room with its threads. */
     removeRoom(id: RoomId): void {
-        const rooms = new Map(this.rooms.get());
-        if (rooms.delete(id)) this.rooms.set(rooms);
+        this.setRooms([...this.rooms.get().values()].filter((room) => room.id !== id));
+    }
+
+    /** Replaces all rooms. A thread whose room is not among them is left out. */
+    setRooms(entries: readonly RoomEntry[]): void {
+        const rooms = new Map(entries.map((room) => [room.id, room]));
+        for (const { id, parent } of entries) if (parent && !rooms.has(parent.room)) rooms.delete(id);
+        this.rooms.set(rooms);
     }
 }

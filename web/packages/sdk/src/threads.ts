@@ -5,9 +5,10 @@
 
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
+import type { State } from "./state.ts";
 import type { Timelines } from "./timelines.ts";
 import type { Timer, Timers } from "./timers.ts";
-import type { Message, RoomId, Seq } from "./types.ts";
+import type { Message, RoomEvent, RoomId, Seq } from "./types.ts";
 
 /** The newest threads that are followed. */
 const FOLLOWED_MAX = 200;
@@ -24,6 +25,7 @@ export class Threads {
     private timer: Timer | null = null;
 
     constructor(
+        private readonly state: State,
         private readonly api: Api,
         private readonly connection: () => Connection | null,
         private readonly timers: Timers,
@@ -51,16 +53,26 @@ export class Threads {
         for (const room of this.followed.keys()) {
             if (this.followed.size <= FOLLOWED_MAX) return;
             this.followed.delete(room);
-            void ask("unsubscribe", room);
+            // One that is listed among the rooms is followed for its mentions.
+            if (!this.state.rooms.get().has(room)) void ask("unsubscribe", room);
         }
     }
 
     /** Something was said or deleted in a room, which may be a thread. */
     news(thread: RoomId): void {
         const parent = this.followed.get(thread);
-        if (!parent) return;
-        const due = this.due.get(parent.room) ?? new Set();
-        this.due.set(parent.room, due.add(parent.seq));
+        if (parent) this.readSoon(parent.room, parent.seq);
+    }
+
+    /** A thread may be named after its message, and loses that name with the message's words. */
+    hear({ room, type, data }: RoomEvent): void {
+        if (type !== "message.edited" && type !== "message.deleted") return;
+        const hasThread = this.timelines.get(room).messages.some(({ seq, thread }) => seq === data.target && thread);
+        if (hasThread) this.readSoon(room, data.target);
+    }
+
+    private readSoon(room: RoomId, seq: Seq): void {
+        this.due.set(room, (this.due.get(room) ?? new Set<Seq>()).add(seq));
         this.timer ??= this.timers.set(() => this.count(), READ_EVERY_MS);
     }
 

@@ -62,6 +62,8 @@ export interface Timeline {
     readonly missing: { readonly from: Seq; readonly to: Seq } | null;
     /** The window can no longer be kept up to date: read it anew. */
     readonly stale: boolean;
+    /** While reactions or pins are shown that the server does not have yet: the timeline without them. */
+    readonly confirmed?: Timeline;
 }
 
 export type TimelineAction =
@@ -72,7 +74,8 @@ export type TimelineAction =
     | { type: "older" | "newer"; page: History }
     | { type: "event"; event: RoomEvent }
     | { type: "gap"; to: Seq }
-    | { type: "reset" }
+    /** Forgets the window. After a restore, unsent messages also forget which seq they answer. */
+    | { type: "reset"; isRestored?: boolean }
     | { type: "trim" }
     | { type: "following"; on: boolean }
     /** One's own reaction, shown before the server has it. */
@@ -118,8 +121,11 @@ export function reduceTimeline(line: Timeline, action: TimelineAction): Timeline
             return withEvent(line, action.event);
         case "gap":
             return line.loaded && action.to > line.applied ? withHole(line, action.to) : line;
-        case "reset":
-            return { ...emptyTimeline(line.me), outgoing: line.outgoing };
+        case "reset": {
+            const unsent = line.outgoing.filter(({ state }) => state !== "sent");
+            const outgoing = action.isRestored ? unsent.map((row) => ({ ...row, replyTo: null })) : unsent;
+            return { ...emptyTimeline(line.me), outgoing };
+        }
         case "trim":
             return line.messages.length > FOLLOWED_MAX ? cut(line) : line;
         case "following":
@@ -174,7 +180,7 @@ function withOlder(line: Timeline, page: History): Timeline {
     const older = page.messages
         .filter((message) => message.seq < first)
         .map((message) => patched(line, message, page.head));
-    const messages = [...older, ...line.messages];
+    const messages = thinned([...older, ...line.messages]);
     const isLong = messages.length > WINDOW_MAX;
     return {
         ...line,
@@ -190,7 +196,7 @@ function withNewer(line: Timeline, page: History): Timeline {
     const newer = page.messages
         .filter((message) => message.seq > last)
         .map((message) => patched(line, message, page.head));
-    const messages = [...line.messages, ...newer];
+    const messages = thinned([...line.messages, ...newer]);
     const isLong = messages.length > WINDOW_MAX;
     const next = {
         ...line,
@@ -291,10 +297,18 @@ function insertBySeq<T extends { readonly seq: Seq }>(list: readonly T[], item: 
     return [...list.slice(0, at), item, ...list.slice(at)];
 }
 
+/** A window that is too long first loses its deleted messages, which take no room on screen. Paging needs both ends. */
+function thinned(messages: readonly TimelineMessage[]): readonly TimelineMessage[] {
+    if (messages.length <= WINDOW_MAX) return messages;
+    return messages.filter(({ deleted, thread }, at) => !deleted || thread || !at || at === messages.length - 1);
+}
+
 /** Cuts a window that is too long, at the end that is further from the reader. */
 function bounded(line: Timeline): Timeline {
     if (line.messages.length <= WINDOW_MAX) return line;
-    return line.following ? cut(line) : { ...line, messages: line.messages.slice(0, WINDOW_MAX), moreAfter: true };
+    const messages = thinned(line.messages);
+    if (messages.length <= WINDOW_MAX) return { ...line, messages };
+    return line.following ? cut(line) : { ...line, messages: messages.slice(0, WINDOW_MAX), moreAfter: true };
 }
 
 function cut(line: Timeline): Timeline {

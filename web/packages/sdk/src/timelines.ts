@@ -44,6 +44,8 @@ export class Timelines {
     private readonly wanted = new Map<RoomId, Promise<void>>();
     /** Rooms in the order in which they were last looked at. */
     private recent: RoomId[] = [];
+    /** Lays changes that are on their way over a timeline. */
+    preview = (_room: RoomId, line: Timeline): Timeline => line;
 
     constructor(
         private readonly state: State,
@@ -134,9 +136,13 @@ export class Timelines {
             const newest = () => this.loadNewest(room);
             const shown = line.loaded ? undefined : (this.wanted.get(room)?.catch(newest) ?? newest());
             shown?.catch(() => {});
-            const { permissions, members, online, head, read, gap } = await followed;
+            const { permissions, members, online, head, read, mentions, gap } = await followed;
             this.state.access.set(room, { permissions: BigInt(permissions), members, online });
-            this.state.changeRoom(room, (entry) => ({ ...withHead(entry, head), read: Math.max(entry.read, read) }));
+            this.state.changeRoom(room, (known) => {
+                const entry = head < line.applied ? { ...known, head, read } : known;
+                const counted = withHead(entry, head, entry.read < head && entry.head <= head ? mentions : undefined);
+                return { ...counted, read: Math.max(entry.read, read) };
+            });
             await shown;
             this.state.failures.set(room, null);
             const known = this.get(room);
@@ -146,6 +152,19 @@ export class Timelines {
         } catch (error) {
             this.failed(room, error);
         }
+    }
+
+    /** Brings a room that is not on screen up to `head`. */
+    catchUp(room: RoomId, head: Seq): Promise<void> {
+        this.gap(room, head);
+        return this.heal(room);
+    }
+
+    /** The server was restored from a backup: forgets all messages but those that are not sent. */
+    reset(): void {
+        this.wanted.clear();
+        this.loading.clear();
+        for (const room of this.state.timelines.keys()) this.apply(room, { type: "reset", isRestored: true });
     }
 
     private failed(room: RoomId, error: unknown): void {
@@ -264,12 +283,13 @@ export class Timelines {
     }
 
     apply(room: RoomId, action: TimelineAction): void {
-        const known = this.get(room);
+        const shown = this.get(room);
+        const known = shown.confirmed ?? shown;
         // A view may ask for a room before the server has said who this is.
         const before = known.me === null ? { ...known, me: this.state.me.get()?.id ?? null } : known;
         const after = reduceTimeline(before, action);
         if (after === before) return;
-        this.state.timelines.set(room, after);
+        this.state.timelines.set(room, this.preview(room, after));
         this.hooks.changed(room, action);
         // A room that is not on screen is brought up to date when it is opened.
         if ((after.missing || after.stale) && this.isOpen(room)) void this.heal(room);

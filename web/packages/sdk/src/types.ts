@@ -52,7 +52,6 @@ export type {
     Presence,
     ReactionSummary as Reaction,
     Registration,
-    Resumed,
     Room,
     RoomActors,
     RoomId,
@@ -69,7 +68,6 @@ export type {
     SignedIn,
     State as Health,
     Status,
-    Subscribed,
     Suggestion,
     SuggestionKind,
     Suggestions,
@@ -90,7 +88,7 @@ export type PasswordReset = server.Account & Partial<Omit<server.PasswordReset, 
 
 // ── The WebSocket ────────────────────────────────────────────────────────────────────────────────
 
-export type Hello = Extract<server.Push, { ev: "hello" }>;
+export type Hello = Extract<server.Push, { ev: "hello" }> & { restored_at?: Timestamp };
 export type Limits = Hello["limits"];
 
 /** The answer to `identify`. */
@@ -99,7 +97,14 @@ export interface Identified {
     user: User;
     communities: Community[];
     rooms: RoomState[];
+    /** Those with unread mentions. Older servers tell of none. */
+    threads?: ThreadState[];
 }
+
+export type ThreadState = RoomState & { parent?: Room["parent"] };
+export type Resumed = Omit<server.Resumed, "threads" | "markers"> &
+    Pick<Identified, "threads"> & { markers?: Record<RoomId, { read: Seq; mentions: number }> };
+export type Subscribed = Omit<server.Subscribed, "mentions"> & { mentions?: number };
 
 /** The fields of `data`, by the `type` of a room's event. */
 export type EventData = Omit<server.EventData, "room.updated" | "community.updated"> & {

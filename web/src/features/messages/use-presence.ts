@@ -1,26 +1,27 @@
 import type { TimelineMessage } from "@hubbub/sdk";
-import { useEffect, useMemo } from "react";
+import { useEffect, useRef } from "react";
 import { client } from "@/lib/client.ts";
 
 const LOOKED_AT = 60;
 const FOLLOWED_MAX = 20;
+/** In a busy room the last writers change with every message, and each change is a request. */
+const BUSY_EVERY_MS = 5_000;
 
 /** Follows whether those who wrote last are there: one request for all, and none for every row that scrolls by. */
 export function useAuthorsPresence(messages: readonly TimelineMessage[]): void {
-    const turn = messages.length >> 5;
-    // Looked at now and then, not for each message
-    const authors = useMemo(
-        () =>
-            [...new Set(messages.slice(-LOOKED_AT).map((message) => message.by))].slice(-FOLLOWED_MAX).sort().join(" "),
-        [turn],
-    );
+    const authors = messages.slice(-LOOKED_AT).map((message) => message.by);
+    const newest = [...new Set(authors.reverse())].slice(0, FOLLOWED_MAX).sort();
+    const followed = useRef({ ends: [] as (() => void)[], at: 0 }).current;
+    const stop = () => followed.ends.forEach((end) => void end());
     useEffect(() => {
-        const ends = authors
-            .split(" ")
-            .filter(Boolean)
-            .map((id) => client.people.watch(id));
-        return () => {
-            for (const end of ends) end();
+        const follow = () => {
+            stop();
+            followed.ends = newest.map((id) => client.people.watch(id));
+            followed.at = performance.now();
         };
-    }, [authors]);
+        const isBusy = followed.ends.length === FOLLOWED_MAX;
+        const timer = setTimeout(follow, isBusy ? followed.at + BUSY_EVERY_MS - performance.now() : 0);
+        return () => clearTimeout(timer);
+    }, [newest.join()]);
+    useEffect(() => stop, []);
 }

@@ -24,15 +24,16 @@ function keep(status: MyStatus): void {
 export const useMyStatus = (): MyStatus => useValue(mine);
 export const myStatus = (): MyStatus => mine.get();
 
-/** Shows the change at once, and takes it back when the server refuses it. */
+/** Shows the change at once. It is stored once the server has it, and taken back if the server cannot be told. */
 export async function setMyStatus(change: Partial<MyStatus>): Promise<void> {
     const before = mine.get();
     const next = { ...before, ...change };
-    keep(next);
+    mine.set(next);
     try {
         await client.setPresence(next.status, next.text, next.emoji);
+        save("my-status", next);
     } catch (error) {
-        keep(before);
+        mine.set(before);
         throw error;
     }
 }

@@ -1,0 +1,152 @@
+/** Reads communities and their rooms by REST: once, and again whenever something about them changed. */
+
+import type { Api } from "./api.ts";
+import type { Connection } from "./connection.ts";
+import { inLanes } from "./lanes.ts";
+import type { People } from "./people.ts";
+import { asRefusal } from "./refusal.ts";
+import { entryOfRoom, isConversation, type RoomEntry } from "./rooms.ts";
+import type { State } from "./state.ts";
+import type { Community, CommunityId, Member, Page, Room, RoomId, Subscribed } from "./types.ts";
+
+/** Other rooms followed for unread messages. A person in more rooms sees badges in the first 1,000. */
+const FOLLOWED_MAX = 1_000;
+/** Requests at a time for what nobody waits for. */
+const LANES = 3;
+
+export class DirectoryReader {
+    private readonly reading = new Map<CommunityId | null, { again: boolean; done: Promise<void> }>();
+    private readonly finding = new Map<RoomId, Promise<void>>();
+
+    constructor(
+        private readonly state: State,
+        private readonly api: Api,
+        private readonly connection: () => Connection | null,
+        private readonly isOpen: (room: RoomId) => boolean,
+        private readonly people: People,
+        private readonly forget: (id: CommunityId) => void,
+    ) {}
+
+    /** Looks up a room or thread that is not known, and adds it if the person may see it. */
+    async find(id: RoomId): Promise<void> {
+        if (!this.state.rooms.get().has(id) && !this.finding.has(id)) {
+            const over = () => void this.finding.delete(id);
+            this.finding.set(id, this.lookUp(id).then(over, over));
+        }
+        await this.finding.get(id);
+    }
+
+    private async lookUp(id: RoomId): Promise<void> {
+        const room = await this.api.call<Room>("GET", `/v1/rooms/${id}`);
+        const { community, parent } = room;
+        const isListed = community === null || this.state.communities.get().has(community);
+        if (isListed && !this.state.rooms.get().has(parent?.room ?? id)) await this.read(community);
+        if (!parent) return;
+        const known = this.state.rooms.get();
+        this.state.setRooms([...known.values(), entryOfRoom(room, known.get(id))]);
+        await this.follow([id], true);
+    }
+
+    /** Reads what a new session was not told: topics, categories and positions. */
+    readRest(): void {
+        void this.follow([...this.state.rooms.get().keys()]);
+        const rooms = [...this.state.rooms.get().values()];
+        const first = rooms.find((room) => this.isOpen(room.id))?.community ?? null;
+        // Few at a time: browsers open six connections to a node, and names and messages need some of them.
+        const places = [null, ...this.state.communities.get().keys()];
+        places.sort((one, other) => Number(other === first) - Number(one === first));
+        void inLanes(places, LANES, (id) => this.read(id));
+    }
+
+    /** A resume tells of the rooms we knew; others may have come or gone while we were away. */
+    async readAll(): Promise<void> {
+        const communities = await this.api.list<Community>("/v1/communities");
+        const mine = new Set(communities.map((community) => community.id));
+        for (const id of this.state.communities.get().keys()) if (!mine.has(id)) this.forget(id);
+        await Promise.all([...mine, null].map((id) => this.read(id)));
+    }
+
+    /** Reads a community and its rooms, or direct messages. News that comes meanwhile has them read once more. */
+    read(id: CommunityId | null): Promise<void> {
+        const running = this.reading.get(id);
+        if (running) {
+            running.again = true;
+            return running.done;
+        }
+        const read = { again: true, done: Promise.resolve() };
+        this.reading.set(id, read);
+        const run = async () => {
+            while (read.again) {
+                read.again = false;
+                await (id === null ? this.readDirect() : this.readCommunity(id));
+            }
+        };
+        read.done = run()
+            .catch((error) => {
+                // Otherwise the line went; the next connection reads it.
+                if (id !== null && ["not_found", "forbidden"].includes(asRefusal(error).code)) this.forget(id);
+            })
+            .finally(() => this.reading.delete(id));
+        return read.done;
+    }
+
+    /** Reads who is in a conversation, and calls it by their names. */
+    async readPeople(room: RoomId): Promise<void> {
+        const members = await this.api.call<Page<Member>>("GET", `/v1/rooms/${room}/members?limit=100`);
+        const me = this.state.me.get();
+        const users = members.items.map(({ user }) => user);
+        this.people.learn(users);
+        const others = users.filter((user) => user.id !== me?.id);
+        const named = others.length ? others : users;
+        const name = named.map((user) => user.display || user.name).join(", ");
+        this.state.changeRoom(room, (entry) => ({ ...entry, name, people: others.map((user) => user.id) }));
+    }
+
+    private async readCommunity(id: CommunityId): Promise<void> {
+        const path = `/v1/communities/${id}`;
+        const [community, rooms] = await Promise.all([
+            this.api.call<Community>("GET", path),
+            this.api.list<Room>(`${path}/rooms`),
+        ]);
+        this.state.communities.set(new Map(this.state.communities.get()).set(id, community));
+        this.replace(rooms, (room) => room.community === id && room.kind !== "thread");
+    }
+
+    private async readDirect(): Promise<void> {
+        const rooms = await this.api.list<Room>("/v1/dms");
+        this.replace(rooms, (room) => room.community === null && room.kind !== "thread");
+        const entries = this.state.rooms.get();
+        const unnamed = rooms.filter((room) => isConversation(room) && !entries.get(room.id)?.people.length);
+        await inLanes(unnamed, LANES, (room) => this.readPeople(room.id));
+    }
+
+    /** Puts `rooms` in the place of all that `isOfList`. */
+    private replace(rooms: readonly Room[], isOfList: (room: RoomEntry) => boolean): void {
+        const known = this.state.rooms.get();
+        const others = [...known.values()].filter((room) => !isOfList(room));
+        this.state.setRooms([...others, ...rooms.map((room) => entryOfRoom(room, known.get(room.id)))]);
+        void this.follow(
+            rooms.map((room) => room.id).filter((id) => !known.has(id)),
+            true,
+        );
+    }
+
+    /** Has unread messages of rooms told that are not on screen. */
+    async follow(rooms: readonly RoomId[], areNew = false): Promise<void> {
+        await inLanes(rooms.slice(0, FOLLOWED_MAX), LANES, async (room) => {
+            const isOpen = this.isOpen(room);
+            if (isOpen && !areNew) return;
+            const mode = isOpen ? "live" : "unread";
+            const told = await this.connection()?.request<Subscribed>("subscribe", { room, mode });
+            if (!told) return;
+            this.state.changeRoom(room, (entry) => {
+                const { head, read, mentions = entry.mentions } = told;
+                const now = { ...entry, head: Math.max(entry.head, head), mentions };
+                // REST tells neither how far the person has read nor how often they were mentioned.
+                if (areNew) return { ...now, read };
+                // Mentioned between the beginning of the session and now.
+                return head > entry.head && mentions > entry.mentions ? now : entry;
+            });
+        });
+    }
+}

@@ -1,0 +1,32 @@
+import type { RefusedChange } from "@hubbub/sdk";
+import { client } from "@/lib/client.ts";
+import { beside } from "@/lib/text/en/beside.ts";
+import { learnWords, text } from "@/lib/text/text.ts";
+import { why } from "@/lib/why.ts";
+import { toast } from "@/ui/toasts.tsx";
+
+learnWords(beside);
+
+const KEYS = {
+    react: "notSent.reaction",
+    unreact: "notSent.reaction",
+    pin: "notSent.pin",
+    unpin: "notSent.pin",
+    edit: "notSent.edit",
+    delete: "notSent.delete",
+} as const;
+
+const show = ({ change, refusal }: RefusedChange) => toast(`${text(KEYS[change.op])} ${why(refusal)}`);
+
+/** Reports changes from an earlier visit or another tab that the server has refused, once the page is in view. */
+export function showRefusedChanges(): void {
+    const { refusedChanges } = client.state;
+    const showAll = () => {
+        if (document.visibilityState !== "visible" || !refusedChanges.get().length) return;
+        refusedChanges.get().forEach(show);
+        refusedChanges.set([]);
+    };
+    refusedChanges.subscribe(showAll);
+    document.addEventListener("visibilitychange", showAll);
+    showAll();
+}

@@ -1,0 +1,92 @@
+// @vitest-environment node
+/** `public/sw.js` in a browser whose storage holds a number of files, or is broken. */
+
+import { readFileSync } from "node:fs";
+import { runInNewContext } from "node:vm";
+import { expect, test } from "vitest";
+
+const ORIGIN = "http://node";
+const SOURCE = readFileSync(new URL("../../public/sw.js", import.meta.url), "utf8");
+
+type Asked = string | { url: string };
+const pathOf = (asked: Asked) => new URL(typeof asked === "string" ? asked : asked.url, ORIGIN).pathname;
+
+function browser(filesMax: number) {
+    const server = { build: "one", isUp: true, isStorageBroken: false };
+    const builds = new Map<string, Map<string, string>>();
+    const fetch = async (asked: Asked) => {
+        if (!server.isUp) throw new TypeError("offline");
+        const path = pathOf(asked);
+        if (path !== "/") return new Response(path === "/parts.json" ? "[]" : `file ${path}`);
+        return new Response(`<script src="/assets/${server.build}.js">`, { headers: { "content-type": "text/html" } });
+    };
+    const open = (name: string) => {
+        const files = builds.get(name) ?? new Map<string, string>();
+        builds.set(name, files);
+        const put = async (asked: Asked, answer: Response) => {
+            const count = [...builds.values()].reduce((sum, build) => sum + build.size, 0);
+            if (count >= filesMax) throw new DOMException("full", "QuotaExceededError");
+            files.set(pathOf(asked), await answer.text());
+        };
+        const match = async (asked: Asked) =>
+            files.has(pathOf(asked)) ? new Response(files.get(pathOf(asked))) : undefined;
+        const addAll = (paths: string[]) => Promise.all(paths.map(async (path) => put(path, await fetch(path))));
+        return { put, match, addAll };
+    };
+    const unlessBroken = (use: (name: string) => unknown) => async (name: string) => {
+        if (server.isStorageBroken) throw new DOMException("broken", "UnknownError");
+        return use(name);
+    };
+    const caches = {
+        open: unlessBroken(open),
+        keys: unlessBroken(() => [...builds.keys()]),
+        has: unlessBroken((name) => builds.has(name)),
+        delete: unlessBroken((name) => builds.delete(name)),
+    };
+    const listeners = new Map<string, (event: object) => void>();
+    const self = { addEventListener: listeners.set.bind(listeners), skipWaiting() {} };
+    runInNewContext(SOURCE, { self, caches, fetch, URL, setTimeout() {}, location: { origin: ORIGIN }, navigator: {} });
+
+    /** Gives the text of the answer, once all work is done. Fails if any of it does. */
+    async function tell(type: string, path = "/") {
+        const work: Promise<unknown>[] = [];
+        let answer: Promise<Response> | undefined;
+        listeners.get(type)?.({
+            request: { method: "GET", mode: path === "/" ? "navigate" : "cors", url: ORIGIN + path },
+            respondWith: (given: Promise<Response>) => (answer = given),
+            waitUntil: (promise: Promise<unknown>) => work.push(promise),
+        });
+        const response = await answer;
+        await Promise.all(work);
+        return response?.text();
+    }
+    return { server, install: () => tell("install"), ask: (path: string) => tell("fetch", path) };
+}
+
+test("a part that a full storage does not take is answered all the same", async () => {
+    const { install, ask } = browser(2);
+    await install();
+    expect(await ask("/assets/later.js")).toBe("file /assets/later.js");
+});
+
+test("with room for one build, the new one takes the place of the old", async () => {
+    const { server, install, ask } = browser(2);
+    await install();
+    server.build = "two";
+    await ask("/");
+    server.isUp = false;
+    expect([await ask("/"), await ask("/assets/two.js")]).toEqual([
+        '<script src="/assets/two.js">',
+        "file /assets/two.js",
+    ]);
+});
+
+test("a broken storage fails neither the installation nor an answer", async () => {
+    const { server, install, ask } = browser(10);
+    server.isStorageBroken = true;
+    await install();
+    expect([await ask("/"), await ask("/assets/one.js")]).toEqual([
+        '<script src="/assets/one.js">',
+        "file /assets/one.js",
+    ]);
+});
