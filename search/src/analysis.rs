@@ -54,7 +54,8 @@ pub(crate) struct Token {
 pub(crate) fn tokens(text: &str) -> Vec<Token> {
     let units = units(text);
     let language = language_of(&units);
-    let mut stems = Stems::shared();
+    let (mut shared, mut own) = (Stems::shared(), Stems::default());
+    let stems = shared.as_deref_mut().unwrap_or(&mut own);
     let mut tokens = Vec::with_capacity(units.len());
     for unit in units {
         let stem = stems.of(&unit, language);

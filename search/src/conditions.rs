@@ -159,6 +159,7 @@ mod tests {
             key: (RoomId::from_raw(room), Seq(1)),
             scope: RoomId::from_raw(scope),
             conversation: RoomId::from_raw(room),
+            has_title: false,
             ts: Timestamp(ts),
             by: UserId::from_raw(by),
             attributes: Attribute::Link.bit(),

@@ -40,7 +40,9 @@ pub(crate) struct Document {
     pub(crate) scope: RoomId,
     /// The room where the conversation goes on: the thread that it began, or its own.
     pub(crate) conversation: RoomId,
-    /// When it was sent.
+    /// Whether it began a thread that still exists, and so is found by the title.
+    pub(crate) has_title: bool,
+    /// When it was sent: see [`sent_at`].
     pub(crate) ts: Timestamp,
     /// Its author.
     pub(crate) by: UserId,
@@ -90,7 +92,8 @@ impl Document {
             key: (message.room, message.seq),
             scope: place.scope,
             conversation: message.thread.as_ref().map_or(message.room, |(room, _)| *room),
-            ts: message.ts,
+            has_title: place.title.is_some(),
+            ts: sent_at(message),
             by: message.by,
             attributes: has.map(Attribute::bit).sum(),
             mentions,
@@ -105,6 +108,12 @@ impl Document {
         let words = self.tokens.iter().filter(|token| !token.stem.is_empty()).count();
         u32::try_from(words).unwrap_or(u32::MAX)
     }
+}
+
+/// The time by which a message is dated, filtered and sorted: for an imported one, the time that its archive gives.
+#[must_use]
+pub fn sent_at(message: &MessageState) -> Timestamp {
+    message.imported.as_ref().and_then(|from| Timestamp::parse(&from.ts).ok()).unwrap_or(message.ts)
 }
 
 /// The tokens of a text and of a title that says more than the text.

@@ -8,6 +8,8 @@
 //! * Index and tail together are the state of the logs up to the watermarks, whatever was read twice or late: what an event
 //!   changes is read from the store as it is now.
 //! * Nothing here holds up those who write into the logs, and a disk that is full stops the index alone.
+//! * The runtime only fetches events, a few at a time. Decoding, analysis and writing run on [`crate::background`] threads,
+//!   except while a search waits for them.
 
 mod changes;
 mod committing;
@@ -16,6 +18,7 @@ mod places;
 mod reading;
 mod rounds;
 mod shards;
+mod upkeep;
 
 pub(crate) use self::follower::Follower;
 use self::{rounds::Rounds, shards::Shards};

@@ -5,12 +5,16 @@
 
 mod columns;
 mod details;
+mod directory;
 mod excluded;
 mod lookup;
+mod pace;
 mod queries;
+mod rooms;
 mod schema;
 mod statistics;
 mod vocabulary;
+mod writer;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -18,36 +22,41 @@ use std::{
     fs::{self, DirEntry},
     io,
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use hubbub_protocol::{
     ids::{RoomId, Seq, ShardSeq},
-    shard::{ShardBits, ShardId},
+    shard::ShardId,
     time::Timestamp,
 };
 use hubbub_storage::StoredEvent;
 use serde::{Deserialize, Serialize};
-use tantivy::{
-    IndexReader, IndexSettings, IndexWriter, ReloadPolicy, Searcher,
-    directory::MmapDirectory,
-    indexer::{IndexWriterOptions, LogMergePolicy},
-    tokenizer::TokenizerManager,
-};
+use tantivy::{IndexReader, IndexSettings, ReloadPolicy, Searcher, SegmentReader, tokenizer::TokenizerManager};
 
-pub(crate) use self::lookup::{Lookup, Total};
-use self::{columns::Columns, schema::Fields};
+use self::{columns::Columns, directory::PacedDirectory, schema::Fields};
+pub(crate) use self::{
+    lookup::{Lookup, Total},
+    pace::Pace,
+    rooms::IndexedRooms,
+    writer::Writer,
+};
 use crate::{document::Key, tail::Change};
 
-/// Memory for messages on their way into the index. A commit has at most some ten thousand, about 10 MB.
-const WRITER_BYTES: usize = 50_000_000;
-/// From this share of deleted messages on, a segment is written anew without them.
-const DELETED_MAX: f32 = 0.3;
-
+/// A segment with fewer messages is the work of one commit or of a few.
+const UNMERGED_BELOW: u32 = 50_000;
 /// What an index is called while it is removed.
 const REMOVED: &str = "old";
 
 fn unless_missing(done: io::Result<()>) -> io::Result<()> {
     done.or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) })
+}
+
+/// The indexes in `folder`, of any format. The folder may be a disk of its own, with things that are none of ours.
+fn indexes_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let is_number = |name: &OsStr| name.to_str().is_some_and(|name| name.parse::<u32>().is_ok());
+    let is_ours = |entry: &DirEntry| is_number(&entry.file_name()) || entry.file_name() == REMOVED;
+    Ok(fs::read_dir(folder)?.flatten().filter(is_ours).map(|entry| entry.path()).collect())
 }
 
 /// How far a shard is in the index: its last event there, which also tells whether the log is still the same one.
@@ -79,6 +88,7 @@ pub(crate) struct Index {
     index: tantivy::Index,
     reader: IndexReader,
     fields: Fields,
+    pace: Arc<Pace>,
 }
 
 /// What a commit holds, as it can be searched.
@@ -96,6 +106,8 @@ pub(crate) struct Batch {
     pub(crate) dropped: BTreeSet<ShardId>,
     /// Messages.
     pub(crate) changes: Vec<(Key, Change)>,
+    /// Rooms of which nothing stays, not even what `changes` has.
+    pub(crate) deleted_rooms: BTreeSet<RoomId>,
     /// How far the shards are with these changes.
     pub(crate) watermarks: Watermarks,
 }
@@ -105,19 +117,21 @@ impl Segments {
     pub(crate) fn count(&self) -> u64 {
         self.searcher.num_docs()
     }
+
+    /// How many small segments wait to be merged.
+    pub(crate) fn unmerged(&self) -> usize {
+        self.searcher.segment_readers().iter().filter(|segment| segment.max_doc() < UNMERGED_BELOW).count()
+    }
 }
 
 impl Index {
     /// Opens the index in `folder`, or makes an empty one where there is none or an older one.
-    pub(crate) fn open(folder: &Path) -> tantivy::Result<Self> {
+    pub(crate) fn open(folder: &Path, pace: Arc<Pace>) -> tantivy::Result<Self> {
         let current = folder.join(schema::FORMAT.to_string());
         fs::create_dir_all(&current)?;
-        // The folder may be a disk of its own, with things that are none of ours.
-        let is_number = |name: &OsStr| name.to_str().is_some_and(|name| name.parse::<u32>().is_ok());
-        let is_ours = |entry: &DirEntry| is_number(&entry.file_name()) || entry.file_name() == REMOVED;
-        for entry in fs::read_dir(folder)?.flatten().filter(|entry| is_ours(entry) && entry.path() != current) {
-            tracing::info!(folder = %entry.path().display(), "removing a search index of another form; it is made anew");
-            fs::remove_dir_all(entry.path())?;
+        for other in indexes_in(folder)?.into_iter().filter(|index| *index != current) {
+            tracing::info!(folder = %other.display(), "removing a search index of another format; it is made anew");
+            fs::remove_dir_all(other)?;
         }
         let (schema, fields) = Fields::schema();
         // Those that come with it: fields without text ask for one, too.
@@ -125,18 +139,18 @@ impl Index {
         tokenizers.register(schema::TOKENIZER, schema::Prepared);
         let settings = IndexSettings { docstore_compress_dedicated_thread: false, ..IndexSettings::default() };
         let builder = tantivy::Index::builder().schema(schema).settings(settings).tokenizers(tokenizers);
-        let index = builder.open_or_create(MmapDirectory::open(&current)?)?;
+        let index = builder.open_or_create(PacedDirectory::open(&current, pace.clone())?)?;
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
-        Ok(Self { folder: current, index, reader, fields })
+        Ok(Self { folder: current, index, reader, fields, pace })
     }
 
     /// Removes the index in `folder`. The folder stays: a disk of its own cannot be removed.
     pub(crate) fn remove(folder: &Path) -> io::Result<()> {
         let removed = folder.join(REMOVED);
         unless_missing(fs::remove_dir_all(&removed))?;
-        // Segments may still be taken together in the background: their files must not come into what is being removed.
+        // A merge may still be running, and must not add files to what is being removed.
         unless_missing(fs::rename(folder.join(schema::FORMAT.to_string()), &removed))?;
-        unless_missing(fs::remove_dir_all(&removed))
+        unless_missing(indexes_in(folder).and_then(|indexes| indexes.iter().try_for_each(fs::remove_dir_all)))
     }
 
     /// How far the shards were at the last commit.
@@ -163,55 +177,16 @@ impl Index {
         Ok(Segments { searcher, columns, fields: self.fields })
     }
 
+    /// Whether the last commit, and the merges since, have left exactly these segments.
+    pub(crate) fn consists_of(&self, segments: &Segments) -> tantivy::Result<bool> {
+        let known: BTreeSet<_> =
+            segments.searcher.segment_readers().iter().map(SegmentReader::segment_id).collect();
+        Ok(BTreeSet::from_iter(self.index.searchable_segment_ids()?) == known)
+    }
+
     /// The size of its files, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let files = fs::read_dir(&self.folder).into_iter().flatten().flatten();
         files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum()
-    }
-
-    /// Opens it for writing; there is one writer at a time.
-    pub(crate) fn writer(&self, bits: ShardBits) -> tantivy::Result<Writer> {
-        let options = IndexWriterOptions::builder()
-            .memory_budget_per_thread(WRITER_BYTES)
-            .num_worker_threads(1)
-            .num_merge_threads(1)
-            .build();
-        let writer: IndexWriter = self.index.writer_with_options(options)?;
-        let mut merges = LogMergePolicy::default();
-        merges.set_del_docs_ratio_before_merge(DELETED_MAX);
-        writer.set_merge_policy(Box::new(merges));
-        Ok(Writer { writer, fields: self.fields, bits })
-    }
-}
-
-/// The way into the index.
-pub(crate) struct Writer {
-    writer: IndexWriter,
-    fields: Fields,
-    bits: ShardBits,
-}
-
-impl Writer {
-    /// Writes `batch` and waits until it is on disk. After an error nothing of it is in the index, and the writer is of no
-    /// more use.
-    pub(crate) fn commit(&mut self, batch: &Batch) -> tantivy::Result<()> {
-        for shard in &batch.dropped {
-            self.writer.delete_term(self.fields.shard(*shard));
-        }
-        for (key, change) in &batch.changes {
-            if change.replaces {
-                self.writer.delete_term(self.fields.key(*key));
-            }
-            if let Some(document) = &change.document {
-                self.writer.add_document(self.fields.document(document, self.bits.shard_of(key.0)))?;
-            }
-        }
-        let watermarks: Vec<_> = batch.watermarks.iter().collect();
-        let unwritten = |error: serde_json::Error| tantivy::TantivyError::InternalError(error.to_string());
-        let payload = serde_json::to_string(&watermarks).map_err(unwritten)?;
-        let mut commit = self.writer.prepare_commit()?;
-        commit.set_payload(&payload);
-        commit.commit()?;
-        Ok(())
     }
 }

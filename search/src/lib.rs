@@ -1,6 +1,7 @@
 #![doc = include_str!("../README.md")]
 
 mod analysis;
+mod background;
 mod conditions;
 mod cursor;
 mod document;
@@ -16,8 +17,9 @@ mod tail;
 
 pub use self::{
     cursor::Cursor,
+    document::sent_at,
     highlight::Highlighter,
     query::Query,
     request::{COUNTS_MAX, Correction, Counts, Found, HITS_MAX, Hit, Request, Scope, TOTAL_MAX, order},
-    searcher::{SearchError, Searcher, Settings, State, Status},
+    searcher::{SearchError, Searcher, Settings, State, Status, remove_index},
 };

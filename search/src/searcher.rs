@@ -2,8 +2,8 @@
 
 use std::{
     collections::BTreeSet,
-    fmt,
-    path::PathBuf,
+    fmt, io,
+    path::{Path, PathBuf},
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -20,7 +20,7 @@ use tokio::{sync::Semaphore, task::JoinHandle};
 use crate::{
     conditions::Conditions,
     follow::Follower,
-    index::{Lookup, Total},
+    index::{Index, Lookup, Total},
     matching::Plan,
     query::{Query, Sort},
     request::{Counts, Found, HITS_MAX, Request, Scope},
@@ -215,7 +215,7 @@ impl Searcher {
         self.0.follower.begin_anew();
     }
 
-    /// Stops following the logs, once what was read is on disk.
+    /// Stops following the logs, once the last events are on disk and small segments are purged of deleted words.
     pub async fn close(&self) {
         self.0.follower.close();
         let task = self.0.task.lock().take();
@@ -261,6 +261,14 @@ impl Inner {
         let complete = indexed_through.is_empty() && !lookup.is_late();
         Ok(Found { hits, total: total.total, counts, corrections, complete, indexed_through })
     }
+}
+
+/// Removes the index in `folder`, of whatever release. No [`Searcher`] may have it open. Blocks.
+///
+/// # Errors
+/// Those of the file system.
+pub fn remove_index(folder: &Path) -> io::Result<()> {
+    Index::remove(folder)
 }
 
 /// The answer when there is nothing to look for.

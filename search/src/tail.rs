@@ -90,6 +90,14 @@ impl Tail {
         self.count();
     }
 
+    /// After a commit that failed at an unknown point: the index may have these, so the next commit must replace them.
+    pub(crate) fn maybe_committed(&mut self, changes: &[(Key, Change)]) {
+        for (key, _) in changes {
+            self.changes.entry(*key).and_modify(|change| change.replaces = true);
+        }
+        self.count();
+    }
+
     fn count(&mut self) {
         self.replacing = self.changes.values().filter(|change| change.replaces).count();
     }

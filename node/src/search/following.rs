@@ -8,7 +8,7 @@
 use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
 
 use hubbub_protocol::{ids::NodeId, shard::ShardId};
-use hubbub_search::{Searcher, Settings};
+use hubbub_search::{Searcher, Settings, remove_index};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -21,10 +21,13 @@ use crate::datadir::make_private;
 /// How often the node looks which others there are.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
-/// Opens the index in `folder`, which may be missing, and keeps it up to date until `stopping`. Does nothing where search is
-/// off.
+/// Opens the index in `folder`, which may be missing, and keeps it up to date until `stopping`. Where search is off, it
+/// only removes an index that was left there: nobody would erase deleted words from it.
 pub async fn follow(search: Arc<SearchService>, folder: PathBuf, stopping: CancellationToken) {
     if !search.enabled {
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || remove_index(&folder)).await {
+            tracing::warn!(%error, "search is off, but its index cannot be removed: delete `search` in the data directory");
+        }
         return;
     }
     // It holds what people write. Where its rights cannot be changed it is used as it is.

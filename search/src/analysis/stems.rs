@@ -27,9 +27,10 @@ pub(super) struct Stems {
 }
 
 impl Stems {
-    /// The stems that all texts share.
-    pub(super) fn shared() -> MutexGuard<'static, Self> {
-        KNOWN.lock()
+    /// The stems that all texts share, unless another thread is using them. Nobody waits: that thread may have the lowest
+    /// priority.
+    pub(super) fn shared() -> Option<MutexGuard<'static, Self>> {
+        KNOWN.try_lock()
     }
 
     /// What `unit` is found by in a text in `language`.

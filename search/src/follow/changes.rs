@@ -3,6 +3,7 @@
 use std::{
     collections::{BTreeSet, HashMap},
     panic::{AssertUnwindSafe, catch_unwind},
+    sync::Arc,
 };
 
 use hubbub_protocol::{
@@ -11,9 +12,8 @@ use hubbub_protocol::{
     message::MessageState,
 };
 use hubbub_storage::{Store, StoreError, StoredEvent, Window};
-use tokio::task::JoinError;
 
-use super::places::Places;
+use super::Follower;
 use crate::document::{Document, Key, Place};
 
 /// Messages read at once.
@@ -86,53 +86,66 @@ impl Effects {
     }
 }
 
-/// The messages that `events` changed, and the rooms that have another name.
-pub(super) async fn changes(
-    store: &dyn Store,
-    places: &Places,
-    events: &[StoredEvent],
-) -> Result<(Vec<Changed>, Vec<RoomId>), StoreError> {
-    let mut effects = Effects::of(events);
-    let renamed = std::mem::take(&mut effects.renamed);
-    Ok((read(store, places, effects).await?, renamed))
-}
+impl Follower {
+    /// The messages that `events` changed, and the rooms that have another name.
+    pub(super) async fn changes(
+        &self,
+        events: Vec<StoredEvent>,
+    ) -> Result<(Vec<Changed>, Vec<RoomId>), StoreError> {
+        let mut effects = self.compute(move || Effects::of(&events)).await?;
+        let renamed = std::mem::take(&mut effects.renamed);
+        Ok((self.changed_by(effects).await?, renamed))
+    }
 
-/// The messages that these rooms grew out of, if they are threads: the title belongs to them.
-pub(super) async fn beginnings(
-    store: &dyn Store,
-    places: &Places,
-    rooms: &[RoomId],
-) -> Result<Vec<Changed>, StoreError> {
-    let parents = store.rooms(rooms).await?.into_iter().filter_map(|room| room.parent);
-    let touched = parents.filter(|parent| parent.seq > Seq(0)).map(|parent| (parent.room, parent.seq)).collect();
-    read(store, places, Effects { touched, ..Effects::default() }).await
-}
+    /// These messages as they are now.
+    pub(super) async fn reread(&self, touched: BTreeSet<Key>) -> Result<Vec<Changed>, StoreError> {
+        self.changed_by(Effects { touched, ..Effects::default() }).await
+    }
 
-async fn read(store: &dyn Store, places: &Places, effects: Effects) -> Result<Vec<Changed>, StoreError> {
-    let Effects { created, mut touched, purged, .. } = effects;
-    touched.retain(|key| !created.contains_key(key));
-    let mut changed: Vec<Changed> = Vec::new();
-    let mut messages: Vec<(MessageState, bool)> = created.into_values().map(|message| (message, false)).collect();
-    for (key, message) in present(store, touched).await? {
-        match message {
-            Some(message) => messages.push((message, true)),
-            None => changed.push(Changed { key, document: None, replaces: true }),
+    async fn changed_by(&self, effects: Effects) -> Result<Vec<Changed>, StoreError> {
+        let (store, Effects { created, mut touched, purged, .. }) = (&*self.store, effects);
+        touched.retain(|key| !created.contains_key(key));
+        let mut changed: Vec<Changed> = Vec::new();
+        let mut messages: Vec<(MessageState, bool)> =
+            created.into_values().map(|message| (message, false)).collect();
+        for (key, message) in present(store, touched).await? {
+            match message {
+                Some(message) => messages.push((message, true)),
+                None => changed.push(Changed { key, document: None, replaces: true }),
+            }
         }
+        for (room, from, to) in purged {
+            messages.extend(range(store, room, from, to).await?.into_iter().map(|message| (message, true)));
+        }
+        let states: Vec<&MessageState> = messages.iter().map(|(message, _)| message).collect();
+        let places = self.places.of(store, &states).await?;
+        let documents = move || -> Vec<Changed> {
+            let placed = messages.iter().zip(&places);
+            placed.map(|((message, replaces), place)| document(message, place.as_ref(), *replaces)).collect()
+        };
+        changed.extend(self.compute(documents).await?);
+        Ok(changed)
     }
-    for (room, from, to) in purged {
-        messages.extend(range(store, room, from, to).await?.into_iter().map(|message| (message, true)));
+
+    /// Runs `work` at the lowest priority. As soon as a search waits for it, it is run again at normal priority: a busy
+    /// machine may not get to the first run for a long time.
+    async fn compute<T: Send + 'static>(
+        &self,
+        work: impl Fn() -> T + Send + Sync + 'static,
+    ) -> Result<T, StoreError> {
+        let work = Arc::new(work);
+        let in_background = work.clone();
+        let done = tokio::select! {
+            biased;
+            () = self.rounds.urgent() => None,
+            done = self.analysing.run(move || in_background()) => done,
+        };
+        if let Some(done) = done {
+            return Ok(done);
+        }
+        let done = tokio::task::spawn_blocking(move || work()).await;
+        done.map_err(|panic| StoreError::Read { what: "the texts of messages", source: panic.into() })
     }
-    let states: Vec<&MessageState> = messages.iter().map(|(message, _)| message).collect();
-    let places = places.of(store, &states).await?;
-    let documents = tokio::task::spawn_blocking(move || {
-        let messages = messages.into_iter().zip(places);
-        messages
-            .map(|((message, replaces), place)| document(&message, place.as_ref(), replaces))
-            .collect::<Vec<_>>()
-    });
-    let failed = |error: JoinError| StoreError::Read { what: "the texts of messages", source: error.into() };
-    changed.extend(documents.await.map_err(failed)?);
-    Ok(changed)
 }
 
 /// The message as it is searched. One that cannot be read must not keep all others from being found.

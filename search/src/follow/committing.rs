@@ -1,4 +1,4 @@
-//! Puts the tail into the index.
+//! Holds the index and its writer. Everything here blocks, and none of it is called from the runtime.
 
 use std::{
     path::PathBuf,
@@ -12,7 +12,7 @@ use hubbub_protocol::shard::ShardBits;
 use parking_lot::Mutex;
 
 use crate::{
-    index::{Batch, Index, Segments, Watermarks, Writer},
+    index::{Batch, Index, Pace, Segments, Watermarks, Writer},
     tail::Tail,
 };
 
@@ -25,13 +25,14 @@ pub(crate) struct View {
     pub(crate) tail: Arc<Tail>,
 }
 
-/// The index as it is written. All of it blocks.
+/// The index as it is written.
 pub(super) struct Committer {
     folder: PathBuf,
     bits: ShardBits,
     open: Mutex<Option<Open>>,
     /// The size of the index on disk.
     bytes: AtomicU64,
+    pub(super) pace: Arc<Pace>,
 }
 
 struct Open {
@@ -40,8 +41,8 @@ struct Open {
 }
 
 impl Committer {
-    pub(super) const fn new(folder: PathBuf, bits: ShardBits) -> Self {
-        Self { folder, bits, open: Mutex::new(None), bytes: AtomicU64::new(0) }
+    pub(super) fn new(folder: PathBuf, bits: ShardBits) -> Self {
+        Self { folder, bits, open: Mutex::new(None), bytes: AtomicU64::new(0), pace: Arc::default() }
     }
 
     /// Opens the index, and begins a new one in place of one that cannot be opened.
@@ -60,32 +61,47 @@ impl Committer {
     }
 
     fn try_open(&self) -> tantivy::Result<(Segments, Watermarks)> {
-        let index = Index::open(&self.folder)?;
+        let index = Index::open(&self.folder, self.pace.clone())?;
         let opened = (index.segments()?, index.watermarks()?);
         self.bytes.store(index.bytes(), Ordering::Relaxed);
         *self.open.lock() = Some(Open { index, writer: None });
         Ok(opened)
     }
 
-    /// Writes `batch`; returns the index with it.
+    /// Writes `batch`; returns the index with it. After an error the index may have it all the same.
     pub(super) fn commit(&self, batch: &Batch) -> tantivy::Result<Segments> {
+        self.write(|writer, index| writer.commit(batch).and_then(|()| index.segments()))
+    }
+
+    /// Goes on purging; returns the segments if they are no longer the `current` ones.
+    pub(super) fn purge(&self, current: &Segments) -> tantivy::Result<Option<Segments>> {
+        self.write(|writer, index| {
+            writer.purge_when_due()?;
+            if index.consists_of(current)? { Ok(None) } else { index.segments().map(Some) }
+        })
+    }
+
+    fn write<T>(&self, work: impl FnOnce(&mut Writer, &Index) -> tantivy::Result<T>) -> tantivy::Result<T> {
         let mut open = self.open.lock();
         let closed = || tantivy::TantivyError::InternalError("the index is not open".into());
         let Open { index, writer } = open.as_mut().ok_or_else(closed)?;
         let mut current = match writer.take() {
             Some(writer) => writer,
-            None => index.writer(self.bits)?,
+            None => Writer::open(index, self.bits)?,
         };
-        // After an error a writer is of no more use, and the next commit opens another.
-        current.commit(batch)?;
+        // After an error a writer is of no more use, and the next call opens another.
+        let done = work(&mut current, index)?;
         *writer = Some(current);
         self.bytes.store(index.bytes(), Ordering::Relaxed);
-        index.segments()
+        Ok(done)
     }
 
-    /// Closes the index.
-    pub(super) fn close(&self) {
-        *self.open.lock() = None;
+    /// Writes `batch`, purges what is cheap to purge, and closes the index.
+    pub(super) fn finish(&self, batch: &Batch) -> tantivy::Result<()> {
+        let Some(Open { index, writer }) = self.open.lock().take() else { return Ok(()) };
+        // The threads of the old writer have the lowest priority, which cannot be raised again.
+        writer.map_or(Ok(()), Writer::close)?;
+        Writer::open(&index, self.bits)?.finish(batch)
     }
 
     /// The size of the index on disk, at the last commit.

@@ -6,56 +6,63 @@ use std::{
     path::PathBuf,
     sync::{
         Arc,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicU32, Ordering},
     },
     time::Duration,
 };
 
 use hubbub_protocol::{
-    ids::RoomId,
+    ids::{RoomId, ShardSeq},
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::{ErrorChain, Store};
+use hubbub_storage::{ErrorChain, Store, StoreError};
 use parking_lot::Mutex;
-use tokio::{task::JoinHandle, time::Instant};
+use tokio::{sync::watch, time::Instant};
 
 use super::{
     Rounds, Shards,
     committing::{Committer, View},
     places::Places,
+    upkeep::Upkeep,
 };
-use crate::index::{Batch, Segments, Watermarks};
+use crate::{
+    background::Background,
+    document::Key,
+    index::{Segments, Watermarks},
+};
 
 /// How often the logs are looked at while people search; each search has them looked at once more.
 const EVERY: Duration = Duration::from_millis(250);
 /// How long people count as searching after a search.
 const SEARCHED_WITHIN: Duration = Duration::from_secs(60);
-/// While nobody searches, logs are read and messages committed so many times less often: each time costs the same,
-/// however few messages there are.
+/// While nobody searches, logs are read this many times less often: a round costs the same however little is new.
 const READS_AT_REST: u32 = 8;
-const COMMITS_AT_REST: u32 = 30;
 /// How long a store or a disk that fails is left alone.
-const RETRY_AFTER: Duration = Duration::from_secs(5);
+pub(super) const RETRY_AFTER: Duration = Duration::from_secs(5);
 /// How often it is logged that the store fails.
 const LOGGED_EVERY: Duration = Duration::from_secs(60);
-/// How often the index is checked for damage at most, whatever searches fail.
-const CHECK_EVERY: Duration = Duration::from_secs(300);
 /// Messages that are committed at the latest.
-const COMMIT_AT: usize = 20_000;
+pub(super) const COMMIT_AT: usize = 20_000;
 /// Messages that may wait for a disk that takes none. After that the logs are read no further.
 const TAIL_MAX: usize = 2 * COMMIT_AT;
 /// Rooms with another name that may wait to be looked at.
 const RENAMED_MAX: usize = 10_000;
-/// How often it is noted how far the logs are read when no message has changed.
-const NOTE_EVERY: Duration = Duration::from_secs(60);
+/// How long a stop waits for the last events to be read and for deleted rooms to be found,
+const LAST_READ_WITHIN: Duration = Duration::from_secs(3);
+/// and for all of it. What is not committed by then is read again after the next start.
+const CLOSE_WITHIN: Duration = Duration::from_secs(8);
 
 /// Follows the logs of a node's shards.
 pub(crate) struct Follower {
     pub(super) store: Arc<dyn Store>,
     pub(super) bits: ShardBits,
-    commit_every: Duration,
-    committer: Committer,
+    pub(super) commit_every: Duration,
+    pub(super) committer: Arc<Committer>,
+    /// Decodes events and analyses texts.
+    pub(super) analysing: Background,
+    /// Runs the jobs of [`Upkeep`].
+    pub(super) writing: Background,
     pub(super) places: Places,
     /// How far the shards are read. Taken before `view` where both are needed.
     pub(crate) shards: Mutex<Shards>,
@@ -63,11 +70,18 @@ pub(crate) struct Follower {
     pub(crate) rounds: Rounds,
     anew: AtomicBool,
     /// Whether the index may be damaged.
-    suspect: AtomicBool,
-    closing: AtomicBool,
-    failure: Mutex<Option<String>>,
+    pub(super) suspect: AtomicBool,
+    closing: watch::Sender<bool>,
+    pub(super) failure: Mutex<Option<String>>,
     /// Rooms with another name. A thread's messages may be in another shard than the message that has its title.
     pub(super) renamed: Mutex<BTreeSet<RoomId>>,
+    /// Messages to read again because their thread was renamed or deleted, at most one for each thread. Each waits until
+    /// its shard is read up to the given event: if the feed brought it afterwards, it would be indexed twice.
+    pub(super) stale: Mutex<BTreeMap<Key, ShardSeq>>,
+    /// Rooms that the last sweep missed in the store, for the next commit to take out.
+    pub(super) deleted_rooms: Mutex<BTreeSet<RoomId>>,
+    /// How many rooms that sweep looked at.
+    pub(super) rooms_swept: AtomicU32,
 }
 
 impl Follower {
@@ -82,16 +96,21 @@ impl Follower {
             store,
             bits,
             commit_every,
-            committer: Committer::new(folder, bits),
+            committer: Arc::new(Committer::new(folder, bits)),
+            analysing: Background::start("search-analyse"),
+            writing: Background::start("search-write"),
             places: Places::default(),
             shards: Mutex::default(),
             view: Mutex::default(),
             rounds: Rounds::default(),
             anew: AtomicBool::new(false),
             suspect: AtomicBool::new(true),
-            closing: AtomicBool::new(false),
+            closing: watch::Sender::new(false),
             failure: Mutex::new(None),
             renamed: Mutex::default(),
+            deleted_rooms: Mutex::default(),
+            stale: Mutex::default(),
+            rooms_swept: AtomicU32::new(0),
         });
         follower.open_index(Committer::open).await;
         follower
@@ -129,7 +148,7 @@ impl Follower {
     /// A room has another name.
     pub(crate) fn renamed(&self, room: RoomId) {
         let mut renamed = self.renamed.lock();
-        // Who is so far behind that more wait reads the new names with the messages.
+        // A follower that is this far behind reads the new names along with the messages.
         if renamed.len() < RENAMED_MAX {
             renamed.insert(room);
         }
@@ -149,8 +168,11 @@ impl Follower {
 
     /// Has [`Follower::run`] end, after a last commit.
     pub(crate) fn close(&self) {
-        self.closing.store(true, Ordering::Release);
-        self.rounds.wake();
+        self.closing.send_replace(true);
+    }
+
+    pub(super) fn is_closing(&self) -> bool {
+        *self.closing.borrow()
     }
 
     async fn open_index(self: &Arc<Self>, open: fn(&Committer) -> tantivy::Result<(Segments, Watermarks)>) {
@@ -173,7 +195,7 @@ impl Follower {
     }
 
     /// Notes why nothing is indexed; says so once.
-    fn fail(&self, error: &tantivy::TantivyError) {
+    pub(super) fn fail(&self, error: &tantivy::TantivyError) {
         let text = format!("the search index cannot be written: {error}");
         let mut failure = self.failure.lock();
         if failure.is_none() {
@@ -184,17 +206,40 @@ impl Follower {
 
     /// Follows the logs until [`Follower::close`].
     pub(crate) async fn run(self: Arc<Self>) {
-        let (mut commit, mut committed_at, mut checked_at) = (None::<JoinHandle<()>>, Instant::now(), None);
-        let mut logged_at = None::<Instant>;
-        while !self.closing.load(Ordering::Acquire) {
-            if self.anew.swap(false, Ordering::AcqRel) {
-                wait(&mut commit).await;
+        let (mut upkeep, mut closing) = (Upkeep::new(self.clone()), self.closing.subscribe());
+        let closed = async { closing.wait_for(|closing| *closing).await.is_ok() };
+        // A round can be cancelled anywhere: it advances the watermarks and the tail in one step.
+        tokio::select! {
+            () = self.follow_logs(&mut upkeep) => {}
+            _ = closed => {}
+        }
+        let _urgency = self.rounds.urge();
+        self.committer.pace.hurry(true);
+        let last = async {
+            upkeep.idle().await;
+            if self.anew.load(Ordering::Acquire) {
                 self.open_index(Committer::begin_anew).await;
             }
-            let round = self.rounds.begin();
+            let _ = tokio::time::timeout(LAST_READ_WITHIN, self.read_last()).await;
+            self.finish().await;
+        };
+        if tokio::time::timeout(CLOSE_WITHIN, last).await.is_err() {
+            tracing::info!("stopped waiting for the search index; it catches up after the next start");
+        }
+    }
+
+    async fn follow_logs(self: &Arc<Self>, upkeep: &mut Upkeep) {
+        let mut logged_at = None::<Instant>;
+        loop {
+            if self.anew.load(Ordering::Acquire) {
+                upkeep.idle().await;
+                self.open_index(Committer::begin_anew).await;
+                self.anew.store(false, Ordering::Release);
+            }
+            let (round, begun) = (self.rounds.begin(), Instant::now());
             let read = self.read_logs().await;
             let mut pause = match &read {
-                Ok(false) => EVERY * self.unless_searched(READS_AT_REST),
+                Ok(false) => self.round_interval().saturating_sub(begun.elapsed()),
                 Ok(true) => Duration::ZERO,
                 Err(error) => {
                     if logged_at.is_none_or(|at| at.elapsed() >= LOGGED_EVERY) {
@@ -207,18 +252,10 @@ impl Follower {
             if read.is_ok() {
                 self.rounds.end(round);
             }
-            if commit.as_ref().is_none_or(JoinHandle::is_finished) {
-                let may_check = checked_at.is_none_or(|at: Instant| at.elapsed() >= CHECK_EVERY);
-                if may_check && self.suspect.swap(false, Ordering::AcqRel) {
-                    commit = Some(self.begin_check());
-                    checked_at = Some(Instant::now());
-                } else if self.is_due(committed_at) {
-                    commit = Some(self.begin_commit());
-                    committed_at = Instant::now();
-                }
-            }
+            upkeep.step();
             if self.is_full() {
-                wait(&mut commit).await;
+                self.committer.pace.hurry(true);
+                upkeep.idle().await;
                 // A disk that takes nothing is left alone for a while.
                 pause = if self.is_full() { pause.max(EVERY) } else { pause };
             }
@@ -226,9 +263,18 @@ impl Follower {
                 self.rounds.pause(pause).await;
             }
         }
-        wait(&mut commit).await;
-        wait(&mut Some(self.begin_commit())).await;
-        self.committer.close();
+    }
+
+    /// Takes in what has happened since the last round, deleted rooms included.
+    async fn read_last(&self) -> Result<bool, StoreError> {
+        self.read_logs().await?;
+        self.sweep().await;
+        self.read_titles().await
+    }
+
+    /// Time from the beginning of one round to the next.
+    pub(super) fn round_interval(&self) -> Duration {
+        EVERY * self.unless_searched(READS_AT_REST)
     }
 
     /// Whether so many messages wait to be committed that no more are read.
@@ -237,69 +283,7 @@ impl Follower {
     }
 
     /// So many times less often, unless people search now.
-    fn unless_searched(&self, times: u32) -> u32 {
+    pub(super) fn unless_searched(&self, times: u32) -> u32 {
         if self.rounds.were_wanted(SEARCHED_WITHIN) { 1 } else { times }
-    }
-
-    fn is_due(&self, committed_at: Instant) -> bool {
-        let (waiting, since) = (self.view.lock().tail.len(), committed_at.elapsed());
-        if self.failure.lock().is_some() {
-            return since >= RETRY_AFTER;
-        }
-        let shards = self.shards.lock();
-        let has_changed = waiting > 0 || shards.have_dropped();
-        waiting >= COMMIT_AT
-            || has_changed && since >= self.commit_every * self.unless_searched(COMMITS_AT_REST)
-            || shards.have_changed() && since >= NOTE_EVERY
-    }
-
-    /// Looks for damage, beside the next rounds; nothing is committed meanwhile.
-    fn begin_check(self: &Arc<Self>) -> JoinHandle<()> {
-        let this = self.clone();
-        tokio::task::spawn_blocking(move || {
-            if this.committer.is_damaged() {
-                this.begin_anew();
-            }
-        })
-    }
-
-    /// Commits what is read so far, beside the next rounds.
-    fn begin_commit(self: &Arc<Self>) -> JoinHandle<()> {
-        let mut shards = self.shards.lock();
-        let (dropped, watermarks) = shards.commit();
-        let batch = Batch { dropped, changes: self.view.lock().tail.changes(), watermarks };
-        drop(shards);
-        let this = self.clone();
-        tokio::task::spawn_blocking(move || this.commit(&batch))
-    }
-
-    fn commit(&self, batch: &Batch) {
-        let has_index = self.view.lock().segments.is_some();
-        if !has_index {
-            // All of it is read again then.
-            self.begin_anew();
-            return;
-        }
-        match self.committer.commit(batch) {
-            Ok(segments) => {
-                let mut shards = self.shards.lock();
-                shards.committed(true);
-                let mut view = self.view.lock();
-                view.segments = Some(Arc::new(segments));
-                Arc::make_mut(&mut view.tail).committed(&batch.changes);
-                *self.failure.lock() = None;
-            }
-            Err(error) => {
-                self.shards.lock().committed(false);
-                self.fail(&error);
-            }
-        }
-    }
-}
-
-async fn wait(commit: &mut Option<JoinHandle<()>>) {
-    if let Some(commit) = commit.take() {
-        // A panic was logged by the hook; the next commit tries again.
-        let _ = commit.await;
     }
 }

@@ -1,49 +1,94 @@
 //! How the logs are read: what is new in them, and what that changes in messages.
+//!
+//! A round reads in small steps and spreads them over the time until the next round, so that the runtime and the store see
+//! a trickle instead of a burst. The longer the backlog, the shorter the rests; there are none while a search waits.
 
-use std::sync::Arc;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 use futures_util::future::try_join_all;
 use hubbub_protocol::{
-    ids::{RoomId, ShardSeq},
+    ids::{RoomId, Seq, ShardSeq},
     shard::ShardId,
 };
 use hubbub_storage::StoreError;
 
-use super::{
-    Shards,
-    changes::{Changed, beginnings, changes},
-    follower::Follower,
-};
-use crate::index::Watermark;
+use super::{Shards, changes::Changed, follower::Follower};
+use crate::{document::Key, index::Watermark};
 
-/// Events of a shard that are read at once.
-const FEED_MAX: usize = 1_000;
-/// Shards that are read side by side.
+/// Events that are read in one step, and messages that are read again: about a millisecond of the runtime.
+const STEP_MAX: usize = 250;
+/// Shards of one step. They are read side by side while a search waits,
 const FEEDS_MAX: usize = 16;
-/// Two shards that have more new events together are read one after the other.
-const FEW: u64 = 200;
+/// and otherwise this many at a time, which leaves connections of the store to others.
+const FEEDS_AT_REST: usize = 2;
 /// Events that are read in one round, so that a search waits for none of a long log.
 const ROUND_MAX: usize = 5_000;
+/// The longest rest for each event that was read.
+const REST_PER_EVENT_MAX: Duration = Duration::from_micros(250);
+/// A shorter rest is skipped: timers are no finer.
+const REST_MIN: Duration = Duration::from_millis(1);
+
+/// Groups shards, given with the number of their new events, so that a group has at most [`STEP_MAX`] events or is one shard.
+fn steps(behind: &[(u64, ShardId)]) -> Vec<Vec<ShardId>> {
+    let (mut steps, mut events) = (Vec::<Vec<ShardId>>::new(), 0);
+    for (new, shard) in behind {
+        events += new;
+        match steps.last_mut() {
+            Some(step) if events <= STEP_MAX as u64 && step.len() < FEEDS_MAX => step.push(*shard),
+            _ => {
+                steps.push(vec![*shard]);
+                events = *new;
+            }
+        }
+    }
+    steps
+}
+
+/// The rest after each event that spreads `backlog` events over three quarters of `interval`.
+fn rest_per_event(interval: Duration, backlog: u64) -> Duration {
+    (interval * 3 / 4 / u32::try_from(backlog.max(1)).unwrap_or(u32::MAX)).min(REST_PER_EVENT_MAX)
+}
 
 impl Follower {
     /// Reads what is new; returns whether there is more.
     pub(super) async fn read_logs(&self) -> Result<bool, StoreError> {
         let has_more = self.read_feeds().await?;
-        // A message that is yet to be read is read with its title.
-        if !has_more {
-            let renamed = std::mem::take(&mut *self.renamed.lock());
-            if !renamed.is_empty() {
-                let rooms: Vec<RoomId> = renamed.iter().copied().collect();
-                match beginnings(&*self.store, &self.places, &rooms).await {
-                    Ok(changes) => self.put(&self.shards.lock(), changes),
-                    Err(error) => {
-                        self.renamed.lock().extend(renamed);
-                        return Err(error);
-                    }
-                }
-            }
+        Ok(self.read_titles().await? || has_more)
+    }
+
+    /// Reads the messages again whose threads were renamed or deleted; returns whether there are more.
+    pub(super) async fn read_titles(&self) -> Result<bool, StoreError> {
+        let renamed = Vec::from_iter(std::mem::take(&mut *self.renamed.lock()));
+        if !renamed.is_empty() {
+            let begun = self.beginnings(&renamed).await.inspect_err(|_| self.renamed.lock().extend(&renamed))?;
+            self.stale.lock().extend(begun);
         }
-        Ok(has_more)
+        let keys: BTreeSet<Key> = {
+            let (shards, stale) = (self.shards.lock(), self.stale.lock());
+            let ready = stale.iter().filter(|(key, head)| shards.has_read(self.bits.shard_of(key.0), **head));
+            ready.map(|(key, _)| *key).take(STEP_MAX).collect()
+        };
+        if keys.is_empty() || self.is_full() {
+            return Ok(false);
+        }
+        let changes = self.reread(keys.clone()).await?;
+        self.put(&self.shards.lock(), changes);
+        self.stale.lock().retain(|key, _| !keys.contains(key));
+        Ok(keys.len() == STEP_MAX)
+    }
+
+    /// The messages that began these rooms, if they are threads, each with the present head of its shard.
+    async fn beginnings(&self, rooms: &[RoomId]) -> Result<Vec<(Key, ShardSeq)>, StoreError> {
+        let parents = self.store.rooms(rooms).await?.into_iter().filter_map(|room| room.parent);
+        let keys: Vec<Key> = parents.filter(|at| at.seq > Seq(0)).map(|at| (at.room, at.seq)).collect();
+        let shards: BTreeSet<ShardId> = keys.iter().map(|key| self.bits.shard_of(key.0)).collect();
+        let fences = self.store.fences(&Vec::from_iter(shards.iter().copied())).await?;
+        let heads: BTreeMap<ShardId, ShardSeq> = shards.into_iter().zip(fences.iter().map(|it| it.1)).collect();
+        Ok(keys.into_iter().filter_map(|key| Some((key, *heads.get(&self.bits.shard_of(key.0))?))).collect())
     }
 
     async fn read_feeds(&self) -> Result<bool, StoreError> {
@@ -59,20 +104,25 @@ impl Follower {
             self.read_again(shard);
         }
         let behind = self.shards.lock().behind();
-        let (mut left, mut has_more) = (ROUND_MAX, false);
-        // Those with few events are read together, and the others one by one.
-        for shards in behind.chunk_by(|one, other| one.0 + other.0 <= FEW) {
-            for shards in shards.chunks(FEEDS_MAX) {
+        let rest = rest_per_event(self.round_interval(), behind.iter().map(|(events, _)| events).sum());
+        let mut left = ROUND_MAX;
+        for shards in steps(&behind) {
+            loop {
                 if left == 0 || self.is_full() {
                     return Ok(true);
                 }
-                let ids = shards.iter().map(|(_, id)| *id);
-                let (read, is_all) = self.read_shards(ids).await?;
-                has_more |= !is_all;
-                left = left.saturating_sub(read);
+                let (read, is_all) = self.read_shards(&shards).await?;
+                left = left.saturating_sub(read.max(1));
+                let rest = rest * u32::try_from(read).unwrap_or(0);
+                if rest >= REST_MIN {
+                    let _ = tokio::time::timeout(rest, self.rounds.urgent()).await;
+                }
+                if is_all {
+                    break;
+                }
             }
         }
-        Ok(has_more)
+        Ok(false)
     }
 
     /// Forgets a shard whose log is another one than was read: it was restored from a backup.
@@ -84,17 +134,20 @@ impl Follower {
     }
 
     /// Reads the next events of some shards; returns how many, and whether there are no more.
-    async fn read_shards(&self, ids: impl Iterator<Item = ShardId>) -> Result<(usize, bool), StoreError> {
+    async fn read_shards(&self, ids: &[ShardId]) -> Result<(usize, bool), StoreError> {
         let reads: Vec<(ShardId, Option<Watermark>)> = {
             let shards = self.shards.lock();
-            ids.filter_map(|id| Some((id, shards.read(id)?))).collect()
+            ids.iter().filter_map(|id| Some((*id, shards.read(*id)?))).collect()
         };
-        let feeds = reads.iter().map(|(id, read)| {
-            // The last event is read once more, to see that it is still the same log.
-            let after = read.map_or(ShardSeq(0), |read| ShardSeq(read.shard_seq.0.saturating_sub(1)));
-            self.store.feed(*id, after, FEED_MAX)
-        });
-        let feeds = try_join_all(feeds).await?;
+        let mut feeds = Vec::with_capacity(reads.len());
+        for some in reads.chunks(if self.rounds.is_urgent() { FEEDS_MAX } else { FEEDS_AT_REST }) {
+            let some = some.iter().map(|(id, read)| {
+                // The last event is read once more, to see that it is still the same log.
+                let after = read.map_or(ShardSeq(0), |read| ShardSeq(read.shard_seq.0.saturating_sub(1)));
+                self.store.feed(*id, after, STEP_MAX)
+            });
+            feeds.extend(try_join_all(some).await?);
+        }
         let (mut count, mut is_all, mut new, mut ends) = (0, true, Vec::new(), Vec::new());
         for ((id, read), mut events) in reads.into_iter().zip(feeds) {
             let is_same = read.is_none_or(|read| {
@@ -108,7 +161,7 @@ impl Follower {
             }
             self.shards.lock().checked(id);
             count += events.len();
-            is_all &= events.len() < FEED_MAX;
+            is_all &= events.len() < STEP_MAX;
             if let Some(last) = events.last().filter(|_| events.len() > usize::from(read.is_some())) {
                 ends.push((id, read, Watermark::of(last)));
                 new.extend(events.drain(usize::from(read.is_some())..));
@@ -117,7 +170,7 @@ impl Follower {
         if new.is_empty() {
             return Ok((count, is_all));
         }
-        let (mut changes, renamed) = changes(&*self.store, &self.places, &new).await?;
+        let (mut changes, renamed) = self.changes(new).await?;
         renamed.into_iter().for_each(|room| self.renamed(room));
         let mut shards = self.shards.lock();
         for (id, read, end) in ends {
@@ -142,5 +195,27 @@ impl Follower {
                 tail.put(change.key, change.document, change.replaces || shards.has_dropped(shard));
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_has_few_events_or_one_shard() {
+        let behind: Vec<(u64, ShardId)> = [1, 100, 140, 200, 9_000].into_iter().zip((0..).map(ShardId)).collect();
+        assert_eq!(steps(&behind).iter().map(Vec::len).collect::<Vec<_>>(), [3, 1, 1]);
+        let quiet: Vec<(u64, ShardId)> = (0..20).map(|shard| (1, ShardId(shard))).collect();
+        assert_eq!(steps(&quiet).iter().map(Vec::len).collect::<Vec<_>>(), [FEEDS_MAX, 4]);
+    }
+
+    #[test]
+    fn rests_never_add_up_to_the_time_until_the_next_round() {
+        let interval = Duration::from_secs(2);
+        for backlog in [0, 1, 8_000, 100_000, 20_000_000] {
+            assert!(rest_per_event(interval, backlog.into()) * backlog < interval, "{backlog}");
+        }
+        assert!(rest_per_event(interval, 8_000) * 8_000 > interval / 2, "a busy node reads evenly");
     }
 }

@@ -17,8 +17,19 @@ pub(crate) struct Rounds {
     begun: AtomicU64,
     done: watch::Sender<u64>,
     wake: Notify,
+    /// How many wait for a round. Reading takes no rests for as long as anybody does.
+    waiting: watch::Sender<usize>,
     /// When somebody waited for a round last.
     wanted_at: Mutex<Option<Instant>>,
+}
+
+/// Makes reading urgent until it is dropped.
+pub(super) struct Urgency<'a>(&'a Rounds);
+
+impl Drop for Urgency<'_> {
+    fn drop(&mut self) {
+        self.0.waiting.send_modify(|waiting| *waiting -= 1);
+    }
 }
 
 impl Default for Rounds {
@@ -27,6 +38,7 @@ impl Default for Rounds {
             begun: AtomicU64::new(0),
             done: watch::Sender::new(0),
             wake: Notify::new(),
+            waiting: watch::Sender::new(0),
             wanted_at: Mutex::default(),
         }
     }
@@ -53,6 +65,23 @@ impl Rounds {
         let _ = tokio::time::timeout(at_most, self.wake.notified()).await;
     }
 
+    /// Has the logs read at full speed and normal priority.
+    pub(super) fn urge(&self) -> Urgency<'_> {
+        self.waiting.send_modify(|waiting| *waiting += 1);
+        Urgency(self)
+    }
+
+    /// Whether anybody waits for the logs to be read.
+    pub(super) fn is_urgent(&self) -> bool {
+        *self.waiting.borrow() > 0
+    }
+
+    /// Returns as soon as anybody does.
+    pub(super) async fn urgent(&self) {
+        // The sender is a field of `self`, so it cannot go away.
+        let _ = self.waiting.subscribe().wait_for(|waiting| *waiting > 0).await;
+    }
+
     /// Whether anybody waited for a round within this time.
     pub(super) fn were_wanted(&self, within: Duration) -> bool {
         self.wanted_at.lock().is_some_and(|at| at.elapsed() < within)
@@ -63,6 +92,7 @@ impl Rounds {
         let wanted = self.begun.load(Ordering::SeqCst) + 1;
         let mut done = self.done.subscribe();
         *self.wanted_at.lock() = Some(Instant::now());
+        let _urgency = self.urge();
         self.wake();
         let wait = done.wait_for(|done| *done >= wanted);
         tokio::time::timeout(at_most, wait).await.is_ok_and(|done| done.is_ok())

@@ -128,6 +128,11 @@ impl Shards {
         self.followed.get(&id).map(|shard| shard.read)
     }
 
+    /// Whether nothing of `id` up to `head` is still to be read.
+    pub(super) fn has_read(&self, id: ShardId, head: ShardSeq) -> bool {
+        self.followed.get(&id).is_none_or(|shard| shard.read_to() >= head)
+    }
+
     /// Notes that the log of `id` is the one that was indexed.
     pub(super) fn checked(&mut self, id: ShardId) {
         if let Some(shard) = self.followed.get_mut(&id) {

@@ -1,6 +1,6 @@
 //! What the index holds of a message, field by field. The text itself is not among it: it is read from the log.
 
-use hubbub_protocol::shard::ShardId;
+use hubbub_protocol::{ids::RoomId, shard::ShardId};
 use tantivy::{
     TantivyDocument, Term,
     schema::{BytesOptions, Field, IndexRecordOption, NumericOptions, Schema, TextFieldIndexing, TextOptions},
@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// Counts the forms that the index has had. An index of another form is made anew.
-pub(super) const FORMAT: u32 = 2;
+pub(super) const FORMAT: u32 = 3;
 /// The name under which [`Prepared`] is known to the index.
 pub(super) const TOKENIZER: &str = "prepared";
 
@@ -36,6 +36,8 @@ pub(crate) struct Fields {
     pub(super) room: Field,
     pub(super) scope: Field,
     pub(super) by: Field,
+    /// The thread whose title is among the words: for taking that out when the thread is deleted.
+    pub(super) titled: Field,
     conversation: Field,
     seq: Field,
     ts: Field,
@@ -62,6 +64,7 @@ impl Fields {
             room: schema.add_u64_field("room", found().set_fast()),
             scope: schema.add_u64_field("scope", found().set_fast()),
             by: schema.add_u64_field("by", found().set_fast()),
+            titled: schema.add_u64_field("titled", found()),
             conversation: schema.add_u64_field("conversation", read()),
             seq: schema.add_u64_field("seq", read()),
             ts: schema.add_i64_field("ts", read()),
@@ -84,6 +87,11 @@ impl Fields {
         Term::from_field_u64(self.shard, u64::from(shard.0))
     }
 
+    /// What finds all messages of `room` and of its threads.
+    pub(super) fn of_room(&self, room: RoomId) -> [Term; 2] {
+        [self.room, self.scope].map(|field| Term::from_field_u64(field, room.raw()))
+    }
+
     /// The form in which `document` is added.
     pub(super) fn document(&self, document: &Document, shard: ShardId) -> TantivyDocument {
         let (words, stems) = prepared(&document.tokens);
@@ -99,6 +107,9 @@ impl Fields {
         added.add_u64(self.seq, document.key.1.0);
         added.add_i64(self.ts, document.ts.0);
         added.add_u64(self.attributes, document.attributes);
+        if document.has_title {
+            added.add_u64(self.titled, document.conversation.raw());
+        }
         for whom in &document.mentions {
             added.add_u64(self.mentions, *whom);
         }

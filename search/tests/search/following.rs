@@ -1,6 +1,6 @@
 //! What happens to messages, shards and the index itself.
 
-use std::{fs, time::Duration};
+use std::fs;
 
 use hubbub_protocol::{
     emoji::Emoji,
@@ -13,24 +13,14 @@ use hubbub_protocol::{
 };
 use hubbub_search::{
     Cursor, Highlighter, Request, Searcher,
-    query::{Names, Query, Sort, Zone, parse},
+    query::{Query, Sort},
 };
 use tempfile::TempDir;
 
-use crate::talk::{BITS, Talk, find, indexed, said};
+use crate::talk::{BITS, INDEX, NEVER, SOON, Talk, find, indexed, query, said};
 
 const ANA: UserId = UserId::from_raw(1);
 const BOB: UserId = UserId::from_raw(2);
-/// Long enough for nothing to be committed.
-const NEVER: Duration = Duration::from_secs(3_600);
-/// Short enough for everything to be.
-const SOON: Duration = Duration::from_millis(5);
-
-fn query(text: &str) -> Query {
-    let parsed = parse(text, &Zone::utc(Timestamp(1_720_600_000_000))).expect("a search");
-    let names = Names { me: Some(ANA), people: [("bob".to_owned(), vec![BOB])].into(), ..Names::default() };
-    parsed.resolve(&names).expect("known names")
-}
 
 async fn seqs(searcher: &Searcher, text: &str, room: RoomId) -> Vec<u64> {
     let request = Request::new(query(text), [room].into_iter().collect(), 100);
@@ -117,7 +107,7 @@ async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_da
         talk.happen(room, ANA, said(&format!("wave {number}"), None)).await;
     }
     // As on a disk of its own, and from a release before.
-    let [foreign, older] = ["lost+found", "1"].map(|name| folder.path().join(name));
+    let [foreign, older] = ["lost+found", "2"].map(|name| folder.path().join(name));
     [&foreign, &older].into_iter().for_each(|folder| fs::create_dir(folder).expect("a folder"));
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "wave", room).await.len(), 50);
@@ -126,10 +116,10 @@ async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_da
     talk.happen(room, ANA, said("wave goodbye", None)).await;
     let damages: [fn(&std::path::Path); 4] = [
         |_| {},
-        |folder| fs::remove_dir_all(folder.join("2")).expect("there was an index"),
-        |folder| fs::write(folder.join("2/meta.json"), "no index").expect("there was an index"),
+        |folder| fs::remove_dir_all(folder.join(INDEX)).expect("there was an index"),
+        |folder| fs::write(folder.join(INDEX).join("meta.json"), "no index").expect("there was an index"),
         |folder| {
-            for file in fs::read_dir(folder.join("2")).expect("there was an index").flatten() {
+            for file in fs::read_dir(folder.join(INDEX)).expect("there was an index").flatten() {
                 if file.path().extension().is_some_and(|extension| extension == "term" || extension == "idx") {
                     // A new file: the old one may still be mapped into memory.
                     fs::remove_file(file.path()).expect("a file of the index");

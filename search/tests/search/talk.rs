@@ -15,13 +15,22 @@ use hubbub_protocol::{
     text::Mentions,
     time::Timestamp,
 };
-use hubbub_search::{Found, Request, Searcher, Settings, State};
+use hubbub_search::{
+    Found, Request, Searcher, Settings, State,
+    query::{Names, Query, Zone, parse},
+};
 use hubbub_storage::{
     AppendBatch, AppendOutcome, Effect, LogStore, MemStore, MetaStore, NewEvent, ShardAppend, facts::Room,
 };
 
 /// How many shards there are.
 pub(crate) const BITS: ShardBits = ShardBits::new(2);
+/// The folder of the index, named after its format.
+pub(crate) const INDEX: &str = "3";
+/// Long enough for nothing to be committed.
+pub(crate) const NEVER: Duration = Duration::from_secs(3_600);
+/// Short enough for everything to be.
+pub(crate) const SOON: Duration = Duration::from_millis(5);
 /// When everything begins.
 const DAWN: i64 = 1_720_000_000_000;
 
@@ -40,6 +49,13 @@ pub(crate) type Happening = (RoomId, UserId, Option<Timestamp>, EventBody);
 pub(crate) fn said(text: &str, reply_to: Option<Seq>) -> EventBody {
     let (text, mentions) = (text.to_owned(), Mentions::of(text));
     EventBody::MessageCreated(Box::new(MessageContent { text, mentions, reply_to, ..MessageContent::default() }))
+}
+
+/// What user 1 searches for, to whom user 2 is `bob`.
+pub(crate) fn query(text: &str) -> Query {
+    let parsed = parse(text, &Zone::utc(Timestamp(1_720_600_000_000))).expect("a search");
+    let people = [("bob".to_owned(), vec![UserId::from_raw(2)])].into();
+    parsed.resolve(&Names { me: Some(UserId::from_raw(1)), people, ..Names::default() }).expect("known names")
 }
 
 impl Talk {

@@ -167,11 +167,12 @@ impl LogStore for SqliteStore {
     async fn fences(&self, shards: &[ShardId]) -> Result<Vec<(Epoch, ShardSeq)>, StoreError> {
         let failed = read_failed("fences");
         let mut connection = self.reader().await.map_err(&failed)?;
-        let mut fences = Vec::with_capacity(shards.len());
-        for shard in shards {
-            fences.push(fence(&mut connection, *shard).await.map_err(&failed)?);
-        }
-        Ok(fences)
+        // One statement: the search asks for all shards several times a second.
+        let wanted = format!("{:?}", shards.iter().map(|shard| shard.0).collect::<Vec<_>>());
+        let sql = "SELECT coalesce(f.epoch, 0), coalesce(f.head, 0) FROM json_each(?) AS wanted \
+                   LEFT JOIN shard_fence AS f ON f.shard_id = wanted.value ORDER BY wanted.key";
+        let rows = sqlx::query(sql).bind(wanted).fetch_all(&mut *connection).await.map_err(&failed)?;
+        Ok(rows.iter().map(|row| (Epoch::from_sql(row.get(0)), ShardSeq::from_sql(row.get(1)))).collect())
     }
 
     async fn check_writes(&self) -> Result<(), StoreError> {

@@ -1,5 +1,7 @@
 //! Search as people and operators meet it: over both interfaces, from the terminal, and after the index was lost.
 
+mod erasing;
+
 use std::{fs, process::Command, time::Duration};
 
 use hubbub_protocol::rest::SearchQuestion;
