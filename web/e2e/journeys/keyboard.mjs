@@ -84,8 +84,6 @@ export default async function keyboard({ open, community: { rooms } }) {
 
     await toLast("Behind the door.");
     await press("t");
-    await page.getByRole("complementary").getByRole("textbox").waitFor();
-    await press("F6", "F6");
     await isIn("[data-region=pane] [data-composer]");
     await type("Which door?", "Enter");
     await page.getByRole("complementary").getByText("Which door?").waitFor();

@@ -8,23 +8,30 @@ import { levelOf } from "@/lib/notification-levels.ts";
 import { preferences } from "@/lib/preferences.ts";
 import { routes } from "@/lib/routes.ts";
 import { load, save } from "@/lib/storage.ts";
-import { text } from "@/lib/text/text.ts";
+import { messageTools } from "@/lib/text/en/message-tools.ts";
+import { learnWords, text } from "@/lib/text/text.ts";
+import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { myStatus } from "@/parts/person/my-status.ts";
 import { allowNotifications } from "@/parts/room/allow-notifications.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { toast } from "@/ui/toasts.tsx";
-import { excerpt } from "./excerpt.ts";
+
+learnWords(messageTools);
 
 type Reason = NotifyReason | "news";
 
-/** So long it takes to hear that the person reads the room elsewhere. */
+/** How long it may take to hear that the person reads the room elsewhere. */
 const READ_MS_MAX = 500;
+/** Characters shown of a message, and of a thread's title. */
+const BODY_MAX = 140;
+const TITLE_MAX = 40;
 
 export function useNotifications(): void {
     useEffect(() => {
         const ends = [
             client.on("notify", ({ room, seq, reason }) => void tell(room, seq, reason)),
             client.on("push", onPush),
+            client.on("restored", () => told.clear()),
         ];
         return () => ends.forEach((end) => void end());
     }, []);
@@ -41,44 +48,68 @@ function onPush(push: Push): void {
 
 /** Told already: a mention in a room of which everything is told comes twice. */
 const told = new Set<string>();
+/** The oldest are forgotten; the two reports of a message come moments apart. */
+const TOLD_MAX = 500;
 
 const isLookedAt = () => document.visibilityState === "visible" && document.hasFocus();
 const isOpen = (room: RoomId) => location.pathname.split("/").includes(room);
+const entryOf = (room: RoomId | undefined) => client.state.rooms.get().get(room ?? "");
 
 async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     const key = `${id} ${seq}`;
     const isSilent = levelOf(id) === "none" || myStatus().status === "dnd" || (isLookedAt() && isOpen(id));
     if (isSilent || told.has(key)) return;
     told.add(key);
-    const room = client.state.rooms.get().get(id);
-    const message = await readMessage(client.api, id, seq).catch(() => null);
+    for (const old of told) if (told.size > TOLD_MAX) told.delete(old);
+    // A thread, or a room that was joined a moment ago, may not be known yet.
+    const [room, message] = await Promise.all([
+        client.findRoom(id).catch(() => undefined),
+        readMessage(client.api, id, seq).catch(() => null),
+    ]);
+    const parent = room?.parent?.room;
+    if (message?.imported || message?.deleted || (parent && levelOf(parent) === "none")) return;
     if (reason === "news" && message?.by === client.state.me.get()?.id) return;
-    if (message) client.people.need(message.by);
+    await learnNames(message ? [message.by, ...message.mentions.users] : []);
     // In another tab, or on another device.
     if (!isLookedAt()) await new Promise((resolve) => setTimeout(resolve, READ_MS_MAX));
-    if ((client.state.rooms.get().get(id)?.read ?? 0) >= seq) return;
-    const title = titleOf(room, message ? await nameOf(message.by) : null, reason);
-    const path = reason === "news" ? routes.room(id) : routes.message(id, seq);
-    if (!isLookedAt() && preferences().notify && show(key, title, excerpt(message?.text ?? "", nameNow), path)) return;
+    // An edit can add a mention to a message that was read long ago.
+    const isRead = (entryOf(id)?.read ?? 0) >= seq && !(message?.edited_at && entryOf(id)?.mentions);
+    if (isRead) return;
+    const title = titleOf(placeOf(room), nameNow(message?.by ?? ""), reason);
+    const path = pathOf(id, parent, reason === "news" ? null : seq);
+    const body = excerptOf(message?.text ?? "", BODY_MAX);
+    if (!isLookedAt() && preferences().notify && show(key, title, body, path)) return;
     toast(title, { label: text("notify.show"), run: () => navigate(path) });
     offerOnce();
 }
 
-function titleOf(room: RoomEntry | undefined, by: string | null, reason: Reason): string {
-    const name = by ?? text("common.someone");
+function pathOf(room: RoomId, parent: RoomId | undefined, seq: Seq | null): string {
+    if (parent) return routes.thread(parent, room, seq);
+    return seq === null ? routes.room(room) : routes.message(room, seq);
+}
+
+function placeOf(room: RoomEntry | undefined): string {
+    if (!room) return text("messages.someRoom");
+    if (room.kind !== "thread") return nameOfRoom(room);
+    const parent = nameOfRoom(entryOf(room.parent?.room));
+    const title = excerptOf(room.name, TITLE_MAX);
+    return parent ? text("messages.inThread", { room: parent, title }) : title;
+}
+
+function titleOf(room: string, name: string, reason: Reason): string {
     if (reason === "dm") return text("notify.dm", { name });
-    if (reason === "news") return text("notify.news", { room: nameOfRoom(room) });
-    return text(reason === "reply" ? "notify.reply" : "notify.mention", { name, room: nameOfRoom(room) });
+    if (reason === "news") return text("notify.news", { room });
+    return text(reason === "reply" ? "notify.reply" : "notify.mention", { name, room });
 }
 
 const nameNow = (user: string): string => client.state.users.get(user)?.display ?? text("common.someone");
 
-/** Somebody's name, looked up for a moment when it is not known. */
-async function nameOf(user: string): Promise<string> {
-    for (let tries = 0; tries < 10 && !client.state.users.get(user); tries++) {
+/** Waits up to a second for the names that are not known. */
+async function learnNames(users: readonly string[]): Promise<void> {
+    for (const user of users) client.people.need(user);
+    for (let tries = 0; tries < 10 && users.some((user) => !client.state.users.get(user)); tries++) {
         await new Promise((resolve) => setTimeout(resolve, 100));
     }
-    return nameNow(user);
 }
 
 /** One notification for a message, however many tabs are open. */

@@ -1,8 +1,8 @@
 /** One room: its header, messages, field to write in, and a pane beside them. */
 
-import { type RoomEntry, type RoomId, readRoom, type Seq } from "@hubbub/sdk";
-import { lazy, useEffect, useRef, useSyncExternalStore } from "react";
-import { Link, useLocation } from "wouter";
+import type { RoomEntry, RoomId, Seq } from "@hubbub/sdk";
+import { lazy, useEffect, useLayoutEffect, useRef, useState, useSyncExternalStore } from "react";
+import { navigate } from "wouter/use-browser-location";
 import { MessageList } from "@/features/messages/message-list.tsx";
 import { TypingLine } from "@/features/messages/typing-line.tsx";
 import { RoomHeader } from "@/features/rooms/room-header.tsx";
@@ -14,14 +14,16 @@ import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { seqOf } from "@/lib/seq-of.ts";
 import { roomIsReadable } from "@/lib/soon.ts";
-import { text } from "@/lib/text/text.ts";
+import { dropStandIn, standIn } from "@/lib/stand-in.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
+import { awaitThreadField } from "@/parts/composer/thread-field.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Part } from "@/ui/part.tsx";
-import { Empty, Failed } from "@/ui/states.tsx";
+import { Failed } from "@/ui/states.tsx";
 import css from "./room-page.module.css";
 
 const SidePane = lazy(() => import("./side-pane.tsx"));
+const NoRoom = lazy(() => import("@/features/rooms/no-room.tsx"));
 const FirstSteps = lazy(() => import("@/features/rooms/first-steps.tsx"));
 
 interface RoomPageProps {
@@ -39,10 +41,15 @@ export function RoomPage({ room, path }: RoomPageProps) {
     const entry = useRoomFacts(room);
     const community = useCommunities().get(entry?.community ?? "");
     usePageTitle([nameOfRoom(entry), community?.name].filter(Boolean).join(" · "));
-    useThreadBesideItsRoom(room, entry?.kind === "thread", seqOf(first));
+    useThreadBesideItsRoom(room, entry, seqOf(first));
+    useLayoutEffect(() => dropStandIn, []);
     const failure = useValue(client.state.failures.of(room));
-    const isGone = useIsGone(entry) || GONE.has(failure?.code ?? "");
+    const wasThere = useIsGone(entry);
+    const isGone = wasThere || GONE.has(failure?.code ?? "");
     const { paneWidth } = usePreferences();
+    // After a restore of the server, seqs name other messages: the lists begin anew.
+    const [restores, setRestores] = useState(0);
+    useEffect(() => client.on("restored", () => setRestores((count) => count + 1)), []);
     const isNew = useIsNew(room);
     const hasMessages = !isGone && !failure && !(isNew && community);
     useEffect(() => {
@@ -51,32 +58,36 @@ export function RoomPage({ room, path }: RoomPageProps) {
     const pane = first && seqOf(first) === null ? first : undefined;
     // The results of a search stay while one of them is shown.
     const seq = seqOf(pane === "search" ? second : first);
+    if (isGone) {
+        return (
+            <Part>
+                <NoRoom room={room} wasThere={wasThere} />
+            </Part>
+        );
+    }
     return (
         <div
             className={css.page}
             data-pane={pane ? "open" : undefined}
             style={{ "--pane-width": `${paneWidth}px` } as object}
         >
+            {pane === "thread" && second && <ThreadTakesCaret thread={second} />}
             <main className={css.room}>
                 <RoomHeader room={room} pane={pane} />
                 <div className={css.messages} data-region="messages">
-                    {isGone ? (
-                        <Empty title={text("shell.noRoom")}>
-                            <Link href={routes.home}>{text("shell.goHome")}</Link>
-                        </Empty>
-                    ) : failure ? (
+                    {failure ? (
                         <Failed refusal={failure} onRetry={() => void client.timelines.enter(room)} />
                     ) : isNew && community ? (
                         <Part>
                             <FirstSteps community={community} />
                         </Part>
                     ) : (
-                        <Part key={room}>
-                            <MessageList room={room} target={seq} />
+                        <Part key={restores}>
+                            <MessageList room={room} target={seq} hasPane={!!pane} />
                         </Part>
                     )}
                 </div>
-                {!failure && !isGone && (
+                {!failure && (
                     <div id="composer" data-region="composer">
                         <Part key={`composer ${room}`}>
                             <Composer room={room} />
@@ -86,7 +97,7 @@ export function RoomPage({ room, path }: RoomPageProps) {
                 )}
             </main>
             {pane && (
-                <Part key={pane}>
+                <Part key={pane + restores}>
                     <SidePane room={room} path={path} />
                 </Part>
             )}
@@ -121,16 +132,21 @@ function useIsNew(room: RoomId): boolean {
 }
 
 /** Threads stand beside the room that they grew out of, also when their address names only themselves. */
-function useThreadBesideItsRoom(room: RoomId, isThread: boolean, seq: Seq | null): void {
-    const [, navigate] = useLocation();
+function useThreadBesideItsRoom(room: RoomId, entry: RoomEntry | undefined, seq: Seq | null): void {
+    const isKnown = entry !== undefined;
+    const parent = entry?.parent?.room;
     useEffect(() => {
-        if (!isThread) return;
-        readRoom(client.api, room)
-            .then(({ parent }) => {
-                if (parent) navigate(routes.thread(parent.room, room, seq), { replace: true });
-            })
-            .catch(() => {
-                // It can be read where it is.
-            });
-    }, [isThread, room, seq, navigate]);
+        if (parent) navigate(routes.thread(parent, room, seq), { replace: true });
+        else if (!isKnown) void client.ready().then(() => client.findRoom(room));
+    }, [isKnown, parent, room, seq]);
+}
+
+/** However a thread was opened, its field gets the caret and the room's does not. Drawn first, so that it acts first. */
+function ThreadTakesCaret({ thread }: { thread: RoomId }) {
+    useLayoutEffect(() => {
+        // It may have been opened only to be read, so a phone's keyboard stays down.
+        if (standIn.get()?.place !== thread) awaitThreadField(thread).area.inputMode = "none";
+        return () => dropStandIn(thread);
+    }, [thread]);
+    return null;
 }

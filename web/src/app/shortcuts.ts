@@ -4,9 +4,11 @@ import { isUnread } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
+import { focusComposer, focusWriting } from "@/lib/focus-writing.ts";
 import { levelOf } from "@/lib/notification-levels.ts";
 import { opensSearch, opensSwitcher, takeOpeningKey } from "@/lib/opening-keys.ts";
 import { routes } from "@/lib/routes.ts";
+import { standIn } from "@/lib/stand-in.ts";
 import { takeTyped } from "@/lib/typed-ahead.ts";
 import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
 import { takeFind } from "@/parts/search/open-search.ts";
@@ -21,7 +23,21 @@ export function useShortcuts(): void {
 }
 
 function onKeyDown(event: KeyboardEvent): void {
-    if (!event.defaultPrevented && follow(event)) event.preventDefault();
+    if (event.defaultPrevented) return;
+    if (follow(event)) event.preventDefault();
+    else catchLetter(event);
+}
+
+/** A letter that is typed outside any control goes to the nearest field, where it arrives by itself. */
+function catchLetter({ key, ctrlKey, metaKey, altKey }: KeyboardEvent): void {
+    if (key.length > 1 || key === " " || ctrlKey || metaKey || altKey) return;
+    const thread = document.querySelector<HTMLElement>("[data-region=pane] [data-composer]");
+    const focused = document.activeElement;
+    const isAtThread = focused === thread?.closest("section") || focused?.matches("a[href*='/thread/']");
+    if (focused !== document.body && !(thread && isAtThread)) return;
+    // Beside an open thread the room's field is never guessed: a reply would go to everybody.
+    if (thread) focusComposer(thread.dataset.composer ?? "");
+    else if (!standIn.get() && !location.pathname.includes("/thread/")) focusWriting();
 }
 
 /** Does what the key is for. Says whether it was for anything. */

@@ -2,15 +2,31 @@
 
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { useSyncExternalStore } from "react";
+import { client } from "./client.ts";
+import { jumpTo } from "./jump.ts";
+import { dropStandIn, openStandIn } from "./stand-in.ts";
 import { createStore } from "./store.ts";
-import { takeTyped, typeAhead } from "./typed-ahead.ts";
+import { text } from "./text/text.ts";
 
 const editing = createStore<{ room: RoomId; seq: Seq } | null>(null);
 
-export function setEditing(room: RoomId, seq: Seq | null): void {
-    if (seq === null) takeTyped();
-    else typeAhead();
-    editing.set(seq === null ? null : { room, seq });
+client.on("restored", () => editing.set(null));
+
+/** Names the editor of a message to its stand-in. */
+export const editorOf = (room: RoomId, seq: Seq): string => `${room} edit ${seq}`;
+
+export function startEditing(room: RoomId, seq: Seq): void {
+    openStandIn(editorOf(room, seq), text("messages.edit")).onDrop = () => stopEditing(room, seq);
+    editing.set({ room, seq });
+    // The editor opens in the message's row, which may be far up the list or behind a pane.
+    const row = document.querySelector<HTMLElement>(`[data-list="${room}"] [data-room="${room}"][data-seq="${seq}"]`);
+    if (!row?.offsetParent) jumpTo(room, seq);
+}
+
+/** Does nothing if another message is being edited by now. */
+export function stopEditing(room: RoomId, seq: Seq): void {
+    dropStandIn(editorOf(room, seq));
+    if (editing.get()?.room === room && editing.get()?.seq === seq) editing.set(null);
 }
 
 export const useEditing = (room: RoomId): Seq | null =>

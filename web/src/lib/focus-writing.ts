@@ -1,4 +1,10 @@
-/** Puts the cursor where a message to the open room is written. */
-export function focusWriting(): void {
-    document.querySelector<HTMLElement>("#composer :is(textarea, [contenteditable=true])")?.focus();
-}
+import type { RoomId } from "@hubbub/sdk";
+
+const focusField = (within: string) =>
+    document.querySelector<HTMLElement>(`${within} :is(textarea, [contenteditable=true])`)?.focus();
+
+/** Puts the caret where a message to the open room is written. */
+export const focusWriting = (): void => focusField("#composer");
+
+/** Puts the caret into the field of a room or a thread. */
+export const focusComposer = (room: RoomId): void => focusField(`[data-composer="${room}"]`);

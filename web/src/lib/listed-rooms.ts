@@ -7,6 +7,7 @@ type Rooms = ReadonlyMap<RoomId, RoomEntry>;
 let listed: Rooms = new Map();
 let source: Rooms | null = null;
 let path = "";
+const inThreads = new Map<RoomId, number>();
 
 const isOpen = (id: RoomId) => location.pathname.split("/").includes(id);
 
@@ -30,8 +31,12 @@ function read(): Rooms {
     path = location.pathname;
     const next = new Map<RoomId, RoomEntry>();
     let isChanged = rooms.size !== listed.size;
+    inThreads.clear();
     for (const [id, entry] of rooms) {
         const room = shownOf(entry);
+        if (room.parent && isUnread(room)) {
+            for (const key of [id, room.parent.room]) inThreads.set(key, (inThreads.get(key) ?? 0) + room.mentions);
+        }
         const before = listed.get(id);
         const isSame = before !== undefined && looksSame(before, room);
         next.set(id, isSame ? before : room);
@@ -40,6 +45,13 @@ function read(): Rooms {
     if (isChanged) listed = next;
     return listed;
 }
+
+/** Unread mentions in a thread, or in all threads of a room. One that is open is being read. */
+export const useThreadMentions = (id: RoomId): number =>
+    useSyncExternalStore(client.state.rooms.subscribe, () => {
+        read();
+        return inThreads.get(id) ?? 0;
+    });
 
 /**
  * All rooms, for lists and badges. In a busy room `useRooms` draws anew for every message, this only when something

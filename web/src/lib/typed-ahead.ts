@@ -4,7 +4,7 @@
  */
 
 /** After this time the field is given up, and keys do again what they do. */
-const AWAITED_MS_MAX = 4_000;
+const AWAITED_MS_MAX = 10_000;
 
 let typed = "";
 let isKeeping = false;
@@ -36,6 +36,12 @@ export function typeAhead(): void {
         listening.abort();
     };
     addEventListener("keydown", keep, { capture: true, signal: listening.signal });
+    const paste = (event: ClipboardEvent) => {
+        typed += event.clipboardData?.getData("text").replace(/\s+/g, " ") ?? "";
+        event.preventDefault();
+        event.stopImmediatePropagation();
+    };
+    addEventListener("paste", paste, { capture: true, signal: listening.signal });
     addEventListener("pointerdown", end, { signal: listening.signal });
 }
 

@@ -1,6 +1,7 @@
 import { type Invite, listInvites, revokeInvite } from "@hubbub/sdk";
 import { Copy, Plus } from "lucide-react";
 import { useEffect, useState } from "react";
+import { Aging } from "@/lib/aging.ts";
 import { client, useUser, useValue } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { agoOf } from "@/lib/format.ts";
@@ -65,7 +66,7 @@ function InviteRow({ invite, onRevoke }: { invite: Invite; onRevoke: () => void 
     return (
         <Row
             title={<span className={css.code}>{invite.code}</span>}
-            hint={[usesOf(invite), endOf(invite), text("invites.by", { name: by })].join(" · ")}
+            hint={<Aging words={() => [usesOf(invite), endOf(invite), text("invites.by", { name: by })].join(" · ")} />}
         >
             <IconButton
                 label={text("invites.copy")}

@@ -3,12 +3,14 @@
 import { asRefusal, can, type Message, type RoomId, type Seq } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
-import { copy } from "@/lib/copy.ts";
+import { focusComposer } from "@/lib/focus-writing.ts";
 import { setReply } from "@/lib/reply.ts";
 import { routes } from "@/lib/routes.ts";
+import { openStandIn } from "@/lib/stand-in.ts";
 import { createStore } from "@/lib/store.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
+import { awaitThreadField } from "@/parts/composer/thread-field.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 export interface Allowed {
@@ -40,54 +42,41 @@ export function allowedOn({ room, by, deleted, thread }: Message): Allowed {
 
 /** What is open over the list: one thing at a time, for one message. */
 export type Tool =
-    | { kind: "menu" | "emoji"; room: RoomId; seq: Seq; at: DOMRect }
+    | { kind: "menu"; room: RoomId; seq: Seq; at: DOMRect; list: RoomId }
     | { kind: "delete" | "edits" | "reactions"; room: RoomId; seq: Seq }
-    | { kind: "calendar"; room: RoomId; seq: Seq; at: DOMRect };
+    | { kind: "calendar" | "emoji"; room: RoomId; seq: Seq; at: DOMRect };
 
 export const openedTool = createStore<Tool | null>(null);
-
-export function focusComposer(room: RoomId): void {
-    const field = `[data-composer="${room}"] :is(textarea, [contenteditable="true"])`;
-    document.querySelector<HTMLElement>(field)?.focus();
-}
+client.on("restored", () => openedTool.set(null));
 
 /** Says what was refused, where an action has no place of its own for it. */
 export function attempt(action: Promise<unknown>): void {
     action.catch((error) => toast(why(asRefusal(error))));
 }
 
-export function answer(room: RoomId, seq: Seq): void {
-    setReply(room, seq);
-    focusComposer(room);
+/** `list` is the room or thread in whose list it was chosen: above a thread, a room's message is answered in the thread. */
+export function answer(room: RoomId, seq: Seq, list: RoomId): void {
+    if (list === room) setReply(room, seq);
+    focusComposer(list);
 }
 
 export function react(room: RoomId, seq: Seq, emoji: string, on = true): void {
     attempt(client.react(room, seq, emoji, on));
 }
 
+/** Typing goes to the thread from this moment on, although the server may have yet to make it. */
 export function openThread({ room, seq, thread }: Message): void {
-    const open = async () => {
-        const id = thread?.room ?? (await client.thread(room, seq)).room;
-        navigate(routes.thread(room, id));
-    };
-    attempt(open());
+    if (thread) {
+        awaitThreadField(thread.room);
+        navigate(routes.thread(room, thread.room));
+        return;
+    }
+    const held = openStandIn(`${room} ${seq}`, text("composer.thread"));
+    attempt(import("./later.ts").then(({ startThread }) => startThread(room, seq, held)));
 }
 
 /** The room beside which a thread is open now. */
-function parentOf(room: RoomId): RoomId | null {
+export function parentOf(room: RoomId): RoomId | null {
     const [, parent, thread] = location.pathname.match(/^\/rooms\/([^/]+)\/(?:thread|search)\/([^/]+)/) ?? [];
     return parent && thread === room ? parent : null;
-}
-
-/** The address of a message. One of a thread stands beside the room that the thread is in. */
-export function linkTo(room: RoomId, seq: Seq): string {
-    const parent = parentOf(room);
-    return location.origin + (parent ? `${routes.thread(parent, room)}/${seq}` : routes.message(room, seq));
-}
-
-export function copyWords(words: string): void {
-    copy(words).then(
-        () => toast(text("common.copied")),
-        () => toast(text("messages.notCopied")),
-    );
 }

@@ -11,7 +11,7 @@ const READ_OUT_MAX = 2;
 
 type Created = Extract<RoomEvent, { type: "message.created" }>;
 
-/** Reads new messages out to who does not see them: at most one announcement in two seconds, never one's own. */
+/** Reads new messages out for screen readers: at most one announcement in two seconds, never one's own. */
 export function Announcer({ room }: { room: RoomId }) {
     const [words, say] = useState("");
     useEffect(() => {
@@ -30,7 +30,7 @@ export function Announcer({ room }: { room: RoomId }) {
         };
         const end = client.on("push", (push) => {
             if (push.ev !== "room" || push.type !== "message.created" || push.room !== room) return;
-            if (push.by === client.state.me.get()?.id) return;
+            if (push.data.imported || push.by === client.state.me.get()?.id) return;
             waiting.push(push);
             timer ??= setTimeout(tell, Math.max(COLLECT_MS, saidAt + EVERY_MS - Date.now()));
         });

@@ -19,11 +19,11 @@ export function DeleteDialog({ message, onClose }: { message: Message; onClose: 
     const name = useUser(by)?.display ?? "";
     useEffect(
         () => () => {
-            // The menu that opened it has gone; one goes on from the message.
+            // The menu that opened it has gone; go on from the message, or from the list once that is deleted.
             setTimeout(() => {
                 if (document.activeElement !== document.body) return;
                 const row = document.querySelector<HTMLElement>(`[data-room="${room}"][data-seq="${seq}"]`);
-                row?.focus({ preventScroll: true });
+                (row ?? document.querySelector<HTMLElement>(`[data-list="${room}"]`))?.focus({ preventScroll: true });
             });
         },
         [room, seq],

@@ -1,6 +1,6 @@
 /** What the list shows, in order: the messages of a room, then those still on their way there. Pure. */
 
-import type { Outgoing, Seq, Timeline, TimelineMessage, Timestamp, UserId } from "@hubbub/sdk";
+import type { Message, Outgoing, Seq, Timeline, TimelineMessage, Timestamp, UserId } from "@hubbub/sdk";
 import { isSameDay } from "@/lib/format.ts";
 
 export type Entry = TimelineMessage | Outgoing;
@@ -12,10 +12,17 @@ export const isMessage = (entry: Entry): entry is TimelineMessage => "by" in ent
 /** What an archive has for somebody who joined, or for a notice. */
 export const isQuiet = (entry: Entry): boolean =>
     isMessage(entry) && ["join", "system"].includes(entry.imported?.kind ?? "");
-export const timeOfEntry = (entry: Entry): Timestamp => (isMessage(entry) ? entry.ts : entry.at);
+/** When it was written. An imported message has its own time, which may be earlier than that of the row above. */
+export const timeOfEntry = (entry: Message | Outgoing): Timestamp =>
+    "by" in entry ? (entry.imported?.ts ?? entry.ts) : entry.at;
 
-export const entriesOf = ({ messages, outgoing }: Timeline): readonly Entry[] =>
-    outgoing.length ? [...messages, ...outgoing] : messages;
+/** A deleted message keeps its row only as the way to its thread. */
+export function entriesOf({ messages, outgoing }: Pick<Timeline, "messages" | "outgoing">): readonly Entry[] {
+    return [...messages.filter(({ deleted, thread }) => !deleted || thread?.replies), ...outgoing];
+}
+
+const isNews = (entry: Entry | undefined, me: UserId): boolean =>
+    !!entry && isMessage(entry) && entry.by !== me && !entry.deleted && !entry.imported;
 
 /** What a row is known by. One's own message keeps its row when it turns real. */
 export function keyOf(entry: Entry, me: UserId): string {
@@ -29,7 +36,7 @@ export function isContinued(before: Entry | undefined, entry: Entry, me: UserId)
     const author = isMessage(entry) ? entry.by : me;
     if (author !== (isMessage(before) ? before.by : me)) return false;
     const [earlier, later] = [timeOfEntry(before), timeOfEntry(entry)];
-    return Date.parse(later) - Date.parse(earlier) < GROUP_MS && isSameDay(earlier, later);
+    return Math.abs(Date.parse(later) - Date.parse(earlier)) < GROUP_MS && isSameDay(earlier, later);
 }
 
 /** The first place whose message has at least this seq, or is on its way; the length of the list if there is none. */
@@ -49,10 +56,10 @@ export function covers({ loaded, messages, moreBefore, moreAfter }: Timeline, se
     return loaded && (!moreBefore || first <= seq) && (!moreAfter || last >= seq);
 }
 
-/** The first message of somebody else after `read`, or -1. */
-export function firstUnread(messages: readonly TimelineMessage[], read: Seq | null, me: UserId): number {
+/** The place of the first new message of somebody else after `read`, or -1. */
+export function firstUnread(entries: readonly Entry[], read: Seq | null, me: UserId): number {
     if (read === null) return -1;
-    for (let at = indexOfSeq(messages, read + 1); at < messages.length; at++) if (messages[at]?.by !== me) return at;
+    for (let at = indexOfSeq(entries, read + 1); at < entries.length; at++) if (isNews(entries[at], me)) return at;
     return -1;
 }
 
@@ -62,7 +69,7 @@ export function countAfter(messages: readonly TimelineMessage[], seen: Seq, me: 
     for (let at = messages.length - 1; at >= 0; at--) {
         const message = messages[at] as TimelineMessage;
         if (message.seq <= seen) break;
-        if (message.by !== me && !message.deleted) count++;
+        if (isNews(message, me)) count++;
     }
     return count;
 }

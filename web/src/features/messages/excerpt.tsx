@@ -5,9 +5,12 @@ import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import css from "./dialogs.module.css";
+import { timeOfEntry } from "./entries.ts";
 
 /** A message outside its list: in a dialog, or among the pins. */
-export function Excerpt({ message: { by, ts, text }, isWhole = false }: { message: Message; isWhole?: boolean }) {
+export function Excerpt({ message, isWhole = false }: { message: Message; isWhole?: boolean }) {
+    const { by, text } = message;
+    const ts = timeOfEntry(message);
     const name = useUser(by)?.display;
     return (
         <div className={css.excerpt} data-whole={isWhole || undefined}>

@@ -1,6 +1,12 @@
 import type { Timestamp } from "@hubbub/sdk";
+import { useAging } from "@/lib/aging.ts";
+import { client } from "@/lib/client.ts";
 import { agoOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 
-/** Apart from its thread's line: the browser takes as long to get ready for such words as for drawing a room. */
-export const LastReply = ({ ts }: { ts: Timestamp }) => <span>{text("messages.lastReply", { ago: agoOf(ts) })}</span>;
+/** Loaded after the thread's summary: setting up relative times takes the browser as long as drawing a room. */
+export function LastReply({ ts }: { ts: Timestamp }) {
+    // The server's clock is only estimated, and a reply is never in the future.
+    const ago = useAging(() => agoOf(ts, Math.max(client.serverNow(), Date.parse(ts))));
+    return <span>{text("messages.lastReply", { ago })}</span>;
+}

@@ -6,7 +6,9 @@ import { learnWords } from "@/lib/text/text.ts";
 learnWords(messageTools);
 
 export { Announcer } from "./announcer.tsx";
+export { DayPill } from "./day-pill.tsx";
 export { LastReply } from "./last-reply.tsx";
 export { RoomNotices } from "./notices.tsx";
 export { OutgoingNote } from "./outgoing-note.tsx";
 export { PresentPill, UnreadPill } from "./pills.tsx";
+export { startThread } from "./start-thread.ts";

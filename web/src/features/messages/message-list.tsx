@@ -25,6 +25,7 @@ import { useEntries, usePacedTimeline } from "./use-entries.ts";
 import { useJumps } from "./use-jumps.ts";
 import { useKeys } from "./use-keys.ts";
 import { useLatch } from "./use-latch.ts";
+import { forgetMessages } from "./use-message.ts";
 import { usePages } from "./use-pages.ts";
 import { usePointer } from "./use-pointer.ts";
 import { useAuthorsPresence } from "./use-presence.ts";
@@ -33,6 +34,7 @@ import { useLastRead, useReading } from "./use-reading.ts";
 const Tools = lazy(() => import("./tools.tsx"));
 const PresentPill = soon(() => import("./later.ts").then((later) => ({ default: later.PresentPill })));
 const UnreadPill = soon(() => import("./later.ts").then((later) => ({ default: later.UnreadPill })));
+const DayPill = soon(() => import("./later.ts").then((later) => ({ default: later.DayPill })));
 const Announcer = soon(() => import("./later.ts").then((later) => ({ default: later.Announcer })));
 const RoomNotices = soon(() => import("./later.ts").then((later) => ({ default: later.RoomNotices })));
 
@@ -43,11 +45,13 @@ interface MessageListProps {
     room: RoomId;
     /** The message that the address names. */
     target?: Seq | null;
+    /** A pane is open beside the list. Its address names no message, and the list keeps its place. */
+    hasPane?: boolean;
     /** What stands above the first message; a room's own beginning without it. */
     start?: ReactNode;
 }
 
-export function MessageList({ room, target = null, start }: MessageListProps) {
+export function MessageList({ room, target = null, hasPane = false, start }: MessageListProps) {
     const { line, isBusy } = usePacedTimeline(room);
     const entries = useEntries(line);
     if (!line.loaded && !entries.length) {
@@ -57,7 +61,17 @@ export function MessageList({ room, target = null, start }: MessageListProps) {
             </div>
         );
     }
-    return <Rows room={room} target={target} start={start} line={line} isBusy={isBusy} entries={entries} />;
+    return (
+        <Rows
+            room={room}
+            target={target}
+            hasPane={hasPane}
+            start={start}
+            line={line}
+            isBusy={isBusy}
+            entries={entries}
+        />
+    );
 }
 
 interface RowsProps extends Required<Omit<MessageListProps, "start">> {
@@ -67,7 +81,7 @@ interface RowsProps extends Required<Omit<MessageListProps, "start">> {
     entries: readonly Entry[];
 }
 
-function Rows({ room, target, start, line, isBusy, entries }: RowsProps) {
+function Rows({ room, target, hasPane, start, line, isBusy, entries }: RowsProps) {
     const me = useMe()?.id ?? "";
     const scroller = useRef<HTMLDivElement>(null);
     const facts = useRoomFacts(room);
@@ -75,7 +89,7 @@ function Rows({ room, target, start, line, isBusy, entries }: RowsProps) {
     const editing = useEditing(room);
 
     const lastRead = useLastRead(room, line);
-    const unread = useMemo(() => firstUnread(line.messages, lastRead, me), [line.messages, lastRead, me]);
+    const unread = useMemo(() => firstUnread(entries, lastRead, me), [entries, lastRead, me]);
     /** Where more was loaded above, the first unread one may be there. */
     const isUnreadAbove = unread === 0 && line.moreBefore;
     /** From then on the way there is offered until the reader was there, also once it is loaded. */
@@ -97,20 +111,24 @@ function Rows({ room, target, start, line, isBusy, entries }: RowsProps) {
     if (isFollowing && !line.moreAfter) seen.current = line.applied;
 
     const { look, failure, retry } = usePages(room, line, scroller);
-    const { flashed, isWaiting } = useJumps({ room, target, line, scroller, rows });
+    const { flashed, isWaiting } = useJumps({ room, target, line, entries, scroller, rows });
     const keys = useKeys({ room, me, entries, scroller, rows, latch });
     const { active, isUsed, use, props: pointer } = usePointer();
     useReading(room, line, isFollowing);
     useAuthorsPresence(line.messages);
 
     useLayoutEffect(latch.stay, [latch, noticesBetween]);
+    const isOpened = useRef(false);
     useEffect(() => {
-        if (target === null && client.timelines.get(room).moreAfter)
-            void client.timelines.loadNewest(room).catch(() => {});
+        const keepsPlace = target !== null || (hasPane && isOpened.current);
+        isOpened.current = true;
+        if (!keepsPlace && client.timelines.get(room).moreAfter) void client.timelines.loadNewest(room).catch(() => {});
     }, [room, target]);
     useEffect(() => client.timelines.setFollowing(room, isFollowing), [room, isFollowing]);
     useEffect(() => openedTool.subscribe(() => use(true)), [use]);
     useEffect(roomIsReadable, []);
+    // Edits and deletions are pushed only while a room is open.
+    useEffect(() => forgetMessages, []);
     useEffect(() => {
         const timer = setTimeout(() => rows.seen(), BEYOND_AFTER_MS);
         return () => clearTimeout(timer);
@@ -119,7 +137,7 @@ function Rows({ room, target, start, line, isBusy, entries }: RowsProps) {
     const written = line.outgoing.at(-1)?.key;
     const lastWritten = useRef(written);
     useLayoutEffect(() => {
-        // Who writes sees it, wherever they were.
+        // Sending a message scrolls to it.
         if (written && written !== lastWritten.current && !latch.isFollowing.get()) void toPresent();
         lastWritten.current = written;
     });
@@ -168,6 +186,7 @@ function Rows({ room, target, start, line, isBusy, entries }: RowsProps) {
                 aria-label={text("messages.label", { room: name })}
                 // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and its rows are reached by the arrows
                 tabIndex={0}
+                data-list={room}
                 data-waiting={isWaiting || undefined}
                 data-thread={start ? true : undefined}
                 {...pointer}
@@ -202,6 +221,7 @@ function Rows({ room, target, start, line, isBusy, entries }: RowsProps) {
                 </div>
             )}
             <Part instead={null}>
+                {!isWaiting && <DayPill room={room} entries={entries} rows={rows} scroller={scroller} />}
                 {isUnreadFar.current && unread >= 0 && !isDismissed && (
                     <UnreadPill
                         onGo={() => jumpTo(room, (lastRead ?? 0) + 1, "start")}

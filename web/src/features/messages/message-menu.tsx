@@ -1,4 +1,4 @@
-import type { Message } from "@hubbub/sdk";
+import type { Message, RoomId, Seq } from "@hubbub/sdk";
 import {
     Copy,
     History,
@@ -14,13 +14,16 @@ import {
 } from "lucide-react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { client } from "@/lib/client.ts";
-import { setEditing } from "@/lib/editing.ts";
+import { copy } from "@/lib/copy.ts";
+import { startEditing } from "@/lib/editing.ts";
+import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
 import { Floating } from "@/ui/floating.tsx";
 import menu from "@/ui/menu.module.css";
 import { readingKey } from "@/ui/reading-key.ts";
-import { allowedOn, answer, attempt, copyWords, linkTo, openedTool, openThread, react } from "./actions.ts";
+import { toast } from "@/ui/toasts.tsx";
+import { allowedOn, answer, attempt, openedTool, openThread, parentOf, react } from "./actions.ts";
 import css from "./message-menu.module.css";
 
 interface Item {
@@ -34,8 +37,16 @@ interface Item {
 
 const STEPS: Record<string, number> = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 };
 
+interface MessageMenuProps {
+    message: Message;
+    /** The room or thread in whose list it was opened. */
+    list: RoomId;
+    at: DOMRect;
+    onClose: () => void;
+}
+
 /** All that can be done with a message. */
-export function MessageMenu({ message, at, onClose }: { message: Message; at: DOMRect; onClose: () => void }) {
+export function MessageMenu({ message, list, at, onClose }: MessageMenuProps) {
     const { room, seq } = message;
     const allowed = allowedOn(message);
     const choose = (run: () => void) => () => {
@@ -86,7 +97,7 @@ export function MessageMenu({ message, at, onClose }: { message: Message; at: DO
                     </button>
                 </div>
             )}
-            {itemsFor(message).map((item, index) =>
+            {itemsFor(message, list).map((item, index) =>
                 item ? (
                     <button
                         key={item.label}
@@ -108,8 +119,21 @@ export function MessageMenu({ message, at, onClose }: { message: Message; at: DO
     );
 }
 
+/** The address of a message. One of a thread stands beside the room that the thread is in. */
+function linkTo(room: RoomId, seq: Seq): string {
+    const parent = parentOf(room);
+    return location.origin + (parent ? routes.thread(parent, room, seq) : routes.message(room, seq));
+}
+
+function copyWords(words: string): void {
+    copy(words).then(
+        () => toast(text("common.copied")),
+        () => toast(text("messages.notCopied")),
+    );
+}
+
 /** `null` draws a line. */
-function itemsFor(message: Message): (Item | null)[] {
+function itemsFor(message: Message, list: RoomId): (Item | null)[] {
     const { room, seq, pinned, thread, reactions, edited_at, deleted } = message;
     const allowed = allowedOn(message);
     const size = 16;
@@ -120,7 +144,7 @@ function itemsFor(message: Message): (Item | null)[] {
                 label: text("messages.reply"),
                 icon: <Reply size={size} className="pointing" />,
                 shortcut: "R",
-                run: () => answer(room, seq),
+                run: () => answer(room, seq, list),
             },
             allowed.thread && {
                 label: text(thread ? "messages.thread" : "messages.newThread"),
@@ -132,7 +156,7 @@ function itemsFor(message: Message): (Item | null)[] {
                 label: text("messages.edit"),
                 icon: <Pencil size={size} />,
                 shortcut: "E",
-                run: () => setEditing(room, seq),
+                run: () => startEditing(room, seq),
             },
         ],
         [

@@ -2,7 +2,8 @@ import type { Outgoing, RoomId, TimelineMessage, UserId } from "@hubbub/sdk";
 import { Pin } from "lucide-react";
 import { lazy, memo, type ReactNode } from "react";
 import { client, useUser, useValue } from "@/lib/client.ts";
-import { setEditing } from "@/lib/editing.ts";
+import { stopEditing } from "@/lib/editing.ts";
+import { focusComposer } from "@/lib/focus-writing.ts";
 import { momentOf, timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
@@ -10,7 +11,7 @@ import { Name } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Part } from "@/ui/part.tsx";
-import { focusComposer, openedTool } from "./actions.ts";
+import { openedTool } from "./actions.ts";
 import { type Entry, isMessage, isQuiet, keyOf, timeOfEntry } from "./entries.ts";
 import css from "./message-row.module.css";
 import { Quote } from "./quote.tsx";
@@ -120,17 +121,17 @@ function AuthorPicture({ id, name = "", room }: { id: UserId; name: string | und
 
 function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowProps & { message: TimelineMessage }) {
     const { seq, deleted, edited_at, pinned, reactions, thread } = message;
-    const close = (end?: "delete") => {
-        setEditing(room, null);
-        if (end) openedTool.set({ kind: end, room, seq });
-        else focusComposer(room);
+    const close = (end?: "delete" | "saved") => {
+        stopEditing(room, seq);
+        if (end === "delete") openedTool.set({ kind: end, room, seq });
+        else if (!end) focusComposer(room);
     };
     return (
         <>
             {pinned && !isFirst && <Pinned />}
             {deleted && <p className={css.deleted}>{text("messages.deleted")}</p>}
             {!deleted && isEditing && (
-                <Part instead={<Markdown text={message.text} />} onFail={() => setEditing(room, null)}>
+                <Part instead={<Markdown text={message.text} />} onFail={close}>
                     <MessageEditor room={room} seq={seq} text={message.text} onDone={close} />
                 </Part>
             )}

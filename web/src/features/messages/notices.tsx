@@ -27,6 +27,7 @@ const KEPT_MAX = 30;
 const NAMED_MAX = 3;
 
 const kept = new Map<RoomId, Notices>();
+client.on("restored", () => kept.clear());
 
 function noticesOf(room: RoomId): Notices {
     const notices = kept.get(room) ?? new Notices(client.api, room);

@@ -20,16 +20,12 @@ export function Quote({ room, seq }: { room: RoomId; seq: Seq }) {
 function Quoted({ message }: { message: Message }) {
     const name = useUser(message.by)?.display;
     return (
-        <button
-            type="button"
-            className={css.quote}
-            aria-label={text("messages.answerTo", { name: name ?? text("common.someone") })}
-            onClick={() => jumpTo(message.room, message.seq)}
-        >
+        <button type="button" className={css.quote} onClick={() => jumpTo(message.room, message.seq)}>
+            <span className="visually-hidden">{text("messages.answerTo")} </span>
             <Avatar id={message.by} name={name ?? ""} size={16} />
             <b>
                 <Name name={name} />
-            </b>
+            </b>{" "}
             <span className={css.words}>
                 <Markdown text={message.text} inline />
             </span>

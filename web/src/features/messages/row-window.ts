@@ -72,6 +72,8 @@ export class RowWindow {
     private scrollEnds: ReturnType<typeof setTimeout> | undefined;
     /** A row that is seen, where it stood in the list, and how far that was scrolled. */
     private anchor: { row: Element; top: number; scrollTop: number } | null = null;
+    /** The row that was last gone to. While it is on screen it is the anchor, so that a change of width keeps it there. */
+    private visited: Element | undefined;
     private scroller: HTMLElement | null = null;
     private box: HTMLElement | null = null;
     private redraw = () => {};
@@ -243,7 +245,10 @@ export class RowWindow {
         if (!scroller) return;
         const { scrollTop, clientHeight } = scroller;
         const { rows } = this;
-        const row = rows[Math.min(this.rowAt(scrollTop, rows), rows.length - 1)];
+        const { visited } = this;
+        const offset = visited && rows.includes(visited) ? this.topOf(visited) - scrollTop : -1;
+        const isVisible = offset >= 0 && offset < clientHeight;
+        const row = isVisible ? visited : rows[Math.min(this.rowAt(scrollTop, rows), rows.length - 1)];
         this.anchor = row ? { row, top: this.topOf(row), scrollTop } : null;
         if (clientHeight) viewPx = clientHeight;
     }
@@ -271,6 +276,7 @@ export class RowWindow {
         const { scroller, rows, part } = this;
         const row = rows[Math.min(indexOfSeq(this.entries, seq) - part[0], rows.length - 1)];
         if (!scroller || !row) return;
+        this.visited = row;
         const [top, { height }] = [this.topOf(row), row.getBoundingClientRect()];
         const { scrollTop, clientHeight } = scroller;
         const toEnd = top + height - clientHeight;

@@ -1,10 +1,13 @@
 import { asRefusal, type Refusal, type Room, type RoomId, readRoom, type Seq } from "@hubbub/sdk";
-import { useEffect, useState } from "react";
+import { useEffect, useLayoutEffect, useState } from "react";
 import { client, useMe, useValue } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
+import { dropStandIn, standIn } from "@/lib/stand-in.ts";
 import { text } from "@/lib/text/text.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
+import { useClosed } from "@/parts/composer/use-closed.ts";
+import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import { Pane } from "@/ui/pane.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
@@ -37,12 +40,29 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
         if (!isKnown) readRoom(client.api, thread).then(setFound, (error) => setFailure(asRefusal(error)));
     }, [thread, isKnown]);
     const { parent, name: title } = known ?? found ?? { parent: null, name: "" };
+    const isClosed = useClosed(thread) !== null || refusal !== null;
+    const awaited = useValue(standIn);
+    useEffect(() => {
+        if (!isClosed) return;
+        dropStandIn(thread);
+        if (document.activeElement === document.body) focusList(thread);
+    }, [thread, isClosed, awaited]);
+    useFocusReturn();
     const retry = () => {
         setFailure(null);
         void client.timelines.enter(thread);
     };
     return (
-        <Pane title={text("messages.threadTitle")} note={title ? `${name} · ${title}` : name} back={back}>
+        <Pane
+            title={text("messages.threadTitle")}
+            note={
+                <>
+                    {name}
+                    {parent && title && <Title {...parent} title={title} />}
+                </>
+            }
+            back={back}
+        >
             {refusal ? (
                 <Failed refusal={refusal} onRetry={retry} />
             ) : (
@@ -56,6 +76,32 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
             <Composer key={`composer ${thread}`} room={thread} />
             <TypingLine room={thread} />
         </Pane>
+    );
+}
+
+const focusList = (thread: RoomId) => document.querySelector<HTMLElement>(`[data-list="${thread}"]`)?.focus();
+
+/** Closing the pane gives the focus back to what opened it. `Pane` cannot: it only saw the stand-in. */
+function useFocusReturn(): void {
+    const [opener] = useState(() => standIn.get()?.opener);
+    useLayoutEffect(
+        () => () =>
+            queueMicrotask(() => {
+                if (document.activeElement === document.body) opener?.focus({ preventScroll: true });
+            }),
+        [opener],
+    );
+}
+
+/** Older threads are named by the source of their message's first line, cut anywhere: the message itself is shown then. */
+function Title({ room, seq, title }: { room: RoomId; seq: Seq; title: string }) {
+    const message = useMessage(room, seq);
+    if (message === undefined) return null;
+    return (
+        <>
+            {" · "}
+            <Markdown text={message?.text.trimStart().startsWith(title) ? message.text : title} inline />
+        </>
     );
 }
 

@@ -1,6 +1,8 @@
 import type { RoomId, ThreadSummary as Summary } from "@hubbub/sdk";
 import { ChevronRight, MessagesSquare } from "lucide-react";
 import { Link } from "wouter";
+import { focusComposer } from "@/lib/focus-writing.ts";
+import { useThreadMentions } from "@/lib/listed-rooms.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/text.ts";
@@ -11,11 +13,17 @@ const LastReply = soon(() => import("./later.ts").then((later) => ({ default: la
 
 /** That a message was answered beside the room: how often, and when last. */
 export function ThreadSummary({ room, thread }: { room: RoomId; thread: Summary }) {
+    const mentions = useThreadMentions(thread.room);
     if (!thread.replies) return null;
     return (
-        <Link href={routes.thread(room, thread.room)} className={css.summary ?? ""}>
+        <Link
+            href={routes.thread(room, thread.room)}
+            className={css.summary ?? ""}
+            onClick={() => focusComposer(thread.room)}
+        >
             <MessagesSquare size={16} aria-hidden="true" />
             <b>{text("messages.replies", { count: thread.replies })}</b>
+            {mentions > 0 && <span className={css.badge}>{text("rooms.mentions", { count: mentions })}</span>}
             {thread.last_ts && (
                 <Part instead={null}>
                     <LastReply ts={thread.last_ts} />

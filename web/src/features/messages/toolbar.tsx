@@ -1,9 +1,9 @@
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { Ellipsis, MessagesSquare, Pencil, Reply, SmilePlus } from "lucide-react";
-import { useLayoutEffect, useState } from "react";
+import { useEffect, useLayoutEffect, useState } from "react";
 import { createPortal } from "react-dom";
 import { useAccess, useValue } from "@/lib/client.ts";
-import { setEditing, useEditing } from "@/lib/editing.ts";
+import { startEditing, useEditing } from "@/lib/editing.ts";
 import type { Store } from "@/lib/store.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
@@ -11,10 +11,10 @@ import { IconButton } from "@/ui/button.tsx";
 import { allowedOn, answer, openedTool, openThread, react } from "./actions.ts";
 import css from "./toolbar.module.css";
 import { useMessage } from "./use-message.ts";
-import { openMenu, rowOf } from "./use-pointer.ts";
+import { listOf, openMenu, rowOf } from "./use-pointer.ts";
 
 /** One toolbar for all rows. It moves into the one that is pointed at, so that Tab leads from there to its buttons. */
-export function Toolbar({ active }: { active: Store<HTMLElement | null> }) {
+export function Toolbar({ list, active }: { list: RoomId; active: Store<HTMLElement | null> }) {
     const row = useValue(active);
     const [place] = useState(() => {
         const element = document.createElement("div");
@@ -26,8 +26,35 @@ export function Toolbar({ active }: { active: Store<HTMLElement | null> }) {
         else place.remove();
     }, [row, place]);
     useLayoutEffect(() => () => place.remove(), [place]);
+    useEffect(() => hideWhileWriting(active, list), [active, list]);
     const { room, seq } = row?.dataset ?? {};
     return room && seq ? createPortal(<Buttons room={room} seq={Number(seq)} />, place) : null;
+}
+
+/** The toolbar goes when the focus leaves its row, and while somebody types: until the pointer is moved again. */
+function hideWhileWriting(active: Store<HTMLElement | null>, list: RoomId): () => void {
+    const ends = new AbortController();
+    const on = (name: string, listener: (event: Event) => void) =>
+        addEventListener(name, listener, { capture: true, signal: ends.signal });
+    let isTyping = false;
+    on("input", () => {
+        isTyping = true;
+        active.set(null);
+    });
+    on("focusin", ({ target }) => {
+        // A menu gives the focus back to the button that opened it.
+        const isKept = target instanceof Element && target.closest("[popover], dialog");
+        if (!isKept && !active.get()?.matches(":hover, :focus-within")) active.set(null);
+    });
+    // New messages move rows under a resting pointer.
+    on("pointerover", (event) => isTyping && rowOf(event.target) && event.stopPropagation());
+    on("pointermove", (event) => {
+        const { pointerType, buttons, target } = event as PointerEvent;
+        const row = pointerType === "mouse" && !buttons ? rowOf(target) : null;
+        if (isTyping && row && listOf(row) === list) active.set(row);
+        isTyping = false;
+    });
+    return () => ends.abort();
 }
 
 function Buttons({ room, seq }: { room: RoomId; seq: Seq }) {
@@ -66,7 +93,7 @@ function Buttons({ room, seq }: { room: RoomId; seq: Seq }) {
                     className={css.button}
                     label={text("messages.reply")}
                     icon={<Reply size={size} className="pointing" />}
-                    onClick={() => answer(room, seq)}
+                    onClick={({ currentTarget }) => answer(room, seq, listOf(currentTarget))}
                 />
             )}
             {allowed.thread && (
@@ -82,7 +109,7 @@ function Buttons({ room, seq }: { room: RoomId; seq: Seq }) {
                     className={css.button}
                     label={text("messages.edit")}
                     icon={<Pencil size={size} />}
-                    onClick={() => setEditing(room, seq)}
+                    onClick={() => startEditing(room, seq)}
                 />
             )}
             <IconButton

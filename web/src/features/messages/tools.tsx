@@ -14,6 +14,7 @@ import { openedTool, react } from "./actions.ts";
 import { Calendar } from "./calendar.tsx";
 import { DeleteDialog } from "./delete-dialog.tsx";
 import { EditsDialog } from "./edits-dialog.tsx";
+import { timeOfEntry } from "./entries.ts";
 import { MessageMenu } from "./message-menu.tsx";
 import { ReactionsDialog } from "./reactions-dialog.tsx";
 import { Toolbar } from "./toolbar.tsx";
@@ -29,7 +30,7 @@ export default function Tools({ room, active }: { room: RoomId; active: Store<HT
     const tool = useValue(openedTool);
     return (
         <>
-            <Toolbar active={active} />
+            <Toolbar list={room} active={active} />
             {/* Outside the list, which a phone does not draw while a pane is open. */}
             {tool?.room === room && createPortal(<Opened />, document.body)}
         </>
@@ -43,7 +44,7 @@ function Opened() {
     const { room, seq } = message;
     switch (tool.kind) {
         case "menu":
-            return <MessageMenu message={message} at={tool.at} onClose={close} />;
+            return <MessageMenu message={message} list={tool.list} at={tool.at} onClose={close} />;
         case "emoji":
             return (
                 <Floating at={tool.at} role="dialog" label={text("messages.react")} onClose={close}>
@@ -62,7 +63,7 @@ function Opened() {
             return (
                 <Floating at={tool.at} role="dialog" label={text("messages.goToDate")} onClose={close}>
                     <Calendar
-                        shown={new Date(message.ts)}
+                        shown={new Date(timeOfEntry(message))}
                         onPick={async (day) => {
                             const found = await client.timelines.loadDate(room, day);
                             close();

@@ -4,9 +4,10 @@ import { asRefusal, type RoomId, type Seq, type Timeline } from "@hubbub/sdk";
 import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { type Jump, jumpers } from "@/lib/jump.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
-import { covers, indexOfSeq } from "./entries.ts";
+import { covers, type Entry, indexOfSeq } from "./entries.ts";
 import type { RowWindow } from "./row-window.ts";
 
 const FLASH_MS = 2_400;
@@ -15,11 +16,12 @@ interface JumpsProps {
     room: RoomId;
     target: Seq | null;
     line: Timeline;
+    entries: readonly Entry[];
     scroller: RefObject<HTMLElement | null>;
     rows: RowWindow;
 }
 
-export function useJumps({ room, target, line, scroller, rows }: JumpsProps) {
+export function useJumps({ room, target, line, entries, scroller, rows }: JumpsProps) {
     const [jump, setJump] = useState<Jump | null>(target === null ? null : { seq: target, align: "center" });
     const [flashed, setFlashed] = useState<Seq | null>(null);
     const [isFirst, setFirst] = useState(target !== null);
@@ -62,12 +64,18 @@ export function useJumps({ room, target, line, scroller, rows }: JumpsProps) {
                 });
             return;
         }
-        const index = Math.min(indexOfSeq(line.messages, jump.seq), line.messages.length - 1);
+        const index = Math.min(indexOfSeq(entries, jump.seq), entries.length - 1);
         if (index >= 0) rows.jump(index, jump.align);
-        if (jump.align === "center") setFlashed(line.messages[index]?.seq ?? null);
+        const found = entries[index]?.seq ?? null;
+        // The list goes to where it stood, and no neighbour is passed off as it.
+        const isDeleted = found !== jump.seq && line.messages.some(({ seq }) => seq === jump.seq);
+        if (jump.align === "center") {
+            if (isDeleted) toast(text("messages.deleted"));
+            else setFlashed(found);
+        }
         setJump(null);
         setFirst(false);
-    }, [room, jump, line, rows]);
+    }, [room, jump, line, entries, rows]);
 
     useEffect(() => {
         if (flashed === null) return;

@@ -1,7 +1,8 @@
 import type { RoomId, UserId } from "@hubbub/sdk";
 import { type KeyboardEvent, type RefObject, useLayoutEffect, useRef, useState } from "react";
-import { setEditing } from "@/lib/editing.ts";
-import { allowedOn, answer, focusComposer, openThread } from "./actions.ts";
+import { startEditing } from "@/lib/editing.ts";
+import { focusComposer } from "@/lib/focus-writing.ts";
+import { allowedOn, answer, openThread } from "./actions.ts";
 import { type Entry, keyOf } from "./entries.ts";
 import type { Latch } from "./latch.ts";
 import type { RowWindow } from "./row-window.ts";
@@ -22,7 +23,7 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
     /** The row that has the focus, which stays drawn wherever one scrolls. */
     const [focused, setFocused] = useState<string | null>(null);
     const isDue = useRef(false);
-    /** Who clicked a row and writes on means the field below, not a shortcut. */
+    /** Letters are shortcuts only on a row that was reached by keyboard; after a click they are meant for the field. */
     const isByKeyboard = useRef(false);
     const at = focused === null ? -1 : entries.findIndex((entry) => keyOf(entry, me) === focused);
 
@@ -40,6 +41,12 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
         };
         enter();
     });
+
+    // A row that is deleted takes the focus with it.
+    const isGone = focused !== null && at < 0;
+    useLayoutEffect(() => {
+        if (isGone && document.activeElement === document.body) scroller.current?.focus({ preventScroll: true });
+    }, [isGone, scroller]);
 
     const go = (index: number) => {
         if (index >= entries.length) {
@@ -67,8 +74,8 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
         if (!message) return false;
         const allowed = allowedOn(message);
         if (key === "Enter") openMenu(row);
-        else if (key === "r" && allowed.reply) answer(message.room, message.seq);
-        else if (key === "e" && allowed.edit) setEditing(message.room, message.seq);
+        else if (key === "r" && allowed.reply) answer(message.room, message.seq, room);
+        else if (key === "e" && allowed.edit) startEditing(message.room, message.seq);
         else if (key === "t" && allowed.thread) openThread(message);
         else return false;
         return true;
@@ -86,7 +93,7 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
         else if (key === "Home") go(0);
         else if (key === "End") go(entries.length - 1);
         else if (key === "Escape") focusComposer(room);
-        else if (isRow && !isByKeyboard.current && key.length === 1 && key !== " ") {
+        else if (!(isRow && isByKeyboard.current) && key.length === 1 && key !== " ") {
             // The letter itself arrives in the field.
             focusComposer(room);
             return;
@@ -94,10 +101,13 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
         event.preventDefault();
     };
 
-    const onFocus = (event: { target: EventTarget }) => {
+    const onFocus = (event: { target: EventTarget; relatedTarget: EventTarget | null }) => {
         const row = event.target instanceof Element ? event.target.closest<HTMLElement>("article[data-key]") : null;
         if (row && !isDue.current) {
-            isByKeyboard.current = row.matches(":focus-visible");
+            // Escape from a menu that the mouse opened returns here, and looks like the keyboard to the browser.
+            const from = event.relatedTarget as Element | null;
+            const isBack = row.dataset.key === focused && (!from || !!from.closest("[popover], dialog"));
+            isByKeyboard.current = row.matches(":focus-visible") && (!isBack || isByKeyboard.current);
             setFocused(row.dataset.key ?? null);
         }
     };

@@ -1,4 +1,4 @@
-import { type Message, type RoomId, readMessage, type Seq } from "@hubbub/sdk";
+import { type Message, type Push, type RoomId, readMessage, type Seq } from "@hubbub/sdk";
 import { useEffect, useState, useSyncExternalStore } from "react";
 import { client } from "@/lib/client.ts";
 import { indexOfSeq } from "./entries.ts";
@@ -6,6 +6,14 @@ import { indexOfSeq } from "./entries.ts";
 const KEPT_MAX = 200;
 /** Messages outside the windows in memory, read for a quoted line or the start of a thread. */
 const read = new Map<string, Promise<Message | null>>();
+
+/** The key of the message that a push changes. */
+const changedBy = (push: Push): string =>
+    push.ev === "room" && "target" in push.data ? `${push.room} ${push.data.target}` : "";
+
+client.on("push", (push) => read.delete(changedBy(push)));
+
+export const forgetMessages = (): void => read.clear();
 
 /** A message as the room's window has it. */
 export function findMessage(room: RoomId, seq: Seq): Message | null {
@@ -21,17 +29,22 @@ export function useMessage(room: RoomId, seq: Seq): Message | null | undefined {
     const isKnown = known !== null;
     useEffect(() => {
         if (isKnown) return;
-        let isCurrent = true;
         const key = `${room} ${seq}`;
-        const reading = read.get(key) ?? readMessage(client.api, room, seq).catch(() => null);
-        if (read.size >= KEPT_MAX) read.clear();
-        read.set(key, reading);
-        void reading.then((message) => {
+        let latest: Promise<Message | null> | null = null;
+        const show = async () => {
+            const reading = read.get(key) ?? readMessage(client.api, room, seq).catch(() => null);
+            if (read.size >= KEPT_MAX) read.clear();
+            read.set(key, reading);
+            latest = reading;
+            const message = await reading;
             if (!message) read.delete(key);
-            if (isCurrent) setFound(message);
-        });
+            if (latest === reading) setFound(message);
+        };
+        void show();
+        const end = client.on("push", (push) => changedBy(push) === key && void show());
         return () => {
-            isCurrent = false;
+            latest = null;
+            end();
         };
     }, [room, seq, isKnown]);
     return known ?? found;

@@ -17,12 +17,15 @@ interface Press {
 export const rowOf = (target: EventTarget | null): HTMLElement | null =>
     target instanceof Element ? target.closest<HTMLElement>("article[data-seq]") : null;
 
+/** The room or thread whose list holds the element. */
+export const listOf = (element: Element): string => element.closest<HTMLElement>("[data-list]")?.dataset.list ?? "";
+
 /** Opens the actions of a row, beside a point or else below its beginning. */
 export function openMenu(row: HTMLElement, x?: number, y?: number): void {
     const { room = "", seq } = row.dataset;
     const { left, top, height } = row.getBoundingClientRect();
     const at = x || y ? new DOMRect(x, y, 0, 0) : new DOMRect(left + 68, top + Math.min(height, 48), 0, 0);
-    openedTool.set({ kind: "menu", room, seq: Number(seq), at });
+    openedTool.set({ kind: "menu", room, seq: Number(seq), at, list: listOf(row) });
 }
 
 /** One set of listeners for all rows: which one has the toolbar, and where the menu opens. */

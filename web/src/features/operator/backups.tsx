@@ -1,6 +1,7 @@
 import { type BackupFile, type BackupStanding, listBackups, readBackups, startBackup } from "@hubbub/sdk";
 import { CircleCheck, Clock, DatabaseBackup, TriangleAlert } from "lucide-react";
 import { useEffect, useState } from "react";
+import { Aging } from "@/lib/aging.ts";
 import { client } from "@/lib/client.ts";
 import { agoOf, momentOf } from "@/lib/format.ts";
 import { type Key, text } from "@/lib/text/text.ts";
@@ -91,7 +92,13 @@ function LastBackup({ standing: { last, running }, onStart }: LastBackupProps) {
                             <TriangleAlert size={20} className={pageCss.bad} />
                         )
                     }
-                    title={last ? text("backups.made", { ago: agoOf(last.cut) }) : text("backups.none")}
+                    title={
+                        last ? (
+                            <Aging words={() => text("backups.made", { ago: agoOf(last.cut) })} />
+                        ) : (
+                            text("backups.none")
+                        )
+                    }
                     hint={
                         last
                             ? `${momentOf(last.cut)} · ${text("backups.file", { size: bytesOf(last.bytes), node: last.node })}`

@@ -1,6 +1,7 @@
 import { asRefusal, type CommunityId, createInvite, type Invite, listInvites, type Refusal } from "@hubbub/sdk";
 import { Check, Copy, Share2 } from "lucide-react";
 import { useCallback, useEffect, useState } from "react";
+import { useAging } from "@/lib/aging.ts";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { agoOf } from "@/lib/format.ts";
@@ -35,9 +36,8 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
         setTimeout(() => setCopied(false), COPIED_MS);
     };
     const left = invite?.max_uses ? invite.max_uses - invite.uses : null;
-    const hint = invite?.expires_at
-        ? text("dialogs.expiresIn", { when: agoOf(invite.expires_at) })
-        : invite && text("dialogs.neverEnds");
+    const when = useAging(() => (invite?.expires_at ? agoOf(invite.expires_at) : ""));
+    const hint = when ? text("dialogs.expiresIn", { when }) : invite && text("dialogs.neverEnds");
     return (
         <Dialog title={text("dialogs.invite", { name })} onClose={onClose}>
             <p className={css.note}>{text("dialogs.inviteNote")}</p>

@@ -2,11 +2,14 @@ import { isUnread, type RoomEntry } from "@hubbub/sdk";
 import { memo } from "react";
 import { Link } from "wouter";
 import { useUser } from "@/lib/client.ts";
+import { useThreadMentions } from "@/lib/listed-rooms.ts";
 import type { Level } from "@/lib/notification-levels.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Name } from "@/parts/person/person-name.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
+import { CutName } from "./cut-name.tsx";
 import css from "./room-link.module.css";
 
 interface RoomLinkProps {
@@ -21,8 +24,11 @@ interface RoomLinkProps {
 export const RoomLink = memo(function RoomLink({ room, isOpen, level, hasNamesake }: RoomLinkProps) {
     const isMuted = level === "none";
     const isNews = isUnread(room) && !isOpen;
-    const mentions = isNews ? room.mentions : 0;
     const parent = room.kind === "thread" ? room.parent : null;
+    const inThreads = useThreadMentions(room.id);
+    const mentions = (isNews ? room.mentions : 0) + (parent ? 0 : inThreads);
+    // Older threads are named by the Markdown of their message.
+    const name = parent ? excerptOf(room.name) || room.name : room.name;
     return (
         <li className={css.item}>
             <Link
@@ -30,15 +36,16 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, level, hasNamesak
                 className={css.room ?? ""}
                 aria-current={isOpen ? "page" : undefined}
                 data-unread={(isNews && !isMuted) || undefined}
+                data-tip-side="beside"
                 data-muted={isMuted || undefined}
             >
                 <span className={css.icon}>
                     <RoomIcon room={room} />
                 </span>
-                <span className={css.name}>
-                    <Name name={room.name} />
+                <CutName name={name} keepsEnding={room.community !== null} isBold={isNews}>
+                    <Name name={name} />
                     {hasNamesake && <Handle id={room.people[0] ?? ""} />}
-                </span>
+                </CutName>
                 {isMuted && <span className="visually-hidden">, {text("rooms.muted")}</span>}
                 {mentions > 0 ? (
                     <span className={css.badge}>

@@ -13,14 +13,17 @@ import {
     useState,
 } from "react";
 import { Virtualizer, type VirtualizerHandle } from "virtua";
+import { useLocation } from "wouter";
+import { Aging } from "@/lib/aging.ts";
 import { useCommunities } from "@/lib/client.ts";
-import { dayLabel, numberOf } from "@/lib/format.ts";
+import { numberOf, shortDayLabel } from "@/lib/format.ts";
 import { jumpTo } from "@/lib/jump.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useHeight } from "@/lib/use-height.ts";
 import { why } from "@/lib/why.ts";
+import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Button } from "@/ui/button.tsx";
 import { iconOf } from "./filter-label.tsx";
@@ -176,18 +179,23 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
 function Heading({ hit, thread }: { hit: SearchHit; thread: SearchedThread | undefined }) {
     const room = useRoomFacts(thread?.parent.room ?? hit.room);
     const communities = useCommunities();
-    const community = communities.size > 1 ? communities.get(room?.community ?? "")?.name : undefined;
+    const [path] = useLocation();
+    const open = useRoomFacts(path.split("/")[2] ?? "")?.community;
+    const isElsewhere = communities.size > 1 && room?.community !== open;
+    const community = isElsewhere ? communities.get(room?.community ?? "")?.name : undefined;
     const name = nameOfRoom(room);
     return (
         <h3 className={css.heading}>
             <span className={css.icon} aria-hidden="true">
                 {thread ? <MessagesSquare size={16} /> : iconOf("in", hit.room)}
             </span>
-            <bdi>{thread?.title || name}</bdi>
+            <bdi>{excerptOf(thread?.title ?? "") || name}</bdi>
             {[thread?.title && name, community].filter(Boolean).map((place) => (
                 <small key={place}>{place}</small>
             ))}
-            <time dateTime={hit.ts}>{dayLabel(hit.ts)}</time>
+            <time dateTime={hit.ts}>
+                <Aging words={() => shortDayLabel(hit.ts)} />
+            </time>
         </h3>
     );
 }

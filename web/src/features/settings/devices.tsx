@@ -1,6 +1,7 @@
 import { type Device, listDevices, signOutDevice, signOutOthers } from "@hubbub/sdk";
 import { Monitor, Smartphone, Terminal } from "lucide-react";
 import { useState } from "react";
+import { Aging } from "@/lib/aging.ts";
 import { client } from "@/lib/client.ts";
 import { agoOf, momentOf, shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
@@ -61,7 +62,9 @@ export function Devices() {
                     }}
                     onClose={() => ask(null)}
                 >
-                    <p>{whereOf(asked)}</p>
+                    <p>
+                        <Aging words={() => whereOf(asked)} />
+                    </p>
                 </Confirm>
             )}
         </>
@@ -90,7 +93,11 @@ function DeviceRow({ device, onSignOut }: { device: Device; onSignOut: () => voi
                     {device.current && <Badge kind="accent">{text("devices.this")}</Badge>}
                 </>
             }
-            hint={<span title={momentOf(device.used_at)}>{whereOf(device)}</span>}
+            hint={
+                <span title={momentOf(device.used_at)}>
+                    <Aging words={() => whereOf(device)} />
+                </span>
+            }
         >
             {!device.current && (
                 <Button kind="quiet" onClick={onSignOut} aria-label={text("devices.signOutOf", { device: name })}>

@@ -1,5 +1,6 @@
 import { createToken, listTokens, type MadeToken, revokeToken, type Token } from "@hubbub/sdk";
 import { useState } from "react";
+import { Aging } from "@/lib/aging.ts";
 import { client } from "@/lib/client.ts";
 import { agoOf, shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
@@ -42,7 +43,7 @@ export function Tokens() {
             )}
             <Panel title={text("tokens.yours")}>
                 {value?.map((token) => (
-                    <Row key={token.id} title={token.name} hint={factsOf(token)}>
+                    <Row key={token.id} title={token.name} hint={<Aging words={() => factsOf(token)} />}>
                         <Button
                             kind="quiet"
                             onClick={() => ask(token)}

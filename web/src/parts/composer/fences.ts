@@ -1,5 +1,8 @@
 const FENCE = /^\s*(`{3,}|~{3,})([^`]*)$/;
 
+/** Whether any line of `text` opens a block of code, also within a quote or a list. */
+export const hasFence = (text: string): boolean => /^[ \t>]*(?:[-*+] |\d+[.)] )?(?:`{3,}[^`\n]*|~{3,}.*)$/m.test(text);
+
 /** Whether `caret` is in a block of code, where Enter begins a line and sends nothing. */
 export function isInFence(text: string, caret: number): boolean {
     let open: string | null = null;

@@ -1,6 +1,7 @@
 import type { RoomId } from "@hubbub/sdk";
 import { useLayoutEffect, useRef } from "react";
 import { client } from "@/lib/client.ts";
+import { isSendKey } from "@/lib/stand-in.ts";
 import css from "./composer.module.css";
 import { usePlaceholder } from "./use-placeholder.ts";
 import type { Writing } from "./use-writing.ts";
@@ -41,8 +42,7 @@ export function FirstField({ room }: { room: RoomId }) {
                     client.people.type(room);
                 }}
                 onKeyDown={(event) => {
-                    const isTouch = matchMedia("(hover: none) and (pointer: coarse)").matches;
-                    if (event.key !== "Enter" || event.shiftKey || event.nativeEvent.isComposing || isTouch) return;
+                    if (!isSendKey(event.nativeEvent)) return;
                     event.preventDefault();
                     const { currentTarget: area } = event;
                     area.value += "\n";
@@ -56,10 +56,7 @@ export function FirstField({ room }: { room: RoomId }) {
 
 const isNobodys = (): boolean => !document.activeElement || document.activeElement === document.body;
 
-/**
- * Who has chosen a room wants to write there, or goes elsewhere by the keyboard from here. Who looks through the results
- * of a search goes on doing that.
- */
+/** A room that was just chosen gets the caret, unless it was chosen among the results of a search. */
 const isAwaited = (): boolean =>
     (isNobodys() || document.activeElement?.matches("a[href^='/rooms/']:not([data-hit])") === true) &&
     matchMedia("(hover: hover)").matches;
@@ -70,8 +67,9 @@ const isAwaited = (): boolean =>
  */
 export function takeOver(room: RoomId, { field, text }: Writing): readonly number[] {
     const [caret, ends] = [left?.room === room ? left : null, endsIn(room, text)];
-    left = null;
-    sent = null;
+    // A room and a thread may both be waiting.
+    if (caret) left = null;
+    if (sent?.room === room) sent = null;
     if (isAwaited() || (caret && isNobodys()))
         field.current?.select(caret?.from ?? text.length, caret?.to ?? text.length);
     // For a moment there was no field, and WebKit has moved what stands above into its place.

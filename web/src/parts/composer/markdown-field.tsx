@@ -4,6 +4,7 @@ import { usePreferences } from "@/lib/preferences.ts";
 import { text as say } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { isAddress, linkedTo } from "./edits.ts";
+import { hasFence } from "./fences.ts";
 import { fieldKeys } from "./field-keys.ts";
 import { placeOfChar } from "./length.ts";
 import { Painted } from "./painted.tsx";
@@ -53,7 +54,11 @@ export function MarkdownField({ writing, room, label, placeholder, named, onType
     };
     return (
         <div className={css.scroller}>
-            <div className={css.field} data-plain={isPlain || undefined}>
+            <div
+                className={css.field}
+                data-plain={isPlain || undefined}
+                data-code={hasFence(writing.text) || undefined}
+            >
                 <textarea
                     ref={area}
                     rows={1}

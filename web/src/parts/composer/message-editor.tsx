@@ -2,17 +2,22 @@
 
 import { asRefusal, type RoomId, type Seq } from "@hubbub/sdk";
 import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from "react";
-import { client, useConnection } from "@/lib/client.ts";
+import { client, useConnection, useValue } from "@/lib/client.ts";
+import { editorOf } from "@/lib/editing.ts";
+import { focusComposer } from "@/lib/focus-writing.ts";
+import { standIn, takeStandIn } from "@/lib/stand-in.ts";
 import { composing } from "@/lib/text/en/composing.ts";
 import { learnWords, text as say } from "@/lib/text/text.ts";
-import { takeTyped } from "@/lib/typed-ahead.ts";
 import { why } from "@/lib/why.ts";
 import { Button } from "@/ui/button.tsx";
 import css from "./composer.module.css";
 import { EmojiButton } from "./emoji-button.tsx";
+import { goOn } from "./go-on.ts";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
+import { lookUpNames } from "./look-up.ts";
 import { namesIn, toShown, toSource } from "./names.ts";
+import { sendFinished } from "./send.ts";
 import { useWriting } from "./use-writing.ts";
 import { WritingField } from "./writing-field.tsx";
 
@@ -22,8 +27,16 @@ interface MessageEditorProps {
     room: RoomId;
     seq: Seq;
     text: string;
-    /** It is over; with "delete" where nothing was left of the text. */
-    onDone: (end?: "delete") => void;
+    /** It is over: cancelled, "saved", or with "delete" where nothing was left of the text. */
+    onDone: (end?: "delete" | "saved") => void;
+}
+
+/** Passes on to the room's field what was typed after the Enter that ended the edit. */
+function sendOrType(room: RoomId, parts: readonly string[]): void {
+    const rest = sendFinished(room, parts);
+    if (!rest) return;
+    focusComposer(room);
+    document.execCommand("insertText", false, rest);
 }
 
 export default function MessageEditor({ room, seq, text, onDone }: MessageEditorProps) {
@@ -35,28 +48,40 @@ export default function MessageEditor({ room, seq, text, onDone }: MessageEditor
     const names = useMemo(() => knownNames(room), [room, writing.text]);
     const named = useMemo(() => namesIn(writing.text, names), [writing.text, names]);
 
-    // Before it is seen: the next key would go into the field that had the focus.
-    useLayoutEffect(() => {
-        writing.field.current?.select(shown.length, shown.length);
-        const words = takeTyped().replaceAll("\n", "");
-        if (words) writing.field.current?.insert(words);
-    }, [writing.field, shown]);
-
     const save = async () => {
-        const source = toSource(writing.text, names).trimEnd();
-        const excess = lengthOf(source) - limits.text_chars;
+        const written = writing.current();
+        const sourceNow = () => toSource(written, knownNames(room)).trimEnd();
+        const excess = lengthOf(sourceNow()) - limits.text_chars;
         if (excess > 0) return setProblem(say("composer.tooLong", { count: excess }));
-        if (!source.trim()) return onDone("delete");
-        if (source === text) return onDone();
+        if (!written.trim()) return onDone("delete");
+        if (sourceNow() === text) return onDone();
         setBusy(true);
+        // What is typed while the server answers is the next message, and would vanish with the editor.
+        focusComposer(room);
         try {
-            await client.edit(room, seq, source);
-            onDone();
+            await lookUpNames(written, room);
+            await client.edit(room, seq, sourceNow());
+            onDone("saved");
         } catch (error) {
             setProblem(why(asRefusal(error)));
             setBusy(false);
+            if (!client.drafts.of(room).get()) writing.field.current?.focus();
         }
     };
+
+    // Before it is seen: the next key would go into the field that had the focus.
+    const awaited = useValue(standIn);
+    useLayoutEffect(() => {
+        const taken = takeStandIn(editorOf(room, seq));
+        if (!taken) return;
+        const [words = "", ...after] = taken.parts();
+        goOn(writing, words, taken);
+        // Enter alone may be the repeated key that chose "Edit".
+        if (!after.length || (!words && !after.join(""))) return;
+        void save();
+        sendOrType(room, after);
+    }, [room, seq, awaited]);
+
     const onKeyDown = (event: KeyboardEvent) => {
         if (event.key !== "Escape") return;
         event.preventDefault();

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Names, toShown, toSource } from "./names.ts";
+import { type Names, toShown, toSource, unknownNames } from "./names.ts";
 
 const people = new Map([
     ["ada", "0AXT000000001"],
@@ -23,6 +23,7 @@ test("names become ids and names again", () => {
             "me@ada.example a#old ##old @adam @nobody @everyone #older",
             "me@ada.example a#old ##old @adam @nobody @everyone #older",
         ],
+        ["https://a.example?u=@ada a.example/?u=@ada,#old", "https://a.example?u=@ada a.example/?u=@ada,#old"],
         ["`@ada` and\n```\n#old\n```", "`@ada` and\n```\n#old\n```"],
     ];
     for (const [shown = "", source = ""] of cases) {
@@ -31,4 +32,8 @@ test("names become ids and names again", () => {
     }
     expect(toSource("@ADA. Good.", names)).toBe("<@0AXT000000001>. Good.");
     expect(toShown("<@0AXT000000009>", names)).toBe("<@0AXT000000009>");
+});
+
+test("names that nobody is known by are looked up, each once and not those in code", () => {
+    expect(unknownNames("@ada, @Priya. @priya @everyone `@types` me@example.org", names)).toEqual(["priya"]);
 });

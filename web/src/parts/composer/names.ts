@@ -1,10 +1,11 @@
 /**
  * People and rooms in what somebody writes, and in what is sent: `@ada` is `<@ID>` there, `#general` is `<#ID>`.
- * Names in code stay names.
+ * Names in code and in addresses stay names.
  */
 
 import type { RoomId, UserId } from "@hubbub/sdk";
-import { codeRanges } from "@/parts/markdown/places.ts";
+import { isInAddress } from "@/parts/markdown/links.ts";
+import { verbatimRanges } from "@/parts/markdown/places.ts";
 
 /** Who and what can be named. */
 export interface Names {
@@ -24,13 +25,16 @@ const ROOM = /(?<![\p{L}\p{N}_#/&<])#(?=[^\s#])/gu;
 const MENTION = /<(@|#)([0-7][0-9A-HJKMNP-TV-Z]{12})>/g;
 const EVERYONE = ["everyone", "here"];
 
+/** The shortest name of an account. */
+export const NAME_MIN = 3;
+
 /** The names in `text` that mean somebody or some room, in order. */
 export function namesIn(text: string, names: Names): Named[] {
     if (!/[@#]/.test(text)) return [];
     const found: Named[] = [];
     for (const { 1: word = "", index } of text.matchAll(PERSON)) {
         // A full stop may be part of the name, or end the sentence.
-        for (let name = word.toLowerCase(); name.length > 2; name = name.slice(0, -1)) {
+        for (let name = word.toLowerCase(); name.length >= NAME_MIN; name = name.slice(0, -1)) {
             const user = EVERYONE.includes(name) ? undefined : names.userOf(name);
             if (user) found.push({ from: index, to: index + 1 + name.length, source: `<@${user}>` });
             if (user || !/[._-]$/.test(name)) break;
@@ -42,10 +46,21 @@ export function namesIn(text: string, names: Names): Named[] {
         if (room) found.push({ from: index, to: index + 1 + room.name.length, source: `<#${room.id}>` });
     }
     if (!found.length) return [];
-    const code = codeRanges(text);
+    const verbatim = verbatimRanges(text);
     return found
-        .filter(({ from }) => !code.some(([begin, end]) => from >= begin && from < end))
+        .filter(({ from }) => !isInAddress(text, from) && !verbatim.some(([begin, end]) => from >= begin && from < end))
         .sort((one, other) => one.from - other.from);
+}
+
+/** The words in `text` that could name somebody who is not known yet, without the punctuation that may follow them. */
+export function unknownNames(text: string, names: Names): string[] {
+    const words = [...text.matchAll(PERSON)];
+    if (!words.length) return [];
+    const taken = [...verbatimRanges(text), ...namesIn(text, names).map(({ from, to }) => [from, to] as const)];
+    const unknown = words
+        .filter(({ index }) => !taken.some(([from, to]) => index >= from && index < to))
+        .map(({ 1: word = "" }) => word.toLowerCase().replace(/[._-]+$/, ""));
+    return [...new Set(unknown)].filter((name) => name && !EVERYONE.includes(name));
 }
 
 function isNamedAt(text: string, at: number, name: string): boolean {

@@ -2,8 +2,8 @@ import type { RoomId } from "@hubbub/sdk";
 import { SendHorizontal, Type } from "lucide-react";
 import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from "react";
 import { client, useConnection, useValue } from "@/lib/client.ts";
-import { setEditing } from "@/lib/editing.ts";
-import { setReply, useReply } from "@/lib/reply.ts";
+import { setReply, takeReply, useReply } from "@/lib/reply.ts";
+import { standIn, takeStandIn } from "@/lib/stand-in.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
 import { composing } from "@/lib/text/en/composing.ts";
@@ -11,12 +11,15 @@ import { learnWords, text } from "@/lib/text/text.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import css from "./composer.module.css";
+import { editLast } from "./edit-last.ts";
 import { EmojiButton } from "./emoji-button.tsx";
 import { takeOver } from "./first-field.tsx";
+import { goOn } from "./go-on.ts";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
 import { namesIn, toSource, withSources } from "./names.ts";
 import { ReplyBar } from "./reply-bar.tsx";
+import { sendFinished, sendText } from "./send.ts";
 import { Toolbar } from "./toolbar.tsx";
 import { useDraft } from "./use-draft.ts";
 import { usePlaceholder } from "./use-placeholder.ts";
@@ -51,17 +54,16 @@ export default function OpenComposer({ room }: { room: RoomId }) {
     const placeholder = usePlaceholder(room);
 
     /** `ends` are those of several messages in the text. */
-    const send = (ends: readonly number[] = [writing.text.length]) => {
-        if (isEmpty || left < 0 || wait) return;
+    const send = (ends?: readonly number[]) => {
+        const all = writing.current();
+        const isTooLong = lengthOf(toSource(all, knownNames(room))) > limits.text_chars;
+        if (!all.trim() || isTooLong || wait) return;
         let from = 0;
-        for (const end of ends) {
-            const sent = writing.text.slice(from, end);
-            const words = toSource(sent, names).replace(/^(?:[ \t]*\n)+|\s+$/g, "");
-            if (words) client.send(room, words, from ? null : reply);
+        for (const end of ends ?? [all.length]) {
+            sendText(room, all.slice(from, end), takeReply(room));
             from = end;
         }
-        setReply(room, null);
-        writing.put(writing.text.slice(from));
+        writing.put(all.slice(from));
         writing.field.current?.focus();
     };
     // Before the next key: between the two fields it would be lost.
@@ -69,16 +71,17 @@ export default function OpenComposer({ room }: { room: RoomId }) {
         const ends = takeOver(room, writing);
         if (ends.length) send(ends);
     }, [room, writing.field]);
+    const awaited = useValue(standIn);
+    useLayoutEffect(() => {
+        const taken = takeStandIn(room);
+        if (taken) goOn(writing, sendFinished(room, taken.parts()), taken);
+    }, [room, awaited]);
 
     const onKeyDown = (event: KeyboardEvent) => {
         const isPlain = !event.shiftKey && !event.ctrlKey && !event.metaKey && !event.altKey;
         if (event.key === "Escape" && reply) setReply(room, null);
-        else if (event.key === "ArrowUp" && isPlain && !writing.text) {
-            const me = client.state.me.get()?.id;
-            const last = client.state.timelines.get(room)?.messages.findLast((one) => one.by === me && !one.deleted);
-            if (!last) return;
-            setEditing(room, last.seq);
-        } else return;
+        else if (event.key === "ArrowUp" && isPlain && !writing.current()) void editLast(room);
+        else return;
         event.preventDefault();
         event.stopPropagation();
     };

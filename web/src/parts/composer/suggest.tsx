@@ -1,13 +1,14 @@
 /** What fits a word that was begun with `@`, `#` or `:`. */
 
-import { can, listRoomMembers, type RoomId, type User } from "@hubbub/sdk";
+import { can, type RoomId, type User } from "@hubbub/sdk";
 import { AtSign } from "lucide-react";
 import type { ReactNode } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
-import { roomsBeside } from "./known-names.ts";
+import { knownNames, roomsBeside } from "./known-names.ts";
+import { findMembers } from "./look-up.ts";
 import type { Trigger } from "./trigger.ts";
 
 export interface Suggestion {
@@ -27,20 +28,29 @@ export interface Suggested {
     later?: (signal: AbortSignal) => Promise<Suggestion[]>;
 }
 
+/** The server's last answer. Those of it who still fit stay listed while the next one is awaited. */
+let lastFound: { room: RoomId; users: readonly User[] } | null = null;
+
 export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
     if (kind === "#") return { now: suggestRooms(query, room) };
-    if (kind === ":") return { now: [], later: () => suggestEmoji(query) };
-    const known = peopleHere(room).filter((user) => isCalled(user, query));
+    if (kind === ":") return emojiFor ? { now: emojiFor(query) } : { now: [], later: () => loadEmoji(query) };
+    const named = client.state.users.get(knownNames(room).userOf(query.toLowerCase()) ?? "");
+    const earlier = lastFound?.room === room ? lastFound.users : [];
+    const known = [...(named ? [named] : []), ...peopleHere(room), ...earlier].filter((user) => isCalled(user, query));
     return {
         now: peopleAndAll(known, query, room),
         later: async (signal) => {
-            const { items } = await listRoomMembers(client.api, room, query ? { q: query } : {}, { signal });
-            const found = items.map(({ user }) => user);
-            client.people.learn(found);
-            const others = found.filter((user) => !known.some(({ id }) => id === user.id));
-            return peopleAndAll([...known, ...others], query, room);
+            const users = await findMembers(room, query, signal);
+            lastFound = { room, users };
+            return peopleAndAll([...known, ...users], query, room);
         },
     };
+}
+
+/** A name that was typed in full comes before those that only begin so. */
+function wholeFirst(items: Suggestion[], word: string): Suggestion[] {
+    const rank = ({ words }: Suggestion) => Number(plain(words.trim()) !== plain(word));
+    return items.sort((one, other) => rank(one) - rank(other));
 }
 
 /** Who wrote here, the last one first. */
@@ -66,7 +76,7 @@ function isCalled({ name, display }: User, query: string): boolean {
 function peopleAndAll(people: readonly User[], query: string, room: RoomId): Suggestion[] {
     const all = ["everyone", "here"].filter((word) => word.startsWith(query.toLowerCase()));
     const isAllowed = can(client.state.access.get(room)?.permissions, "mentionEveryone");
-    const suggested = people.slice(0, SHOWN_MAX - (isAllowed ? all.length : 0)).map(
+    const everybody = [...new Map(people.map((user) => [user.id, user])).values()].map(
         ({ id, name, display }): Suggestion => ({
             key: id,
             words: `@${name} `,
@@ -75,8 +85,9 @@ function peopleAndAll(people: readonly User[], query: string, room: RoomId): Sug
             note: name,
         }),
     );
+    const suggested = wholeFirst(everybody, `@${query}`).slice(0, SHOWN_MAX - (isAllowed ? all.length : 0));
     if (!isAllowed) return suggested;
-    return [
+    const items = [
         ...suggested,
         ...all.map((word) => ({
             key: word,
@@ -86,28 +97,35 @@ function peopleAndAll(people: readonly User[], query: string, room: RoomId): Sug
             note: text("composer.everyone"),
         })),
     ];
+    return wholeFirst(items, `@${query}`);
 }
 
 function suggestRooms(query: string, room: RoomId): Suggestion[] {
     const asked = plain(query);
     const rooms = roomsBeside(room).filter(({ name }) => plain(name).includes(asked));
     rooms.sort((one, other) => Number(plain(other.name).startsWith(asked)) - Number(plain(one.name).startsWith(asked)));
-    return rooms.slice(0, SHOWN_MAX).map((entry) => ({
+    const items = rooms.map((entry) => ({
         key: entry.id,
         words: `#${entry.name} `,
         icon: <RoomIcon room={entry} />,
         label: entry.name,
         note: entry.topic,
     }));
+    return wholeFirst(items, `#${query}`).slice(0, SHOWN_MAX);
 }
 
-async function suggestEmoji(query: string): Promise<Suggestion[]> {
+/** Set once the list of emoji is loaded. */
+let emojiFor: ((query: string) => Suggestion[]) | null = null;
+
+async function loadEmoji(query: string): Promise<Suggestion[]> {
     const [{ findEmoji }, { chosenTone, withTone }] = await Promise.all([
         import("@/parts/emoji/search.ts"),
         import("@/parts/emoji/tones.ts"),
     ]);
-    return findEmoji(query, SHOWN_MAX).map((emoji) => {
-        const shown = withTone(emoji, chosenTone.get());
-        return { key: emoji.emoji, words: `${shown} `, icon: shown, label: `:${emoji.names[0]}:` };
-    });
+    emojiFor = (asked) =>
+        findEmoji(asked, SHOWN_MAX).map((emoji) => {
+            const shown = withTone(emoji, chosenTone.get());
+            return { key: emoji.emoji, words: `${shown} `, icon: shown, label: `:${emoji.names[0]}:` };
+        });
+    return emojiFor(query);
 }

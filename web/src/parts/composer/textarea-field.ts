@@ -9,6 +9,7 @@ export function textareaField(element: HTMLTextAreaElement, typed: (text: string
         insert(element, change);
         typed(element.value);
     };
+    const type = (words: string) => change((now) => replaced(now.from, now.to, words)(now));
     let isComposing = false;
     element.addEventListener("compositionstart", () => {
         isComposing = true;
@@ -31,7 +32,8 @@ export function textareaField(element: HTMLTextAreaElement, typed: (text: string
         isInCode: () => isInFence(element.value, element.selectionStart),
         isComposing: () => isComposing,
         replace: (from, to, words) => change(replaced(from, to, words)),
-        insert: (words) => change((now) => replaced(now.from, now.to, words)(now)),
+        insert: type,
+        type,
         format: (format) => change(format.change),
         breakLine: () => change(continued),
         put: (text) => {

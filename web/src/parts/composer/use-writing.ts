@@ -19,6 +19,8 @@ export interface Field {
     replace(from: number, to: number, words: string): void;
     /** The same with what is selected. */
     insert(words: string): void;
+    /** Inserts one line key by key, so that rich text applies the marks in it. */
+    type(words: string): void;
     format(format: Format): void;
     /** A new line, which goes on with the list or quote it comes from. */
     breakLine(): void;
@@ -39,6 +41,8 @@ export interface Writing {
     readonly left: RefObject<Selected | null>;
     /** The formats that hold at the caret; null where the text shows them by its marks. */
     readonly held: readonly Key[] | null;
+    /** The text at this moment; `text` is that of the last drawing. */
+    current(): string;
     /** Puts another text in its place. */
     put(text: string): void;
     /** To be called when the field has changed by itself. */
@@ -49,15 +53,26 @@ export interface Writing {
 export function useWriting(initial: string): Writing {
     const field = useRef<Field>(null);
     const left = useRef<Selected>(null);
-    const [text, typed] = useState(initial);
-    const [held, setHeld] = useState<readonly Key[] | null>(null);
-    const put = useCallback((next: string) => {
-        field.current?.put(next);
-        typed(next);
+    const [text, setText] = useState(initial);
+    const latest = useRef(initial);
+    const typed = useCallback((next: string) => {
+        latest.current = next;
+        setText(next);
     }, []);
+    const [held, setHeld] = useState<readonly Key[] | null>(null);
+    const put = useCallback(
+        (next: string) => {
+            field.current?.put(next);
+            typed(next);
+        },
+        [typed],
+    );
     const hold = useCallback(
         (next: readonly Key[] | null) => setHeld((before) => (String(before) === String(next) ? before : next)),
         [],
     );
-    return useMemo(() => ({ field, left, text, held, put, typed, hold }), [text, held, put, hold]);
+    return useMemo(
+        () => ({ field, left, text, held, current: () => latest.current, put, typed, hold }),
+        [text, held, put, typed, hold],
+    );
 }

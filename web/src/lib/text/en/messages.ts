@@ -10,7 +10,7 @@ export const messages = {
     "messages.edited": "(edited)",
     "messages.deleted": "This message was deleted.",
     "messages.pinned": "Pinned",
-    "messages.answerTo": "Answer to {name}: show that message",
+    "messages.answerTo": "Answer to",
     "messages.quoteGone": "The message it answers is gone.",
     "messages.replies": "{count|one:# reply|other:# replies}",
     "messages.noReplies": "No replies yet",
@@ -27,5 +27,4 @@ export const messages = {
     "messages.reply": "Reply",
     "messages.threadTitle": "Thread",
     "messages.edit": "Edit",
-    "messages.notCopied": "Your browser does not let this page copy.",
 } as const;

@@ -156,6 +156,16 @@ export class Editor implements Field {
         this.view.focus();
     }
 
+    type(words: string): void {
+        const { view } = this;
+        for (const letter of words) {
+            const { from, to } = view.state.selection;
+            const plain = () => view.state.tr.insertText(letter).scrollIntoView();
+            const isHandled = view.someProp("handleTextInput", (handle) => handle(view, from, to, letter, plain));
+            if (!isHandled) view.dispatch(plain());
+        }
+    }
+
     format({ name }: Format): void {
         this.view.focus();
         if (name === "composer.link") this.options.onLink();

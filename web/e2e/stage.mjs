@@ -1,0 +1,78 @@
+/** For journeys that are about one room: a room of their own, a line that can be held up, and pages set up in advance. */
+
+import { call, until } from "./node.mjs";
+
+/** Runs `play` with a new room of the community, and deletes that afterwards: other journeys count on the list of rooms. */
+export async function inOwnRoom({ node, community: { people, community } }, name, play) {
+    const as = (who, method, path, body) => call(node.url, people[who].token, method, path, body);
+    const { id } = await as("ana", "POST", `/v1/communities/${community.id}/rooms`, { name });
+    const messages = async (room = id) => (await as("ana", "GET", `/v1/rooms/${room}/messages`)).messages;
+    try {
+        await play({
+            id,
+            path: `/rooms/${id}`,
+            as,
+            say: (who, text, room = id) => as(who, "POST", `/v1/rooms/${room}/messages`, { text }),
+            threadOf: async (seq) => (await as("ana", "POST", `/v1/rooms/${id}/messages/${seq}/thread`, {})).room,
+            texts: async (room) => (await messages(room)).map(({ text }) => text),
+            /** Waits until the server has a message with exactly this text. */
+            async has(text, room) {
+                const find = async () => (await messages(room)).find((message) => message.text === text);
+                return until(find, 20_000).catch(async () => {
+                    const texts = (await messages(room)).map((message) => message.text);
+                    throw new Error(`no message "${text}", only ${JSON.stringify(texts.slice(-5))}`);
+                });
+            },
+        });
+    } finally {
+        await as("ana", "DELETE", `/v1/rooms/${id}`);
+    }
+}
+
+/** A signed-in page that has not loaded the client yet, and will load each part from the network. */
+export async function blankPage(open, name, options = {}) {
+    const page = await open(name, { path: "/appearance.js", ...options });
+    await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
+    return Object.assign(page, { visit: (path) => page.goto(new URL(path, page.url()).href) });
+}
+
+/** Holds back the requests that match, until the result is called. */
+export async function holdBack(page, pattern) {
+    const { promise, resolve } = resolvers();
+    await page.route(pattern, async (route) => {
+        await promise;
+        await route.continue().catch(() => {
+            // The page no longer wants it.
+        });
+    });
+    return resolve;
+}
+
+function resolvers() {
+    let resolve;
+    const promise = new Promise((done) => {
+        resolve = done;
+    });
+    return { promise, resolve };
+}
+
+/** Lets the journey hold back what the page says on its WebSocket: `hold()`, later `release()`. */
+export async function holdableSocket(page) {
+    let held = null;
+    await page.routeWebSocket(/./, (socket) => {
+        const server = socket.connectToServer();
+        socket.onMessage((frame) => (held ? held.push(() => server.send(frame)) : server.send(frame)));
+    });
+    return {
+        hold() {
+            held = [];
+        },
+        release() {
+            for (const send of held) send();
+            held = null;
+        },
+    };
+}
+
+export const hasCaret = (page, within) =>
+    page.waitForFunction((it) => document.activeElement.matches(`${it} :is(textarea, [contenteditable=true])`), within);

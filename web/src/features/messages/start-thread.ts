@@ -1,0 +1,43 @@
+import { asRefusal, type RoomId, type Seq } from "@hubbub/sdk";
+import { navigate } from "wouter/use-browser-location";
+import { client } from "@/lib/client.ts";
+import { routes } from "@/lib/routes.ts";
+import { type StandIn, standIn } from "@/lib/stand-in.ts";
+import { text } from "@/lib/text/text.ts";
+import { sendOrKeep } from "@/parts/composer/send.ts";
+import { passTo } from "@/parts/composer/thread-field.ts";
+import { toast } from "@/ui/toasts.tsx";
+
+/** How often the request is made when the connection breaks under it. A message gets one thread however often it is. */
+const TRIES_MAX = 5;
+
+/** Stand-ins whose thread is being made: the action may be chosen twice. */
+const starting = new WeakSet<StandIn>();
+
+/** Has the thread of a message made, and opens it. If that is refused, `held` stays on screen with what was typed. */
+export async function startThread(room: RoomId, seq: Seq, held: StandIn): Promise<void> {
+    if (starting.has(held)) return;
+    starting.add(held);
+    try {
+        const thread = await make(room, seq, () => standIn.get() === held || held.area.value !== "");
+        if (!thread) return;
+        if (standIn.get() !== held) return sendOrKeep(thread, held.parts());
+        passTo(thread, held);
+        navigate(routes.thread(room, thread));
+    } finally {
+        starting.delete(held);
+    }
+}
+
+async function make(room: RoomId, seq: Seq, isWanted: () => boolean): Promise<RoomId | null> {
+    for (let tries = 1; ; tries++) {
+        if (client.state.connection.get().phase === "waiting") toast(text("messages.threadWaits"));
+        await client.ready();
+        if (!isWanted()) return null;
+        try {
+            return (await client.thread(room, seq)).room;
+        } catch (error) {
+            if (asRefusal(error).code !== "disconnected" || tries === TRIES_MAX) throw error;
+        }
+    }
+}
