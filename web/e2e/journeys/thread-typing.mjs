@@ -1,6 +1,8 @@
 /** However a thread is opened, what is typed next goes into it: not into the room, and not to shortcuts. */
 
 import assert from "node:assert/strict";
+import { standBetween } from "../between.mjs";
+import { freePort } from "../node.mjs";
 import { act, article, pane, sees } from "../room.mjs";
 import { blankPage, hasCaret, holdableSocket, holdBack, inOwnRoom } from "../stage.mjs";
 
@@ -9,7 +11,7 @@ const PANE = "[data-region=pane]";
 const REPLY = "try there";
 
 export default async function threadTyping(journey) {
-    for (const step of [byEveryWay, onPhone]) await step(journey);
+    for (const step of [byEveryWay, onPhone, withoutConnection]) await step(journey);
 }
 
 export const byEveryWay = (journey) =>
@@ -98,4 +100,31 @@ export const onPhone = (journey) =>
         await hasCaret(page, PANE);
         assert.equal(await field.getAttribute("inputmode"), null);
         await page.close();
+    });
+
+export const withoutConnection = (journey) =>
+    inOwnRoom(journey, "chandlery", async (room) => {
+        const { seq } = await room.say("ana", "Rope is short");
+        const between = await standBetween(journey.node, await freePort());
+        try {
+            const page = await journey.visit(between).open("yuki", { path: room.path });
+            await page.getByRole("button", { name: /^Members \(/ }).waitFor();
+            await page.getByRole("button", { name: "Rich text" }).click();
+            await page.locator("#composer [contenteditable=true]").waitFor();
+            await article(page, "Rope").click({ button: "right" });
+            between.trouble = { socket: "refuse" };
+            between.cut();
+            await page.getByRole("menuitem", { name: "Start a thread" }).click();
+            await page.keyboard.type(`${REPLY}\n**two** `);
+            between.trouble = {};
+            await hasCaret(page, PANE);
+            await page.keyboard.type("coils\n");
+            const thread = await room.threadOf(seq);
+            await room.has("**two** coils", thread);
+            assert.deepEqual(await room.texts(thread), [REPLY, "**two** coils"]);
+            assert.deepEqual(await room.texts(), ["Rope is short"]);
+            await page.close();
+        } finally {
+            await between.leave();
+        }
     });

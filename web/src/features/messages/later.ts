@@ -12,3 +12,5 @@ export { RoomNotices } from "./notices.tsx";
 export { OutgoingNote } from "./outgoing-note.tsx";
 export { PresentPill, UnreadPill } from "./pills.tsx";
 export { startThread } from "./start-thread.ts";
+export { TypingWords } from "./typing-words.tsx";
+export { whoReacted } from "./who-reacted.ts";

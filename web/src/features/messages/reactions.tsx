@@ -1,14 +1,10 @@
-import { listReacted, type Message, type Reaction, type RoomId, type Seq } from "@hubbub/sdk";
+import type { Message, Reaction, RoomId, Seq } from "@hubbub/sdk";
 import { SmilePlus } from "lucide-react";
 import { useRef } from "react";
-import { client, useAccess } from "@/lib/client.ts";
-import { isolated } from "@/lib/isolated.ts";
-import { language, text } from "@/lib/text/text.ts";
+import { useAccess } from "@/lib/client.ts";
+import { text } from "@/lib/text/text.ts";
 import { allowedOn, openedTool, react } from "./actions.ts";
 import css from "./reactions.module.css";
-
-/** Names in the tooltip; the others are counted. */
-const NAMED_MAX = 12;
 
 export function Reactions({ message }: { message: Message }) {
     const { room, seq, reactions } = message;
@@ -47,16 +43,14 @@ interface ChipProps {
     isAllowed: boolean;
 }
 
-function Chip({ room, seq, reaction: { emoji, count, me }, isAllowed }: ChipProps) {
+function Chip({ room, seq, reaction, isAllowed }: ChipProps) {
+    const { emoji, count, me } = reaction;
     const chip = useRef<HTMLButtonElement>(null);
     /** Reads who it was while the pointer rests; the tooltip shows it after that. */
     const learn = async () => {
-        const { items } = await listReacted(client.api, room, seq, emoji);
-        const names = items.slice(0, NAMED_MAX).map((user) => isolated(user.display));
-        const others = count - names.length;
-        if (others > 0) names.push(text("messages.others", { count: others }));
-        const who = new Intl.ListFormat(language(), { type: "conjunction" }).format(names);
-        if (chip.current && names.length) chip.current.dataset.tip = who;
+        const { whoReacted } = await import("./later.ts");
+        const who = await whoReacted(room, seq, reaction);
+        if (chip.current && who) chip.current.dataset.tip = who;
     };
     const begin = () => void learn().catch(() => {});
     return (

@@ -4,7 +4,8 @@ import { client, useMe, useValue } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { dropStandIn, standIn } from "@/lib/stand-in.ts";
-import { text } from "@/lib/text/text.ts";
+import { messageTools } from "@/lib/text/en/message-tools.ts";
+import { learnWords, text } from "@/lib/text/text.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
 import { useClosed } from "@/parts/composer/use-closed.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
@@ -17,6 +18,8 @@ import { MessageRow } from "./message-row.tsx";
 import css from "./thread-pane.module.css";
 import { TypingLine } from "./typing-line.tsx";
 import { useMessage } from "./use-message.ts";
+
+learnWords(messageTools);
 
 interface ThreadPaneProps {
     room: RoomId;

@@ -1,5 +1,13 @@
 /** What can be done to a message, and how one gets about among them: loaded after the first look at a room. */
 export const messageTools = {
+    "messages.typing": "{who} {count|one:is|other:are} typing",
+    "messages.typingMany": "Several people are typing",
+    "messages.others": "{count|one:# more|other:# more}",
+    "messages.reactWith": "React with {emoji}",
+    "messages.actions": "Message actions",
+    "messages.reply": "Reply",
+    "messages.noReplies": "No replies yet",
+    "messages.lastReply": "Last reply {ago}",
     "messages.sending": "Sending…",
     "messages.waiting": "Sent when you are connected again",
     "messages.waitingSlow": "This room is in slow mode: sent {when}",

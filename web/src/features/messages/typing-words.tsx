@@ -1,0 +1,27 @@
+import type { UserId } from "@hubbub/sdk";
+import { isolated } from "@/lib/isolated.ts";
+import { language, text } from "@/lib/text/text.ts";
+import css from "./typing-line.module.css";
+import { useNames } from "./use-names.ts";
+
+const NAMED_MAX = 2;
+
+export function TypingWords({ typing }: { typing: readonly UserId[] }) {
+    const names = useNames(typing);
+    const isNamed = names.length > 0 && typing.length <= NAMED_MAX;
+    const list = isNamed && new Intl.ListFormat(language(), { type: "conjunction" });
+    return (
+        <>
+            <span className={css.dots} aria-hidden="true">
+                <i />
+                <i />
+                <i />
+            </span>
+            <span className={css.words}>
+                {list
+                    ? text("messages.typing", { who: list.format(names.map(isolated)), count: names.length })
+                    : text("messages.typingMany")}
+            </span>
+        </>
+    );
+}
