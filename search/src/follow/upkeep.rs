@@ -111,8 +111,8 @@ impl Upkeep {
 impl Follower {
     /// Whether indexing has fallen so far behind that it takes no rests.
     fn is_pressed(&self) -> bool {
-        let (view, is_catching_up) = (self.view.lock().clone(), self.is_catching_up());
-        is_catching_up
+        let view = self.view.lock().clone();
+        self.is_catching_up()
             || view.tail.len() >= COMMIT_AT
             || view.segments.is_some_and(|segments| segments.unmerged() >= UNMERGED_MAX)
     }
