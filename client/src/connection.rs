@@ -34,6 +34,7 @@ use crate::{
     error::RequestError,
     fetch,
     incoming::Incoming,
+    restore::acts_on_a_seq,
     socket::{Socket, SocketError},
     task::{Command, Reply, Task},
 };
@@ -86,9 +87,12 @@ impl<'a> Connection<'a> {
 
     async fn begin_unhurried(task: &'a mut Task, token: String) -> Result<Self, SocketError> {
         let mut socket = Socket::connect(&task.config.url, task.config.format).await?;
-        let Incoming::Push(Push::Hello { heartbeat_ms, limits, .. }) = socket.next().await? else {
+        let Incoming::Push(Push::Hello { heartbeat_ms, limits, restored_at, .. }) = socket.next().await? else {
             return Err(SocketError::Unreadable);
         };
+        if task.core.hello(restored_at) {
+            task.shared.send_modify(|shared| shared.restores = shared.restores.wrapping_add(1));
+        }
         let id = task.core.next_id();
         let first = task.core.first(token.clone(), task.config.device.clone(), limits.frame_bytes);
         socket.feed(socket.encode(id, &first)).await?;
@@ -176,9 +180,15 @@ impl<'a> Connection<'a> {
         self.perform(vec![effect]).await
     }
 
-    async fn ask(&mut self, Command { op, reply }: Command) -> Result<(), SocketError> {
+    async fn ask(&mut self, Command { op, restores, reply }: Command) -> Result<(), SocketError> {
         // Who asked may have stopped waiting while the connection was away.
         if reply.is_closed() {
+            return Ok(());
+        }
+        if acts_on_a_seq(&op) && restores != self.task.shared.borrow().restores {
+            let message =
+                "the node was restored from a backup, so this seq may name another message: read the room again";
+            drop(reply.send(Err(RequestError::Refused(Refusal::new(ErrorCode::Conflict, message)))));
             return Ok(());
         }
         let id = self.task.core.next_id();

@@ -17,6 +17,7 @@
 mod answers;
 mod follow;
 mod healing;
+mod restoring;
 
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
@@ -28,6 +29,7 @@ use hubbub_protocol::{
     limits,
     op::{Intents, Mode, Op},
     push::Push,
+    time::Timestamp,
 };
 use serde_json::Value;
 
@@ -94,6 +96,9 @@ pub(crate) struct Core {
     healing: healing::Healing,
     /// How far the rooms of a `resume` will have got when the node says `resumed`.
     promised: BTreeMap<RoomId, Seq>,
+    /// The last restore of the store, as the last `hello` told it, and whether there has been a `hello`.
+    restored_at: Option<Timestamp>,
+    has_connected: bool,
     last_id: u32,
 }
 
@@ -109,6 +114,8 @@ impl Core {
             pending: BTreeMap::new(),
             healing: healing::Healing::default(),
             promised: BTreeMap::new(),
+            restored_at: None,
+            has_connected: false,
             last_id: 0,
         }
     }

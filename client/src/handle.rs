@@ -114,13 +114,17 @@ impl Client {
     /// # Errors
     /// [`RequestError`].
     pub async fn request(&self, op: Op) -> Result<Value, RequestError> {
-        self.request_within(op, self.answer_within).await
+        self.request_within(op, self.restores(), self.answer_within).await
     }
 
-    async fn request_within(&self, op: Op, within: Duration) -> Result<Value, RequestError> {
+    fn restores(&self) -> u32 {
+        self.shared.borrow().restores
+    }
+
+    async fn request_within(&self, op: Op, restores: u32, within: Duration) -> Result<Value, RequestError> {
         let (reply, wait) = oneshot::channel();
         let answer = async {
-            self.commands.send(Command { op, reply }).await.map_err(|_| self.ended())?;
+            self.commands.send(Command { op, restores, reply }).await.map_err(|_| self.ended())?;
             wait.await.unwrap_or_else(|_| {
                 Err(if self.shared.borrow().ended.is_some() { self.ended() } else { RequestError::Disconnected })
             })
@@ -193,10 +197,10 @@ impl Client {
 
     /// Asks until there is an answer that stands, or `within` is over; `op` is told whether it is a try after the first.
     async fn until_answered(&self, within: Duration, op: impl Fn(bool) -> Op) -> Result<Value, RequestError> {
-        let until = Instant::now() + within;
+        let (until, restores) = (Instant::now() + within, self.restores());
         for tries in 0.. {
             let left = until.saturating_duration_since(Instant::now());
-            let error = match self.request_within(op(tries > 0), self.answer_within.min(left)).await {
+            let error = match self.request_within(op(tries > 0), restores, self.answer_within.min(left)).await {
                 Ok(answer) => return Ok(answer),
                 Err(error) => error,
             };

@@ -13,6 +13,7 @@ mod incoming;
 pub mod ledger;
 mod ops;
 pub mod rest;
+mod restore;
 mod retry;
 mod socket;
 mod task;

@@ -36,6 +36,8 @@ pub(crate) type Reply = oneshot::Sender<Result<Value, RequestError>>;
 #[derive(Debug)]
 pub(crate) struct Command {
     pub(crate) op: Op,
+    /// [`Shared::restores`] when the application asked.
+    pub(crate) restores: u32,
     pub(crate) reply: Reply,
 }
 
@@ -46,6 +48,8 @@ pub(crate) struct Shared {
     pub(crate) identified: Option<Arc<Value>>,
     /// The code with which the node refused for good.
     pub(crate) ended: Option<u16>,
+    /// How often the node's store was found restored from a backup.
+    pub(crate) restores: u32,
 }
 
 /// One client.

@@ -16,8 +16,11 @@ use bytes::Bytes;
 use hubbub_protocol::{
     event::{Event, EventError},
     ids::{RoomId, Seq},
+    time::Timestamp,
 };
 use serde::Deserialize;
+
+use crate::restore::CutSearch;
 
 /// Events kept while a hole before them is being filled: 256 events of about 400 bytes are 100 KB.
 pub(crate) const AHEAD_MAX: usize = 256;
@@ -37,7 +40,18 @@ struct EventPlace {
     seq: Seq,
 }
 
+#[derive(Deserialize)]
+struct EventTime {
+    ts: Timestamp,
+}
+
 impl RoomEvent {
+    /// When it happened.
+    pub(crate) fn ts(&self) -> Option<Timestamp> {
+        let of_a_later_kind = || serde_json::from_slice::<EventTime>(&self.json).ok().map(|time| time.ts);
+        self.event.as_ref().map(|event| event.ts).or_else(of_a_later_kind)
+    }
+
     /// Reads a push; `None` when not even its place can be read.
     pub(crate) fn read(json: Bytes) -> Option<Self> {
         match Event::decode(&json) {
@@ -67,12 +81,16 @@ pub(crate) struct Track {
     expected: Seq,
     sparse: bool,
     ahead: BTreeMap<Seq, RoomEvent>,
+    /// The time of the newest event handed on.
+    seen_ts: Option<Timestamp>,
+    /// After a restore, until it is known how much of what was seen still stands. Nothing is handed on meanwhile.
+    search: Option<CutSearch>,
 }
 
 impl Track {
     /// A track that goes on after `seen`.
     pub(crate) const fn after(seen: Seq, sparse: bool) -> Self {
-        Self { seen, expected: seen, sparse, ahead: BTreeMap::new() }
+        Self { seen, expected: seen, sparse, ahead: BTreeMap::new(), seen_ts: None, search: None }
     }
 
     /// The newest seq handed on.
@@ -82,7 +100,31 @@ impl Track {
 
     /// Whether something must be fetched.
     pub(crate) fn is_behind(&self) -> bool {
-        self.seen < self.expected
+        self.seen < self.expected || self.is_searching()
+    }
+
+    /// The page to fetch begins after this seq.
+    pub(crate) fn next_page_after(&self) -> Seq {
+        self.search.as_ref().map_or(self.seen, CutSearch::next_after)
+    }
+
+    /// Whether the cut of a restore is being searched for.
+    pub(crate) const fn is_searching(&self) -> bool {
+        self.search.is_some()
+    }
+
+    /// Begins to search for the cut of a restore. What is later than the last event seen is new too, since there may have
+    /// been two restores.
+    pub(crate) fn search_cut(&mut self, restored_at: Option<Timestamp>) {
+        let after_seen = self.seen_ts.map(|ts| Timestamp(ts.0 + 1));
+        let bounds = [restored_at, after_seen, self.search.map(|search| search.new_since)];
+        let new_since = bounds.into_iter().flatten().min().unwrap_or(Timestamp(i64::MAX));
+        self.search = Some(CutSearch::new(self.seen, new_since));
+    }
+
+    /// Takes in a page of that search, fetched after `after`; returns the cut once it is known.
+    pub(crate) fn search_page(&mut self, after: Seq, page: &[RoomEvent]) -> Option<Seq> {
+        self.search.as_mut().filter(|search| search.next_after() == after)?.page(page)
     }
 
     /// Learns that everything up to `to` exists and will not be sent.
@@ -93,7 +135,7 @@ impl Track {
     /// Takes an event in; returns what can be handed on now.
     pub(crate) fn take(&mut self, received: RoomEvent) -> Vec<Step> {
         let seq = received.seq;
-        if seq <= self.seen {
+        if seq <= self.seen || self.is_searching() {
             return Vec::new();
         }
         if !self.sparse && seq > self.seen.next() {
@@ -161,6 +203,7 @@ impl Track {
     fn deliver_first(&mut self, steps: &mut Vec<Step>) {
         if let Some((seq, received)) = self.ahead.pop_first() {
             self.seen = seq;
+            self.seen_ts = received.ts();
             steps.push(Step::Event(received));
         }
     }

@@ -32,8 +32,8 @@ pub enum Update {
         /// The last.
         to: Seq,
     },
-    /// The room's log ends before what was seen, as after a restore from a backup. Forget what is beyond `head`; the
-    /// next event is the one after it.
+    /// A restore from a backup has taken away events that were seen. Forget what is beyond `head`; the next event is the
+    /// one after it, also where the log has grown again since.
     Rewound {
         /// The room.
         room: RoomId,

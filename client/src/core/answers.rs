@@ -47,6 +47,7 @@ impl Core {
             self.session = Some(ok["session"].as_str().ok_or(RequestError::Unreadable)?.to_owned());
             effects.insert(0, Effect::Identified(ok));
             self.follow_anew(|_| true);
+            self.search_cuts(&mut effects);
         }
         self.pump(&mut effects);
         Ok(effects)
@@ -75,7 +76,8 @@ impl Core {
     }
 
     fn follow_anew(&mut self, wanted: impl Fn(RoomId) -> bool) {
-        let live = self.live.iter().map(|(room, track)| (*room, Some(track.seen()), Mode::Live));
+        let live = self.live.iter().filter(|(_, track)| !track.is_searching());
+        let live = live.map(|(room, track)| (*room, Some(track.seen()), Mode::Live));
         let unread = self.unread.iter().map(|room| (*room, None, Mode::Unread));
         let rooms = live.chain(unread).filter(|(room, ..)| wanted(*room));
         self.queue.extend(rooms.map(|(room, after, mode)| Follow { room, after, mode, asked: false }));
@@ -119,7 +121,7 @@ impl Core {
         gap: bool,
         effects: &mut Vec<Effect>,
     ) {
-        let Some(track) = self.live.get_mut(&room).filter(|_| gap) else { return };
+        let Some(track) = self.live.get_mut(&room).filter(|track| gap && !track.is_searching()) else { return };
         if cursor.is_some_and(|cursor| cursor > head) {
             track.rewind(head);
             effects.push(Effect::Notify(Update::Rewound { room, head }));

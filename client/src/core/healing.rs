@@ -60,7 +60,7 @@ impl Core {
         match self.live.get(&room).filter(|track| track.is_behind()) {
             Some(track) => {
                 self.healing.now.insert(room, tries);
-                effects.push(Effect::Fetch { room, after: track.seen(), tries });
+                effects.push(Effect::Fetch { room, after: track.next_page_after(), tries });
             }
             None => {
                 self.healing.now.remove(&room);
@@ -99,6 +99,12 @@ impl Core {
     ) -> u32 {
         // A page that begins beyond where we stand is of a room that was left and followed anew meanwhile.
         let Some(track) = self.live.get_mut(&room).filter(|track| after <= track.seen()) else { return 0 };
+        if track.is_searching() {
+            if let Some(cut) = track.search_page(after, &page) {
+                self.found_cut(room, cut, effects);
+            }
+            return 0;
+        }
         let before = track.seen();
         let mut steps: Vec<Step> = track.page(page);
         let moved = track.seen() > before;

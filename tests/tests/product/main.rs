@@ -2,6 +2,7 @@
 
 mod accounts;
 mod backup;
+mod backup_routine;
 mod bad_input;
 mod chaos;
 mod config;
@@ -25,8 +26,10 @@ mod releases;
 mod removed;
 mod replay;
 mod restore;
+mod rewinding;
 mod search;
 mod serve;
+mod service;
 mod starting;
 mod talk;
 mod terminal;

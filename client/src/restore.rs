@@ -1,0 +1,66 @@
+//! What a restore from a backup means to a client: a seq that it knows may now name another event.
+//!
+//! The node says only when the restore was. Where the log was cut is found by reading it: events from before the cut
+//! are older than those written since, and times do not go back within a log.
+
+use hubbub_protocol::{ids::Seq, op::Op, time::Timestamp};
+
+use crate::track::RoomEvent;
+
+/// A stretch no longer than a page of the log is read from its beginning; a longer one is halved.
+const STRETCH_MAX: u64 = 100;
+
+/// A binary search for the last event that a restore has left as the client saw it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct CutSearch {
+    /// Events from this time on were written after the restore.
+    pub(crate) new_since: Timestamp,
+    /// The cut is at `low` or later, and at `high` or before.
+    low: Seq,
+    high: Seq,
+}
+
+impl CutSearch {
+    /// A search among the events up to `seen`.
+    pub(crate) const fn new(seen: Seq, new_since: Timestamp) -> Self {
+        Self { new_since, low: Seq(0), high: seen }
+    }
+
+    /// The page to read next begins after this seq.
+    pub(crate) const fn next_after(&self) -> Seq {
+        let stretch = self.high.0 - self.low.0;
+        if stretch <= STRETCH_MAX { self.low } else { Seq(self.low.0 + stretch / 2) }
+    }
+
+    /// Takes in the page after [`CutSearch::next_after`]; returns the cut once it is known. Each page narrows the search.
+    pub(crate) fn page(&mut self, page: &[RoomEvent]) -> Option<Seq> {
+        let is_old = |received: &&RoomEvent| received.ts().is_some_and(|ts| ts < self.new_since);
+        let old = page.iter().take_while(is_old).count();
+        match old.checked_sub(1).and_then(|last| page.get(last)) {
+            Some(last) => {
+                self.low = last.seq.clamp(self.low, self.high);
+                if old < page.len() {
+                    self.high = self.low;
+                }
+            }
+            None => self.high = self.next_after(),
+        }
+        (self.low == self.high).then_some(self.low)
+    }
+}
+
+/// Whether a request does something to the message at a seq, and so must not cross a restore.
+pub(crate) const fn acts_on_a_seq(op: &Op) -> bool {
+    matches!(
+        op,
+        Op::Send { reply_to: Some(_), .. }
+            | Op::Edit { .. }
+            | Op::Delete { .. }
+            | Op::React { .. }
+            | Op::Unreact { .. }
+            | Op::Pin { .. }
+            | Op::Unpin { .. }
+            | Op::Thread { .. }
+            | Op::Read { .. }
+    )
+}

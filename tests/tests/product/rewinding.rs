@@ -1,0 +1,60 @@
+//! The Rust client before a node that was restored from a backup, and whose log has grown past the client's cursor again.
+
+use std::time::Duration;
+
+use hubbub_client::{Client, Config, RequestError, Update};
+use hubbub_protocol::{error::ErrorCode, event::EventBody, op::Mode};
+use hubbub_tests::{Node, free_port};
+use tempfile::TempDir;
+
+use crate::backup::{json, text};
+
+/// Longest wait for what must come; it spans a restore and two starts.
+const SOON: Duration = Duration::from_secs(120);
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_client_is_told_the_cut_and_what_came_since_and_deletes_no_other_message() {
+    let folder = TempDir::new().expect("a temporary folder");
+    let at = |name: &str| folder.path().join(name);
+    let mut node = Node::over(&at("first"), free_port(), &[]);
+    let ada = node.person("ada").await;
+    let community = ada.rest.create_community("c", true).await.expect("anyone may");
+    let room = ada.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let mut config = Config::new(&node.url(), &ada.signed.access_token);
+    config.answer_within = SOON;
+    let (client, mut updates) = Client::connect(config).await.expect("its own token");
+    client.subscribe(room, None, Mode::Live).await.expect("a member may");
+    let kept = client.send(room, "kept", None).await.expect("a member may");
+    let made = json(&at("first"), &["backup", "create", text(&at("backups")), "--json"]);
+    let lost = client.send(room, "lost", None).await.expect("a member may");
+    while !matches!(updates.next().await.expect("it lives"), Update::Event(event, _) if event.seq == lost.seq) {}
+    node.kill();
+    while updates.next().await.expect("it lives") != Update::Disconnected {}
+    let waiting = client.clone();
+    let deleting = tokio::spawn(async move { waiting.delete(room, lost.seq, None).await });
+
+    json(&at("second"), &["backup", "restore", made["file"].as_str().expect("a file"), "--json"]);
+    let mut elsewhere = Node::over(&at("second"), free_port(), &[]);
+    let (other, _) = elsewhere.signs_in("ada").await.connects().await;
+    for words in ["new", "newer"] {
+        other.send(room, words, None).await.expect("a member may");
+    }
+    elsewhere.kill();
+    let _node = Node::over(&at("second"), node.port(), &[]);
+
+    let mut told = Vec::new();
+    while told.last().is_none_or(|last| last != "newer") {
+        match tokio::time::timeout(SOON, updates.next()).await.expect("it comes").expect("it lives") {
+            Update::Rewound { head, .. } => told.push(format!("back to {head}")),
+            Update::Event(event, _) => {
+                if let EventBody::MessageCreated(created) = event.body {
+                    told.push(created.text);
+                }
+            }
+            _ => {}
+        }
+    }
+    assert_eq!(told, [format!("back to {}", kept.seq).as_str(), "new", "newer"]);
+    let deleted = deleting.await.expect("no panic");
+    assert!(matches!(&deleted, Err(RequestError::Refused(no)) if no.code == ErrorCode::Conflict), "{deleted:?}");
+}
