@@ -37,6 +37,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(register))
         .routes(routes!(login))
         .routes(routes!(refresh))
+        .routes(routes!(has_cookie))
         .routes(routes!(logout))
         .routes(routes!(replace_password))
         .routes(routes!(sessions, end_others))
@@ -218,6 +219,16 @@ fn token_of_cookie(headers: &HeaderMap) -> Result<&str, Refusal> {
     }
     let message = "with a cookie this needs the header `x-csrf`";
     Err(Refusal::new(ErrorCode::Forbidden, message))
+}
+
+/// Whether the request carries the web client's refresh cookie, which no script can see. The cookie is not checked. A page
+/// whose storage was cleared asks this, since a refresh would be an error for every stranger.
+#[utoipa::path(
+    get, path = "/v1/auth/cookie", tag = "auth", security(()),
+    responses((status = 200, description = "Whether the cookie is there", body = bool, content_type = "application/json"))
+)]
+async fn has_cookie(headers: HeaderMap) -> Json<bool> {
+    Json(cookies::cookie(&headers, REFRESH_COOKIE).is_some_and(|token| !token.is_empty()))
 }
 
 /// Ends the session that asks.

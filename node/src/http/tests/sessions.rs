@@ -232,6 +232,15 @@ async fn our_page_is_signed_in_by_cookies_that_other_sites_cannot_use() {
 }
 
 #[tokio::test]
+async fn a_page_learns_without_an_error_whether_it_has_the_cookie() {
+    let world = World::new().await;
+    for (cookies, has) in [("other=1", false), ("hubbub_refresh=", false), ("other=1; hubbub_refresh=r", true)] {
+        let answer = world.request("GET", "/v1/auth/cookie").header("cookie", cookies).send().await;
+        assert_eq!((answer.status, answer.body), (StatusCode::OK, json!(has)), "{cookies}");
+    }
+}
+
+#[tokio::test]
 async fn the_published_keys_verify_our_tokens() {
     let world = World::new().await;
     let ada = world.register("ada").await;
