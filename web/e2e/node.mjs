@@ -13,7 +13,7 @@ export const PROGRAM = process.env.HUBBUB_BIN ?? "../target/debug/hubbub";
  * Starts a node in a temporary directory, or in `data` where a command has prepared one. `stop` ends it and removes what
  * it stored.
  */
-export async function startNode({ binary = PROGRAM, port, data, args = [], env = {} } = {}) {
+export async function startNode({ binary = PROGRAM, port, data, args = [], env = {}, isSetUp = false } = {}) {
     const folder = data ?? (await mkdtemp(join(tmpdir(), "hubbub-web-")));
     const at = port ?? (await freePort());
     const listen = ["--listen", `127.0.0.1:${at}`, "--admin-listen", `127.0.0.1:${await freePort()}`];
@@ -45,7 +45,7 @@ export async function startNode({ binary = PROGRAM, port, data, args = [], env =
         port: at,
         data: folder,
         /** Of the link that is printed until there is an owner. */
-        setupToken: await until(() => running.log().match(/\/setup#([\w.~=-]+)/)?.[1]),
+        setupToken: isSetUp ? null : await until(() => running.log().match(/\/setup#([\w.~=-]+)/)?.[1]),
         isUp,
         kill: () => end("SIGKILL"),
         async restart() {

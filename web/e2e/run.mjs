@@ -15,7 +15,7 @@ import { makeCommunity } from "./community.mjs";
 import { startNode } from "./node.mjs";
 
 /** What `tests/run` goes through: what breaks most easily, in less than a minute. */
-const SHORT = ["talking", "search", "links", "phone", "restart", "offline", "accessible"];
+const SHORT = ["talking", "search", "links", "phone", "restart", "offline", "sync", "accessible"];
 /** What every browser must be able to do. */
 const MAIN = ["talking", "threads", "links"];
 
