@@ -1,7 +1,7 @@
 //! Communities and their members. A change is checked against the caller's rights, and stored as an event of the
 //! community's log together with the facts that it changes.
 //!
-//! * here: communities and who is a member; `joining`; `owner`; `notifying`; [`rooms`]; [`room_members`]; [`invites`]; [`conversations`].
+//! * here: communities and who is a member; `discovery`; `joining`; `owner`; `notifying`; [`rooms`]; [`room_members`]; [`invites`]; [`conversations`].
 //!
 //! # Order of effects
 //!
@@ -16,6 +16,7 @@
 
 mod changing;
 pub mod conversations;
+mod discovery;
 pub mod invites;
 mod joining;
 mod notifying;
@@ -348,5 +349,10 @@ fn rest_community_with(community: &facts::Community, member_count: u64) -> rest:
 }
 
 fn rest_member(member: &facts::Member, user: &facts::User) -> rest::Member {
-    rest::Member { user: user_brief(user), joined_at: Some(member.joined_at), roles: Vec::new() }
+    rest::Member {
+        user: user_brief(user),
+        joined_at: Some(member.joined_at),
+        roles: Vec::new(),
+        imported: user.imported,
+    }
 }

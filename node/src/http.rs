@@ -28,6 +28,7 @@ pub mod auth;
 pub mod body;
 pub mod communities;
 pub mod cookies;
+pub mod directory;
 pub mod error;
 pub mod events;
 pub mod guard;
@@ -90,6 +91,7 @@ fn routes() -> OpenApiRouter<App> {
         .merge(auth::routes())
         .merge(users::routes())
         .merge(communities::routes())
+        .merge(directory::routes())
         .merge(rooms::routes())
         .merge(messages::routes())
         .merge(events::routes())

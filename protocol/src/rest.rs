@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 mod accounts;
 mod communities;
+mod directory;
 mod masked;
 mod messages;
 mod rooms;
@@ -14,6 +15,7 @@ mod tokens;
 
 pub use accounts::*;
 pub use communities::*;
+pub use directory::*;
 pub use messages::*;
 pub use rooms::*;
 pub use search::*;

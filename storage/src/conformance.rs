@@ -20,10 +20,12 @@ pub mod invites;
 pub mod keys;
 pub mod markers;
 pub mod newest;
+pub mod open_communities;
 pub mod race;
 pub mod random;
 pub mod rooms;
 pub mod sessions;
+pub mod threads;
 mod world;
 
 /// Makes a test of every case, for a store that `$fresh` makes: an `async fn` beside the call that
@@ -92,9 +94,16 @@ macro_rules! conformance_tests {
             newest:
                 the_newest_messages_are_the_last_two_of_different_people,
                 a_message_before_a_thousand_of_another_is_not_looked_for,
+                imported_messages_are_never_the_newest,
+                a_room_is_dated_by_when_its_messages_were_written,
+            ;
+            threads:
+                a_new_title_replaces_the_old_one_in_room_and_log,
+                threads_with_unread_mentions_are_found_by_user,
             ;
             keys:
                 recent_keys_are_those_of_the_window_newest_first,
+                the_latest_timed_key_of_each_author_is_told,
                 a_key_of_any_age_is_found_from_its_time_on,
                 a_key_that_was_never_used_is_not_found,
                 two_people_may_use_one_key,
@@ -131,6 +140,10 @@ macro_rules! conformance_tests {
                 members_are_listed_in_pages_and_by_how_they_begin,
                 people_know_each_other_by_community_or_conversation,
                 communities_are_found_by_their_owner_and_their_name,
+            ;
+            open_communities:
+                open_communities_are_listed_by_id_and_private_ones_never,
+                members_of_several_communities_are_counted_at_once,
             ;
             rooms:
                 a_room_is_kept_and_replaced,
@@ -191,6 +204,7 @@ mod tests {
         ("accounts", include_str!("conformance/accounts.rs")),
         ("sessions", include_str!("conformance/sessions.rs")),
         ("communities", include_str!("conformance/communities.rs")),
+        ("open_communities", include_str!("conformance/open_communities.rs")),
         ("rooms", include_str!("conformance/rooms.rs")),
         ("invites", include_str!("conformance/invites.rs")),
         ("markers", include_str!("conformance/markers.rs")),

@@ -12,6 +12,7 @@ pub mod info;
 pub mod log;
 pub mod mem;
 pub mod meta;
+pub mod open_communities;
 pub mod pool;
 pub mod postgres;
 pub mod published;
@@ -29,11 +30,12 @@ pub use info::{Durability, StoreInfo};
 pub use log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, StoredEvent, Window};
 pub use mem::MemStore;
 pub use meta::MetaStore;
+pub use open_communities::OpenCommunityStore;
 pub use pool::PoolStatus;
 pub use postgres::{PostgresConfig, PostgresStore, PostgresUrl};
 pub use published::PublishedStore;
 pub use sqlite::SqliteStore;
 
 /// A store that keeps both the log and the facts, in one database.
-pub trait Store: LogStore + MetaStore + AccountStore + PublishedStore {}
-impl<T: LogStore + MetaStore + AccountStore + PublishedStore> Store for T {}
+pub trait Store: LogStore + MetaStore + AccountStore + PublishedStore + OpenCommunityStore {}
+impl<T: LogStore + MetaStore + AccountStore + PublishedStore + OpenCommunityStore> Store for T {}

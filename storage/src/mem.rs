@@ -18,6 +18,7 @@ mod facts;
 mod faults;
 mod log;
 mod meta;
+mod open_communities;
 mod published;
 mod rooms;
 mod shards;

@@ -10,7 +10,10 @@ pub(crate) mod columns;
 pub(crate) mod effects;
 pub(crate) mod events;
 mod facts;
+mod imported_spans;
+mod mentions;
 pub(crate) mod newest;
+mod open_communities;
 pub(crate) mod people;
 mod published;
 pub(crate) mod redaction;
@@ -63,6 +66,9 @@ pub(crate) trait Database: Send + Sync + Debug {
 
     /// Binds pairs of numbers.
     fn bind_pairs(statement: Statement, pairs: impl Iterator<Item = (i64, i64)>) -> Statement;
+
+    /// A condition: the `body` of the row `row` contains `bytes`, which are ASCII without an apostrophe or backslash.
+    fn body_contains(row: &str, bytes: &str) -> String;
 
     /// The statements for effects, in order.
     fn effects(effects: &[Effect]) -> Vec<Statement> {

@@ -51,6 +51,7 @@ impl Communities {
                     user: briefs::user_brief(user),
                     joined_at: None,
                     roles: Vec::new(),
+                    imported: user.imported,
                 };
                 Ok(users.iter().map(of).collect())
             }

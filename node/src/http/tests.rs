@@ -5,6 +5,7 @@ mod backups;
 mod clocks;
 mod clusters;
 mod communities;
+mod directory;
 mod invites;
 mod messages;
 mod operators;

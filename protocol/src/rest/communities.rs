@@ -79,6 +79,9 @@ pub struct Member {
     #[serde(default)]
     #[schema(required)]
     pub roles: Vec<String>,
+    /// True for an author of an imported archive, who cannot sign in; absent otherwise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub imported: bool,
 }
 
 /// `POST /v1/communities/{c}/invites`.

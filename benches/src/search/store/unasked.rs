@@ -1,6 +1,6 @@
 //! The parts of a store: what the search asks is answered, and the rest is an error that names what was asked.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use async_trait::async_trait;
 use hubbub_protocol::ids::{
@@ -13,7 +13,7 @@ use hubbub_storage::effect::ImportKind;
 use hubbub_storage::facts::{Community, Invite, Member, ResumeState, Room, Session, User};
 use hubbub_storage::{
     AccountStore, Activation, AppendBatch, AppendOutcome, Effect, LogStore, MessagePage, MetaStore, NewestMessage,
-    PublishedStore, RecentKey, StoreError, StoredEvent, Window,
+    OpenCommunityStore, PublishedStore, RecentKey, StoreError, StoredEvent, Window,
 };
 
 use super::{EndlessStore, facts_of};
@@ -57,6 +57,7 @@ part! {
     edits(RoomId, Seq, usize) -> Vec<StoredEvent>;
     pins(RoomId) -> Vec<Seq>;
     recent_keys(RoomId, Timestamp, usize) -> Vec<RecentKey>;
+    latest_keys(RoomId, Timestamp, Seq, usize) -> Vec<(UserId, MessageKey)>;
     find_key(RoomId, UserId, MessageKey, Timestamp) -> Option<RecentKey>;
     counts(&[RoomId]) -> Vec<(u64, Option<Timestamp>)>;
 }
@@ -120,6 +121,12 @@ part! {
     tokens(Option<UserId>, Timestamp, Option<DeviceId>, usize) -> Vec<Session>;
     end_sessions(UserId, Option<DeviceId>, bool, Timestamp) -> Vec<DeviceId>;
     note_use(DeviceId, Timestamp) -> ();
+}
+
+part! {
+    OpenCommunityStore {}
+    open_communities(Option<CommunityId>, usize) -> Vec<Community>;
+    member_counts(&[CommunityId]) -> BTreeMap<CommunityId, u64>;
 }
 
 part! {

@@ -1,6 +1,7 @@
 /** Communities, their members and invites. */
 
 import type { Api, CallOptions } from "../api.ts";
+import type { OpenCommunity } from "../gen/server.ts";
 import type {
     Community,
     CommunityId,
@@ -11,11 +12,14 @@ import type {
     Member,
     Page,
     RoomEvent,
+    RoomId,
     Seq,
     UpdateCommunity,
     UserId,
 } from "../types.ts";
 import { query } from "./query.ts";
+
+export type { OpenCommunity };
 
 export const createCommunity = (api: Api, body: CreateCommunity): Promise<Community> =>
     api.call("POST", "/v1/communities", body);
@@ -32,6 +36,17 @@ export const deleteCommunity = (api: Api, id: CommunityId): Promise<null> =>
 /** Gives the community to another member. */
 export const handOverCommunity = (api: Api, id: CommunityId, user: UserId): Promise<Community> =>
     api.call("PUT", `/v1/communities/${id}/owner`, { user });
+
+/** A page of the communities that anyone may join; with `q` those whose name or description has these words. */
+export const listOpenCommunities = (
+    api: Api,
+    asked: { q?: string; limit?: number; cursor?: string | null } = {},
+    options?: CallOptions,
+): Promise<Page<OpenCommunity>> => api.call("GET", `/v1/directory${query(asked)}`, undefined, options);
+
+/** The open community that has this id, or a room or thread with it. */
+export const previewCommunity = (api: Api, id: CommunityId | RoomId): Promise<Community> =>
+    api.call("GET", `/v1/directory/${encodeURIComponent(id)}`);
 
 /** Joins a public community. */
 export const joinCommunity = (api: Api, id: CommunityId): Promise<Joined> =>

@@ -1,0 +1,106 @@
+//! Finding communities that anyone may join: the directory, and the preview behind an address.
+//!
+//! Names are matched here and not in the store, because the databases fold the case of ASCII letters only.
+//!
+//! # Invariant
+//!
+//! A private community, and a private room of an open one, are answered like something that does not exist.
+
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, RoomId},
+    limits::NAME_CHARS_MAX,
+    names, rest,
+    text::optional_line,
+};
+use hubbub_storage::facts;
+
+use super::{Communities, rest_community_with};
+use crate::{answer::OrUnavailable as _, caller::Caller};
+
+/// Communities read and matched at a time: with descriptions of 1,024 characters, some hundred kilobytes.
+const BATCH: usize = 250;
+/// Batches that one request searches. If there are more, its page may be short and still have a `next`.
+const BATCHES_MAX: usize = 20;
+
+impl Communities {
+    /// A page of the open communities, oldest first, whose name or description contains every word of `query`.
+    ///
+    /// # Errors
+    /// `bad_request` for `q`, `unavailable`.
+    pub async fn open_communities(
+        &self,
+        caller: Caller,
+        query: String,
+        after: Option<CommunityId>,
+        limit: usize,
+    ) -> Result<rest::Page<rest::OpenCommunity>, Refusal> {
+        let query = names::folded(&optional_line("q", query, NAME_CHARS_MAX)?);
+        let (found, next) = self.find_open(&query, after, limit).await?;
+        let ids: Vec<CommunityId> = found.iter().map(|community| community.id).collect();
+        let counts = self.deps.env.store.member_counts(&ids).await.or_unavailable()?;
+        let own = self.deps.directory.communities_of(caller.user).await?;
+        let item = |community: &facts::Community| rest::OpenCommunity {
+            community: rest_community_with(community, counts.get(&community.id).copied().unwrap_or_default()),
+            joined: own.iter().any(|joined| joined.id == community.id),
+        };
+        Ok(rest::Page { items: found.iter().map(item).collect(), next: next.map(|id| id.to_string()) })
+    }
+
+    /// At most `limit` matches, and the id after which the next page begins.
+    async fn find_open(
+        &self,
+        query: &str,
+        mut after: Option<CommunityId>,
+        limit: usize,
+    ) -> Result<(Vec<facts::Community>, Option<CommunityId>), Refusal> {
+        let mut found = Vec::new();
+        for _ in 0..BATCHES_MAX {
+            let batch = self.deps.env.store.open_communities(after, BATCH).await.or_unavailable()?;
+            let is_last = batch.len() < BATCH;
+            for community in batch {
+                let id = community.id;
+                if matches_query(&community, query) {
+                    if found.len() == limit {
+                        return Ok((found, after));
+                    }
+                    found.push(community);
+                }
+                after = Some(id);
+            }
+            if is_last {
+                return Ok((found, None));
+            }
+        }
+        Ok((found, after))
+    }
+
+    /// The open community that `id` names: its own id, or that of one of its rooms or threads.
+    ///
+    /// # Errors
+    /// `not_found`, `unavailable`.
+    pub async fn preview(&self, id: RoomId) -> Result<rest::Community, Refusal> {
+        let directory = &self.deps.directory;
+        let missing = || Refusal::not_found("open community");
+        // A community's log is a room with the community's id.
+        let mut room = directory.room(id).await?.ok_or_else(missing)?;
+        let community = room.community.ok_or_else(missing)?;
+        if let Some(parent) = room.parent {
+            room = directory.room(parent.room).await?.ok_or_else(missing)?;
+        }
+        if room.private && id != community.log() {
+            return Err(missing());
+        }
+        let community = directory.community(community).await?.filter(|found| found.public).ok_or_else(missing)?;
+        self.rest_community(&community).await
+    }
+}
+
+/// `query` is folded already.
+fn matches_query(community: &facts::Community, query: &str) -> bool {
+    if query.is_empty() {
+        return true;
+    }
+    let (name, description) = (names::folded(&community.name), names::folded(&community.description));
+    query.split(' ').all(|word| name.contains(word) || description.contains(word))
+}

@@ -1,0 +1,69 @@
+//! The directory of communities that anyone may join.
+
+use axum::{Json, extract::State};
+use hubbub_protocol::{ids::RoomId, rest};
+use serde::Deserialize;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::{
+    error::{ApiError, ApiResult, ErrorBody},
+    path::ApiPath,
+    query::{ApiQuery, PageQuery},
+    signed_in::SignedIn,
+};
+use crate::{auth::Registration, state::App};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(list_open_communities)).routes(routes!(preview_open_community))
+}
+
+/// The query of the directory.
+#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct DirectoryQuery {
+    /// Words that the name or the description must contain, in any case; at most 100 characters.
+    pub q: Option<String>,
+    /// How many items, 1 to 100; 50 when absent.
+    pub limit: Option<i64>,
+    /// Where to go on: `next` of the page before.
+    pub cursor: Option<String>,
+}
+
+/// The communities that anyone may join, oldest first.
+#[utoipa::path(
+    get, path = "/v1/directory", tag = "communities", params(DirectoryQuery),
+    responses(
+        (status = 200, description = "A page of open communities", body = rest::Page<rest::OpenCommunity>),
+        (status = 400, description = "`bad_request`", body = ErrorBody),
+    )
+)]
+async fn list_open_communities(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(DirectoryQuery { q, limit, cursor }): ApiQuery<DirectoryQuery>,
+) -> ApiResult<Json<rest::Page<rest::OpenCommunity>>> {
+    let page = PageQuery { limit, cursor };
+    let (limit, after) = (page.limit()?, page.after()?);
+    Ok(Json(app.hub.communities().open_communities(caller, q.unwrap_or_default(), after, limit).await?))
+}
+
+/// The open community behind an address. Needs no token where anyone may register.
+#[utoipa::path(
+    get, path = "/v1/directory/{id}", tag = "communities",
+    params(("id" = String, Path, description = "The id of a community, or of one of its rooms or threads")),
+    responses(
+        (status = 200, description = "The community", body = rest::Community),
+        (status = 404, description = "`not_found`: unknown or private", body = ErrorBody),
+    )
+)]
+async fn preview_open_community(
+    State(app): State<App>,
+    signed_in: Result<SignedIn, ApiError>,
+    ApiPath(id): ApiPath<RoomId>,
+) -> ApiResult<Json<rest::Community>> {
+    // With open registration a visitor could sign up and look. Otherwise even the name is for accounts only.
+    if app.auth.config().registration != Registration::Open {
+        signed_in?;
+    }
+    Ok(Json(app.hub.communities().preview(id).await?))
+}
