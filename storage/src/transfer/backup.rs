@@ -33,6 +33,7 @@
 pub mod frame;
 mod read;
 mod restore;
+mod unopened;
 mod write;
 
 #[cfg(test)]

@@ -90,6 +90,12 @@ impl Shape {
         (1..=COLUMNS_MAX).contains(&self.columns.len()) && rooms && names.into_iter().all(is_name)
     }
 
+    /// The shape with only those columns that `exists` by the names of table and column; `None` without any.
+    pub(crate) fn retain(mut self, exists: impl Fn(&str, &str) -> bool) -> Option<Self> {
+        self.columns.retain(|column| exists(&self.name, &column.name));
+        (!self.columns.is_empty()).then_some(self)
+    }
+
     /// The kinds of its columns, in their order.
     pub(crate) fn kinds(&self) -> impl ExactSizeIterator<Item = Kind> + '_ {
         self.columns.iter().map(|column| column.kind)

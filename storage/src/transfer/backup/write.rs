@@ -60,7 +60,10 @@ impl From<sqlx::Error> for UnfinishedBackup {
 /// A consistent snapshot of a store, held until this is dropped.
 #[derive(Debug)]
 pub struct Snapshot {
-    connection: StoreConnection,
+    pub(super) connection: StoreConnection,
+    /// The schema of the store, and its tables.
+    pub(super) schema: Schemas,
+    pub(super) tables: Vec<Shape>,
 }
 
 impl Snapshot {
@@ -72,10 +75,11 @@ impl Snapshot {
         };
         connection.run(begin).await?;
         // Both take the moment of the first read, not of the beginning.
-        for shape in shapes().iter().take(1) {
+        let tables = shapes();
+        for shape in tables.iter().take(1) {
             connection.count(shape).await?;
         }
-        Ok(Self { connection })
+        Ok(Self { connection, schema: Schemas::KNOWN, tables })
     }
 
     /// Gives all of it to `to`, frame by frame.
@@ -83,7 +87,7 @@ impl Snapshot {
     /// # Errors
     /// [`UnfinishedBackup`]: what was given has no end, and so is no backup.
     pub async fn write(mut self, about: BackupInfo, to: &mpsc::Sender<Bytes>) -> Result<Header, UnfinishedBackup> {
-        let tables = shapes();
+        let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
         let (mut rows, mut events) = (0, 0);
         for shape in &tables {
             let count = self.connection.count(shape).await?;
@@ -93,7 +97,6 @@ impl Snapshot {
         let BackupInfo { hubbub, now, shard_bits, settings } = about;
         let store =
             if matches!(self.connection, StoreConnection::Sqlite(_)) { "sqlite" } else { "postgres" }.to_owned();
-        let schema = Schemas::KNOWN;
         let header = Header { hubbub, cut: now, store, rows, events, shard_bits, settings, schema, tables };
         give(to, MARK.to_vec()).await?;
         let text = serde_json::to_vec(&header).map_err(|error| UnfinishedBackup::Store(error.into()))?;
