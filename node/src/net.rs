@@ -2,7 +2,8 @@
 //!
 //! # Failure
 //!
-//! * A client that sends half a request is cut after [`HEAD_WITHIN`], and so is one that sends none.
+//! * A client that sends no request, or half of its first, is cut after [`HEAD_WITHIN`]. Between requests it is cut
+//!   after the idle timeout, or sooner when its place is needed, see [`idle`].
 //! * A connection that begins with a PROXY header which is not to be believed is ended, see [`proxies`].
 //! * A client that is refused while it still sends a body can read its answer, see [`unread_bodies`].
 //! * Clients beyond the [`ConnectionLimit`] get 503.
@@ -29,6 +30,7 @@ use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tower::ServiceExt;
 
 mod connection_limit;
+mod idle;
 pub mod proxies;
 mod stream;
 #[cfg(test)]
@@ -36,21 +38,23 @@ mod tests;
 mod tls;
 pub mod unread_bodies;
 
-use self::proxies::Remote;
 pub use self::{
     connection_limit::{ConnectionLimit, ConnectionPermit, Connections},
     proxies::Proxies,
     stream::Stream,
     tls::Tls,
 };
+use self::{
+    idle::{Activity, Unwanted},
+    proxies::Remote,
+};
 use crate::{failure::Failure, http::peer::OverHttps};
 
 /// Connections that may wait to be accepted: a reconnect storm's first second.
 const BACKLOG: u32 = 4_096;
-/// How long a client may take to send the head of a request, or keep a connection without one. Longer than the 60 s
-/// after which common balancers give up a connection to a node: one that the node ends first may have just been sent a
-/// request, which is lost then.
-const HEAD_WITHIN: Duration = Duration::from_secs(75);
+/// How long a client may take to send its first request, and may be idle on a listener that is nearly full. It is also
+/// the idle timeout of the operators' listener, which has few places.
+pub const HEAD_WITHIN: Duration = Duration::from_secs(75);
 /// How often a client of HTTP/2 is asked whether it is still there.
 const ASKED_EVERY: Duration = Duration::from_secs(60);
 /// Requests that one HTTP/2 connection may make at once; a browser makes a dozen.
@@ -103,6 +107,7 @@ pub async fn serve(
     listener: TcpListener,
     tls: Option<Arc<Tls>>,
     limit: Arc<ConnectionLimit>,
+    idle_timeout: Duration,
     routes: Router,
     stopping: CancellationToken,
 ) {
@@ -116,7 +121,8 @@ pub async fn serve(
             Ok((stream, peer)) => match limit.take() {
                 Some(permit) => {
                     let (routes, stopping) = (routes.clone(), stopping.clone());
-                    let client = Client { remote: peer.into(), proxies: proxies.clone(), permit, routes, stopping };
+                    let (remote, proxies, limit) = (peer.into(), proxies.clone(), limit.clone());
+                    let client = Client { remote, proxies, limit, permit, idle_timeout, routes, stopping };
                     connections.spawn(client.welcome(stream, tls.clone()));
                 }
                 None => limit.refuse(stream),
@@ -144,7 +150,9 @@ fn is_of_one_connection(error: &io::Error) -> bool {
 struct Client {
     remote: Remote,
     proxies: Arc<Proxies>,
+    limit: Arc<ConnectionLimit>,
     permit: ConnectionPermit,
+    idle_timeout: Duration,
     routes: Router,
     stopping: CancellationToken,
 }
@@ -155,7 +163,7 @@ impl Client {
         if stream.set_nodelay(true).is_err() {
             return;
         }
-        let silence = if tls.is_some() { tls::HANDSHAKE_WITHIN } else { HEAD_WITHIN };
+        let silence = if tls.is_some() { tls::HANDSHAKE_WITHIN } else { HEAD_WITHIN.min(self.idle_timeout) };
         let begun = tokio::select! {
             begun = self.proxies.welcome(&mut stream, self.remote.address, silence) => begun,
             () = self.stopping.cancelled() => return,
@@ -174,8 +182,11 @@ impl Client {
     }
 
     async fn serve_http(self, stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static) {
-        let Self { remote, proxies, permit, routes, stopping } = self;
+        let Self { remote, proxies, limit, permit, idle_timeout, routes, stopping } = self;
+        let activity = Arc::new(Activity::default());
+        let requests = activity.clone();
         let service = service_fn(move |mut request: Request<Incoming>| {
+            requests.note();
             let sender = proxies.sender(remote, request.headers(), request.uri().path());
             request.extensions_mut().insert(ConnectInfo(sender.address));
             request.extensions_mut().insert(OverHttps(sender.encrypted));
@@ -184,13 +195,18 @@ impl Client {
             routes.clone().oneshot(request.map(axum::body::Body::new))
         });
         let mut http = Builder::new(TokioExecutor::new());
-        http.http1().timer(TokioTimer::new()).header_read_timeout(HEAD_WITHIN);
+        http.http1().timer(TokioTimer::new()).header_read_timeout(idle_timeout);
         http.http2().timer(TokioTimer::new()).max_concurrent_streams(STREAMS_MAX).keep_alive_interval(ASKED_EVERY);
         let mut connection = pin!(http.serve_connection_with_upgrades(TokioIo::new(stream), service));
         tokio::select! {
             // A client that breaks off or sends no HTTP is its own concern.
             _ = connection.as_mut() => return,
             () = stopping.cancelled() => connection.as_mut().graceful_shutdown(),
+            why = activity.unwanted(&limit) => match why {
+                Unwanted::NeverUsed => return,
+                // A request that is still being answered goes on.
+                Unwanted::PlaceNeeded => connection.as_mut().graceful_shutdown(),
+            },
         }
         let _ = connection.await;
     }

@@ -149,6 +149,11 @@ keys! {
         /// Shorter finds dead clients sooner and costs each of them a frame every time.
         heartbeat: Duration = Duration::from_millis(HEARTBEAT_MS),
             Rule::Within("a time", Duration::from_millis(100), Duration::from_secs(600), "\"30s\""), heartbeat_ms in "ms";
+        /// How long an HTTP/1 connection is kept between two requests.
+        /// Keep it above the idle timeout of a proxy before the node, which else answers 502 now and then.
+        /// While nine tenths of `limits.connections` are in use, idle connections are closed after 75 s.
+        idle_timeout: Duration = Duration::from_secs(620),
+            Rule::Within("a time", Duration::from_secs(1), days(1), "\"620s\"");
         /// Origins of web pages that may connect, beside the node's own.
         /// Set it when the page is served from another host than the node.
         origins: Vec<String> = Vec::new(), Rule::Any(
@@ -222,7 +227,7 @@ keys! {
 
     /// Backups that the node makes of its store; in a cluster one node makes them. See docs/backups.md.
     backup: BackupSettings {
-        /// The folder that keeps them, on this machine. Empty makes none.
+        /// The folder that keeps them, on this machine; `hubbub backup create` and `list` use it too. Empty makes none.
         folder: String = String::new(), Rule::Any("the path of a folder, or empty");
         /// Time from one to the next.
         every: Duration = days(1), Rule::Within("a time", Duration::from_secs(60), days(365), "\"24h\"");

@@ -123,6 +123,12 @@ impl ConnectionLimit {
         self.max.saturating_sub(self.free.available_permits() as u64)
     }
 
+    /// Whether at most a tenth of the permits is free.
+    #[must_use]
+    pub fn is_nearly_full(&self) -> bool {
+        self.free.available_permits() as u64 <= self.max / 10
+    }
+
     /// Connections refused since the start.
     #[must_use]
     pub fn refused(&self) -> u64 {

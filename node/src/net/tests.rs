@@ -7,7 +7,10 @@ use serde_json::Value;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
 
 use super::*;
-use crate::http::body::{ApiJson, BODY_BYTES_MAX};
+use crate::{
+    config::NodeConfig,
+    http::body::{ApiJson, BODY_BYTES_MAX},
+};
 
 const BODY: usize = 8 * 1024 * 1024;
 
@@ -21,7 +24,8 @@ fn routes() -> Router {
 async fn connect() -> (TcpStream, CancellationToken) {
     let address = SocketAddr::from(([127, 0, 0, 1], hubbub_tests::free_port()));
     let (listener, stopping) = (listen(address).expect("a free port"), CancellationToken::new());
-    tokio::spawn(serve(Arc::default(), listener, None, ConnectionLimit::new(4), routes(), stopping.clone()));
+    let limit = ConnectionLimit::new(4);
+    tokio::spawn(serve(Arc::default(), listener, None, limit, HEAD_WITHIN, routes(), stopping.clone()));
     (TcpStream::connect(address).await.expect("it listens"), stopping)
 }
 
@@ -117,21 +121,61 @@ async fn ask(stream: &mut DuplexStream) -> usize {
     stream.read(&mut [0; 1_024]).await.unwrap_or(0)
 }
 
-/// A balancer that keeps connections to a node for 60 s sends a request on one just before that.
+/// A connection that is served with the default idle timeout.
+fn served(limit: &Arc<ConnectionLimit>) -> DuplexStream {
+    let (client, stream) = tokio::io::duplex(4_096);
+    let serving = Client {
+        remote: SocketAddr::from(([127, 0, 0, 1], 1)).into(),
+        proxies: Arc::default(),
+        limit: limit.clone(),
+        permit: limit.take().expect("a free one"),
+        idle_timeout: NodeConfig::default().edge.idle_timeout,
+        routes: routes(),
+        stopping: CancellationToken::new(),
+    };
+    tokio::spawn(serving.serve_http(stream));
+    client
+}
+
+async fn pass(seconds: u64) {
+    tokio::time::sleep(Duration::from_secs(seconds)).await;
+}
+
+/// Google's balancer keeps a connection for 600 s, and may send a request on it just before that.
 #[tokio::test(start_paused = true)]
-async fn a_connection_without_a_request_is_kept_for_longer_than_common_balancers_keep_it() {
-    let (mut client, stream) = tokio::io::duplex(4_096);
-    let permit = ConnectionLimit::new(1).take().expect("a free one");
-    let remote = SocketAddr::from(([127, 0, 0, 1], 1)).into();
-    let (routes, stopping) = (routes(), CancellationToken::new());
-    let serving = Client { remote, proxies: Arc::default(), permit, routes, stopping }.serve_http(stream);
-    let serving = tokio::spawn(serving);
+async fn an_idle_connection_is_kept_for_longer_than_common_proxies_keep_it() {
+    let limit = ConnectionLimit::new(10);
+    let mut client = served(&limit);
     assert!(ask(&mut client).await > 0);
     for _ in 0..3 {
-        tokio::time::sleep(Duration::from_secs(74)).await;
+        pass(601).await;
         assert!(ask(&mut client).await > 0, "it was ended");
     }
-    tokio::time::sleep(Duration::from_secs(76)).await;
-    assert_eq!(ask(&mut client).await, 0, "it is kept for ever");
-    serving.await.expect("no panic");
+    pass(621).await;
+    assert_eq!((ask(&mut client).await, limit.in_use()), (0, 0), "it is kept for ever");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_connection_without_a_whole_first_request_is_not_kept_for_that_long() {
+    let limit = ConnectionLimit::new(10);
+    for sent in ["", "PRI * HT", "GET / HTTP/1.1\r\nHo"] {
+        let mut client = served(&limit);
+        client.write_all(sent.as_bytes()).await.expect("it is listened to");
+        pass(76).await;
+        assert_eq!(limit.in_use(), 0, "{sent:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn idle_connections_give_way_when_the_listener_is_nearly_full() {
+    let limit = ConnectionLimit::new(20);
+    let (mut idle, mut stalled, mut busy) = (served(&limit), served(&limit), served(&limit));
+    assert!(ask(&mut idle).await > 0 && ask(&mut stalled).await > 0 && ask(&mut busy).await > 0);
+    stalled.write_all(b"GET / HTTP/1.1\r\nHo").await.expect("it is listened to");
+    pass(200).await;
+    assert!(ask(&mut busy).await > 0);
+    let _others: Vec<_> = std::iter::from_fn(|| limit.take()).collect();
+    pass(6).await;
+    assert_eq!(limit.in_use(), 18, "two places are free again");
+    assert!(ask(&mut busy).await > 0);
 }

@@ -12,7 +12,8 @@
 //!   something else than TLS, at its first bytes.
 
 use std::{
-    fs,
+    fs, io,
+    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::Arc,
     time::{Duration, SystemTime},
@@ -43,9 +44,13 @@ const HANDSHAKES_MAX: usize = 512;
 const SPOKEN: [&[u8]; 2] = [b"h2", b"http/1.1"];
 /// Life that is left of a certificate when the log begins to warn: enough to look at the renewal within working days.
 const WARN_BEFORE_MS: i64 = 7 * 24 * 3_600 * 1_000;
+/// The remedy for files that only root can read.
+const UNREADABLE: &str = "the node's user must be allowed to read it, and certbot leaves its files to root alone; have \
+                          its --deploy-hook copy them with `install -g hubbub -m 640`, as docs/node.md shows, and name \
+                          the copies";
 
-/// When each of the two files was changed last.
-type Changed = [Option<SystemTime>; 2];
+/// When each of the two files was changed last: its content, and its owner or mode.
+type Changed = [Option<(SystemTime, i64, i64)>; 2];
 
 /// See the module.
 #[derive(Debug)]
@@ -124,7 +129,10 @@ fn half(missing: &str, given: &str) -> Failure {
 }
 
 fn changed(certificate: &Path, key: &Path) -> Changed {
-    let of = |path| fs::metadata(path).and_then(|facts| facts.modified()).ok();
+    let of = |path| {
+        let facts = fs::metadata(path).ok()?;
+        Some((facts.modified().ok()?, facts.ctime(), facts.ctime_nsec()))
+    };
     [of(certificate), of(key)]
 }
 
@@ -132,6 +140,9 @@ fn changed(certificate: &Path, key: &Path) -> Changed {
 fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Arc<ServerConfig>, String> {
     let read = |path: &Path| match fs::read(path) {
         Ok(bytes) => Ok(textfile::plain(bytes)),
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+            Err(format!("cannot read {}: {error}: {UNREADABLE}", path.display()))
+        }
         Err(error) => Err(format!("cannot read {}: {error}", path.display())),
     };
     let chain: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(&read(certificate)?)

@@ -59,8 +59,8 @@ impl Listeners {
         let startup = Startup::of(data_dir, &config);
         let readiness = Readiness::starting(Disk::of(data_dir, &config.store), startup.clone());
         let (clients, operators) = (StartupRouter::new(&startup), StartupRouter::new(&startup));
-        let serve = |proxies, listener, tls, limit, routes| {
-            tokio::spawn(net::serve(proxies, listener, tls, limit, routes, stopping.clone()))
+        let serve = |proxies, listener, tls, limit, idle_timeout, routes| {
+            tokio::spawn(net::serve(proxies, listener, tls, limit, idle_timeout, routes, stopping.clone()))
         };
         let client_routes = clients.clone().routes(health::router(&readiness));
         let operator_routes = operators.clone().routes(startup.operator_routes().merge(health::router(&readiness)));
@@ -68,8 +68,15 @@ impl Listeners {
         // On its own: what `doctor` says of proxies is about clients.
         let before_admin = Proxies::of(&config.edge.trusted_proxies);
         let tasks = [
-            serve(before_admin, admin, None, admin_limit, health::admin_router(&readiness)),
-            serve(startup.proxies.clone(), public, tls.clone(), limit.clone(), client_routes),
+            serve(before_admin, admin, None, admin_limit, net::HEAD_WITHIN, health::admin_router(&readiness)),
+            serve(
+                startup.proxies.clone(),
+                public,
+                tls.clone(),
+                limit.clone(),
+                config.edge.idle_timeout,
+                client_routes,
+            ),
             tokio::spawn(serve_socket(socket, operator_routes, stopping.clone())),
         ];
         Ok(Self { startup, started: SystemClock.now(), limit, tls, readiness, clients, operators, tasks })
