@@ -8,6 +8,7 @@ pub mod hook;
 pub mod opening;
 pub mod plan;
 pub mod restored;
+pub mod routine;
 pub mod schedule;
 pub mod sealing;
 pub mod settings;

@@ -1,5 +1,6 @@
 //! The data directory: one node's files, and the lock that keeps a second node out.
 
+pub mod owner;
 pub mod socket;
 
 use std::{
@@ -33,6 +34,7 @@ impl DataDir {
     /// A sentence with the remedy: in use, not writable, or of a newer version.
     pub fn lock(path: &Path) -> Result<Self, Failure> {
         let unfit = |error: io::Error| unwritable(path, &error);
+        owner::check(path)?;
         // Keys and password hashes are in it: it is this user's alone.
         disk::make_folder(path).map_err(unfit)?;
         let file = path.join("lock");

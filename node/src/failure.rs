@@ -131,7 +131,13 @@ impl Failure {
             return Self::Failed(format!("{file} is a folder: name a file in it"));
         }
         let text = format!("{file}: {error}");
-        if error.kind() == io::ErrorKind::NotFound { Self::NotFound(text) } else { Self::Failed(text) }
+        match error.kind() {
+            io::ErrorKind::NotFound => Self::NotFound(text),
+            io::ErrorKind::PermissionDenied => Self::Failed(format!(
+                "{text}: let this user read it (`chown` or `chmod`), or run the command as root (`sudo`)"
+            )),
+            _ => Self::Failed(text),
+        }
     }
 
     /// A node that cannot be reached, with the remedy where the error tells one.

@@ -24,6 +24,7 @@ pub mod node_status;
 pub mod pages;
 pub mod program;
 pub mod replay;
+pub mod scratch;
 pub mod search;
 pub mod serve;
 pub mod startup;

@@ -5,9 +5,12 @@
 
 use std::process::ExitCode;
 
-use crate::cli::{
-    Command, output,
-    target::{choice, environment},
+use crate::{
+    cli::{
+        Command, output,
+        target::{choice, environment},
+    },
+    datadir::owner::Handover,
 };
 
 /// Threads that run the tasks of a node: one core is left to the store, which works on a thread or in a process of
@@ -35,11 +38,14 @@ pub fn run() -> ExitCode {
             return ExitCode::FAILURE;
         }
     };
+    let handover = Handover::begin(&cli.data_dir);
     let done = runtime.block_on(async {
         choice::tell(&cli).await;
         cli.run().await
     });
-    match done.and_then(|()| output::finish()) {
+    // Also after a failure, which may have left files too.
+    let handed_over = handover.map_or(Ok(()), Handover::finish);
+    match done.and(handed_over).and_then(|()| output::finish()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             output::to_stderr(&format!("hubbub: {failure}"));

@@ -100,6 +100,9 @@ fn read_failure(folder: &Path, error: &io::Error) -> Failure {
         io::ErrorKind::NotADirectory => {
             Failure::Failed(format!("{folder} is no folder: name the one that the backups are in"))
         }
+        io::ErrorKind::PermissionDenied => {
+            Failure::Failed(format!("cannot read {folder}: {error}: run the command as its owner or as root"))
+        }
         _ => Failure::Failed(format!("cannot read {folder}: {error}")),
     }
 }

@@ -1,4 +1,4 @@
-//! Makes backups: those of the schedule, and those that an owner asks for, on the node that was asked.
+//! Makes backups: those of the schedule, and those that an owner or a command asks for, on the node that was asked.
 //!
 //! In a cluster one node makes the scheduled ones: the owner of the first shard, so that another takes over when it fails. The time
 //! of the last one is in the store, where all nodes read it.
@@ -8,10 +8,7 @@
 //! A failed backup is logged and repeated after [`AGAIN_AFTER`]; `doctor` and the metrics report a missing one.
 //! Nothing here blocks the node.
 
-use std::{
-    path::{Path, PathBuf},
-    time::Duration,
-};
+use std::{path::PathBuf, time::Duration};
 
 use hubbub_protocol::{shard::ShardId, time::Timestamp};
 use hubbub_storage::transfer::backup::UnfinishedBackup;
@@ -19,9 +16,9 @@ use tokio::{sync::mpsc, task::spawn_blocking};
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    folder, hook,
+    routine,
     sealing::Passphrase,
-    status::LastBackup,
+    status::{Backups, Kind},
     writing::{self, CHUNKS_AHEAD, FinishedBackup},
 };
 use crate::{disk::Disk, failure::Failure, state::App};
@@ -30,11 +27,14 @@ use crate::{disk::Disk, failure::Failure, state::App};
 const LOOK_EVERY: Duration = Duration::from_secs(60);
 /// After one, or when another is under way.
 const SOON: Duration = Duration::from_secs(1);
+/// How often a command that waits for the backup before looks whether that has ended.
+const TURN_LOOKED_FOR_EVERY: Duration = Duration::from_millis(100);
 /// When a failed one is repeated.
 const AGAIN_AFTER: Duration = Duration::from_secs(600);
 
 /// Makes backups when they are due or asked for, until the node stops.
 pub async fn make_backups(app: App, stopping: CancellationToken) {
+    let _stopped = app.backups.stopped.clone().drop_guard();
     let mut not_before = Timestamp::default();
     let mut pause = Duration::ZERO;
     loop {
@@ -50,7 +50,7 @@ async fn next(app: &App, pause: Duration, not_before: &mut Timestamp) -> Duratio
     tokio::select! {
         () = app.backups.requested() => {
             // None is removed for it: whoever asks again and again must not lose those of other days.
-            finish(app, make(app, usize::MAX).await);
+            app.backups.finish(logged(&make(app, usize::MAX, None).await));
             SOON
         }
         () = tokio::time::sleep(pause) => back_up_if_due(app, not_before).await,
@@ -74,8 +74,12 @@ async fn back_up_if_due(app: &App, not_before: &mut Timestamp) -> Duration {
     if app.placement.ownership(ShardId(0)).owner != app.placement.this_node() {
         return LOOK_EVERY;
     }
-    if backups.begin(now) && !finish(app, make(app, usize::from(backups.settings().keep)).await) {
-        *not_before = again_after(app.now());
+    if backups.begin(now) {
+        let made = make(app, routine::keep(backups.settings()), None).await;
+        backups.finish(logged(&made));
+        if made.is_err() {
+            *not_before = again_after(app.now());
+        }
     }
     SOON
 }
@@ -85,34 +89,51 @@ fn again_after(now: Timestamp) -> Timestamp {
     now.plus_ms(i64::try_from(AGAIN_AFTER.as_millis()).unwrap_or(i64::MAX))
 }
 
-/// Notes how a backup has ended; returns whether it was made.
-fn finish(app: &App, made: Result<(), Failure>) -> bool {
-    if let Err(failure) = &made {
-        tracing::error!("a backup failed: {failure}");
-    }
-    let is_made = made.is_ok();
-    app.backups.finish(made.err().map(|failure| failure.to_string()));
-    is_made
+/// Logs why a backup failed, and returns that.
+fn logged(made: &Result<FinishedBackup, Failure>) -> Option<String> {
+    let failure = made.as_ref().err()?;
+    tracing::error!("a backup failed: {failure}");
+    Some(failure.to_string())
 }
 
-fn passphrase(file: &str) -> Result<Option<Passphrase>, Failure> {
-    if file.is_empty() { Ok(None) } else { Passphrase::read(Path::new(file)).map(Some) }
+/// The right to make a backup, given back when it is dropped.
+struct Turn<'a>(&'a Backups);
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        self.0.end();
+    }
+}
+
+/// Makes a backup as the schedule does, after the one that is under way. `passphrase` replaces the configured one.
+/// Dropping the future abandons the backup.
+///
+/// # Errors
+/// It cannot be made, `backup.command` fails, or the node stops.
+pub async fn make_now(app: &App, passphrase: Option<Passphrase>) -> Result<FinishedBackup, Failure> {
+    let backups = &app.backups;
+    let making = async {
+        while !backups.begin(app.now()) {
+            tokio::time::sleep(TURN_LOOKED_FOR_EVERY).await;
+        }
+        let _turn = Turn(backups);
+        let made = make(app, routine::keep(backups.settings()), passphrase).await;
+        backups.set_failure(logged(&made));
+        made
+    };
+    let stopped = || Failure::Failed("the node is stopping: repeat the command".to_owned());
+    backups.stopped.run_until_cancelled(making).await.unwrap_or_else(|| Err(stopped()))
 }
 
 /// Makes a backup and removes all but the newest `keep`.
-async fn make(app: &App, keep: usize) -> Result<(), Failure> {
+async fn make(app: &App, keep: usize, passphrase: Option<Passphrase>) -> Result<FinishedBackup, Failure> {
     let settings = app.backups.settings();
-    let passphrase = passphrase(&settings.passphrase_file)?;
-    let folder = app.backups.folder().to_owned();
-    let FinishedBackup { file, bytes, header } = write_backup(app, folder.clone(), passphrase).await?;
-    tracing::info!("made the backup {}: {} rows, {bytes} bytes", file.display(), header.rows);
-    let last =
-        LastBackup { cut: header.cut, file: file.display().to_string(), bytes, node: app.placement.this_node() };
-    app.backups.store_last(app.store(), last).await?;
-    let made = file.clone();
-    let pruned = spawn_blocking(move || folder::prune(&folder, keep, &made)).await;
-    pruned.map_err(|panicked| Failure::Failed(panicked.to_string()))??;
-    hook::run(&settings.command, &file, settings.command_within).await
+    let passphrase = if passphrase.is_some() { passphrase } else { routine::passphrase(settings)? };
+    let made = write_backup(app, app.backups.folder().to_owned(), passphrase).await?;
+    tracing::info!("made the backup {}: {} rows, {} bytes", made.file.display(), made.header.rows, made.bytes);
+    app.backups.store_last(app.store(), Kind::Routine, made.record(app.placement.this_node())).await?;
+    routine::follow_up(settings, &made.file, keep).await?;
+    Ok(made)
 }
 
 async fn write_backup(

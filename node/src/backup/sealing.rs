@@ -56,6 +56,12 @@ impl Passphrase {
         (!text.is_empty()).then(|| Self(text.to_owned()))
     }
 
+    /// The text, for the node that is to seal a backup with it.
+    #[must_use]
+    pub fn expose(&self) -> &str {
+        &self.0
+    }
+
     /// Reads the first line of `file`; `-` is standard input.
     ///
     /// # Errors

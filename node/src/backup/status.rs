@@ -1,6 +1,6 @@
 //! The backups of an installation: the last one, and when the next is due.
 //!
-//! When the last one was made stands in the store, where all nodes read it.
+//! The store records the last one of each [`Kind`], so all nodes know of them.
 
 use std::{
     fmt,
@@ -17,6 +17,7 @@ use hubbub_storage::{Store, StoreError, transfer::backup::BackupInfo};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
 
 use super::{
     FOLDER, about,
@@ -24,14 +25,31 @@ use super::{
 };
 use crate::config::{BackupSettings, NodeConfig};
 
-/// The name under which the store keeps the last backup.
-const LAST: &str = "last-backup";
 /// Youngest that the last backup may be when an owner asks for another: each one takes room, and none is removed for it.
 const ASKED_AFTER_MS: u64 = 10 * 60 * 1_000;
 
 /// Clocks of nodes differ by less. What is dated later was made while a clock was wrong, and says nothing of when the next
 /// is due.
 const AHEAD_MS: i64 = 10 * 60 * 1_000;
+
+/// How a backup was made.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    /// As `[backup]` says: into its folder, sealed, and followed by its command. The next is due from this one.
+    Routine,
+    /// Into a folder that somebody named. It does not replace a routine one, so it postpones none.
+    Manual,
+}
+
+impl Kind {
+    /// The name under which the store keeps the last one.
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Routine => "last-backup",
+            Self::Manual => "last-manual-backup",
+        }
+    }
+}
 
 /// The last backup that was made.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
@@ -63,6 +81,9 @@ pub struct RunningBackup {
 pub struct BackupStatus {
     /// Whether the node that answers is set to make them.
     pub scheduled: bool,
+    /// Whether it has a `folder`, `passphrase_file` or `command` for them, scheduled or not.
+    #[serde(default)]
+    pub configured: bool,
     /// The last one, by whichever node.
     pub last: Option<LastBackup>,
     /// When the next one is due.
@@ -101,9 +122,12 @@ pub struct Backups {
     about: BackupInfo,
     since: Timestamp,
     last: Mutex<Option<LastBackup>>,
+    last_manual: Mutex<Option<LastBackup>>,
     failure: Mutex<Option<String>>,
     running: Mutex<Option<RunningBackup>>,
     requested: Notify,
+    /// Cancelled when the node makes no more of them.
+    pub(super) stopped: CancellationToken,
 }
 
 impl Backups {
@@ -113,7 +137,8 @@ impl Backups {
         let settings = config.backup.clone();
         let folder = match settings.folder.as_str() {
             "" => data_dir.join(FOLDER),
-            named => named.into(),
+            // Commands in another working directory are told this path.
+            named => std::path::absolute(named).unwrap_or_else(|_| named.into()),
         };
         Arc::new(Self {
             settings,
@@ -121,9 +146,11 @@ impl Backups {
             about: about(config, now),
             since: now,
             last: Mutex::default(),
+            last_manual: Mutex::default(),
             failure: Mutex::default(),
             running: Mutex::default(),
             requested: Notify::new(),
+            stopped: CancellationToken::new(),
         })
     }
 
@@ -139,7 +166,7 @@ impl Backups {
         &self.settings
     }
 
-    /// Where the node puts them: `backup.folder`, or as `hubbub backup create` does.
+    /// Where the node puts them: `backup.folder`, or else `backups` in its data directory.
     #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
@@ -150,7 +177,8 @@ impl Backups {
     /// # Errors
     /// `conflict` while one is being made, `rate_limited` soon after the last.
     pub fn request(&self, now: Timestamp) -> Result<(), Refusal> {
-        let age_ms = self.last_cut(now).map(|cut| now.ms_since(cut));
+        let cut = self.last_cut(Kind::Routine, now).max(self.last_cut(Kind::Manual, now));
+        let age_ms = cut.map(|cut| now.ms_since(cut));
         if let Some(left_ms) = age_ms.and_then(|age_ms| ASKED_AFTER_MS.checked_sub(age_ms)).filter(|left| *left > 0)
         {
             let message = "there is a backup of the last ten minutes; `hubbub backup create` makes one at any time";
@@ -186,13 +214,30 @@ impl Backups {
 
     /// Ends it, with the reason if it failed.
     pub fn finish(&self, failure: Option<String>) {
+        self.set_failure(failure);
+        self.end();
+    }
+
+    /// Records why the last try failed, or that it did not.
+    pub(super) fn set_failure(&self, failure: Option<String>) {
         *self.failure.lock() = failure;
+    }
+
+    /// Lets the next one begin.
+    pub(super) fn end(&self) {
         *self.running.lock() = None;
     }
 
+    const fn last_of(&self, kind: Kind) -> &Mutex<Option<LastBackup>> {
+        match kind {
+            Kind::Routine => &self.last,
+            Kind::Manual => &self.last_manual,
+        }
+    }
+
     /// The moment of the last one, unless that is still to come.
-    fn last_cut(&self, now: Timestamp) -> Option<Timestamp> {
-        let cut = self.last.lock().as_ref().map(|last| last.cut);
+    fn last_cut(&self, kind: Kind, now: Timestamp) -> Option<Timestamp> {
+        let cut = self.last_of(kind).lock().as_ref().map(|last| last.cut);
         cut.filter(|cut| *cut <= now.plus_ms(AHEAD_MS))
     }
 
@@ -203,13 +248,17 @@ impl Backups {
     /// The current state, as far as this node knows.
     #[must_use]
     pub fn status(&self, now: Timestamp) -> BackupStatus {
-        let last = self.last.lock().clone();
-        let scheduled = !self.settings.folder.is_empty();
+        // One that is dated in the future comes last.
+        let newest = [Kind::Manual, Kind::Routine].into_iter().max_by_key(|kind| self.last_cut(*kind, now));
+        let last = newest.and_then(|kind| self.last_of(kind).lock().clone());
+        let BackupSettings { folder, passphrase_file, command, .. } = &self.settings;
+        let scheduled = !folder.is_empty();
+        let configured = scheduled || !passphrase_file.is_empty() || !command.is_empty();
         // A node may have begun while its clock was ahead.
-        let due = scheduled.then(|| self.plan().due(self.last_cut(now), self.since.min(now)));
+        let due = scheduled.then(|| self.plan().due(self.last_cut(Kind::Routine, now), self.since.min(now)));
         let missed = due.is_some_and(|due| self.plan().is_missed(due, now));
         let (failure, running) = (self.failure.lock().clone(), *self.running.lock());
-        BackupStatus { scheduled, last, due, missed, failure, running }
+        BackupStatus { scheduled, configured, last, due, missed, failure, running }
     }
 
     /// Reads the last backup from the store.
@@ -217,8 +266,10 @@ impl Backups {
     /// # Errors
     /// [`StoreError::Read`].
     pub async fn load_last(&self, store: &dyn Store) -> Result<(), StoreError> {
-        let kept = store.secret(LAST).await?;
-        *self.last.lock() = kept.and_then(|bytes| serde_json::from_slice(&bytes).ok());
+        for kind in [Kind::Routine, Kind::Manual] {
+            let kept = store.secret(kind.name()).await?;
+            *self.last_of(kind).lock() = kept.and_then(|bytes| serde_json::from_slice(&bytes).ok());
+        }
         Ok(())
     }
 
@@ -226,11 +277,11 @@ impl Backups {
     ///
     /// # Errors
     /// [`StoreError::Write`].
-    pub async fn store_last(&self, store: &dyn Store, last: LastBackup) -> Result<(), StoreError> {
+    pub async fn store_last(&self, store: &dyn Store, kind: Kind, last: LastBackup) -> Result<(), StoreError> {
         let bytes = serde_json::to_vec(&last).unwrap_or_default();
-        store.forget_secret(LAST).await?;
-        store.secret_or(LAST, &bytes).await?;
-        *self.last.lock() = Some(last);
+        store.forget_secret(kind.name()).await?;
+        store.secret_or(kind.name(), &bytes).await?;
+        *self.last_of(kind).lock() = Some(last);
         Ok(())
     }
 }

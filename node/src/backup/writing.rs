@@ -14,6 +14,7 @@ use std::{
 use bytes::Bytes;
 use flate2::{Compression, write::GzEncoder};
 use hubbub_cluster::disk;
+use hubbub_protocol::ids::NodeId;
 use hubbub_storage::transfer::backup::{
     Header,
     frame::{Frame, Kind, MARK, Splitter},
@@ -25,6 +26,7 @@ use super::{
     folder::{PART_BEGIN, PART_END, name, remove_unfinished},
     sealing::{Passphrase, Sealer},
     spare::SpareRoom,
+    status::LastBackup,
 };
 use crate::{disk::Disk, failure::Failure};
 
@@ -40,6 +42,14 @@ pub struct FinishedBackup {
     pub bytes: u64,
     /// What it says of itself.
     pub header: Header,
+}
+
+impl FinishedBackup {
+    /// What the store records of it, made on the machine of `node`.
+    #[must_use]
+    pub fn record(&self, node: NodeId) -> LastBackup {
+        LastBackup { cut: self.header.cut, file: self.file.display().to_string(), bytes: self.bytes, node }
+    }
 }
 
 /// How far a backup is: rows done, and rows in all.

@@ -1,48 +1,37 @@
 //! `hubbub backup create | list | verify | restore`: a node's store in one file, and back.
-//!
-//! A running node sends its backup over its own socket, and the command writes the file: with the caller's rights,
-//! and sealed here, so that the node never has the passphrase. The store of a stopped node is read directly.
 
+mod by_node;
+mod create;
 mod restore;
 mod scratch;
 mod stopped;
 
 use std::{
     env,
-    fs::Metadata,
-    os::unix::fs::{MetadataExt, chown},
     path::{Path, PathBuf},
 };
 
-use axum::{
-    body::{Body, Bytes},
-    http::Method,
-};
 use clap::{Args, Subcommand};
-use futures_util::StreamExt;
+use hubbub_protocol::ports::Clock;
 use indicatif::HumanBytes;
-use serde_json::json;
-use tokio::{sync::mpsc, task::spawn_blocking};
+use serde::Deserialize;
+use tokio::task::spawn_blocking;
 
 use super::{
     admin_link::AdminLink,
-    bar::Bar,
     failure::Failure,
     interrupted::interrupted,
     output::{self, table},
 };
 use crate::{
     backup::{
-        FOLDER,
         folder::{self, Entry, State},
         sealing::Passphrase,
-        status::BackupStatus,
-        writing::{self, CHUNKS_AHEAD, FinishedBackup},
+        status::{BackupStatus, Backups},
     },
+    clock::SystemClock,
     config::NodeConfig,
     datadir::{DataDir, admin_socket},
-    disk::Disk,
-    http::admin_archive::backup::NewBackup,
 };
 
 /// The variable with the passphrase.
@@ -51,6 +40,7 @@ const VARIABLE: &str = "HUBBUB_BACKUP_PASSPHRASE";
 /// Below its help.
 pub const EXAMPLES: &str = "\
 Examples:
+  hubbub backup create
   hubbub backup create /var/backups/hubbub --passphrase-file secret.txt
   hubbub backup verify hubbub-20261219T030000Z.backup
   hubbub --data-dir new-data backup restore hubbub-20261219T030000Z.backup";
@@ -80,7 +70,8 @@ pub struct Sealing {
 /// Options of `backup create`.
 #[derive(Debug, Args)]
 pub struct Create {
-    /// The folder to write it to; `backups` in the data directory unless named.
+    /// The folder to write it to. Without one it is made like a scheduled backup, as `[backup]` says: in
+    /// `backup.folder` or else `backups` in the data directory, sealed, and followed by `backup.command`.
     #[arg(value_name = "DIR")]
     pub folder: Option<PathBuf>,
     /// Seal it: without the passphrase nobody can read it.
@@ -94,7 +85,7 @@ pub struct Create {
 /// Options of `backup list`.
 #[derive(Debug, Args)]
 pub struct List {
-    /// The folder; `backups` in the data directory unless named.
+    /// The folder; unless named, `backup.folder` or else `backups` in the data directory.
     #[arg(value_name = "DIR")]
     pub folder: Option<PathBuf>,
     /// Print JSON.
@@ -124,8 +115,8 @@ impl BackupCommand {
         let done = async {
             match self {
                 Self::Create(options) => options.run(data_dir, config).await,
-                Self::List(options) => options.run(data_dir),
-                Self::Verify(options) => restore::verify(options).await,
+                Self::List(options) => options.run(data_dir, config).await,
+                Self::Verify(options) => restore::verify(options, data_dir, config).await,
                 Self::Restore(options) => options.run(data_dir, config).await,
             }
         };
@@ -148,10 +139,6 @@ impl Sealing {
     }
 }
 
-fn backup_folder(named: Option<PathBuf>, data_dir: &Path) -> PathBuf {
-    named.unwrap_or_else(|| data_dir.join(FOLDER))
-}
-
 /// Runs blocking work.
 async fn on_thread<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
@@ -159,97 +146,28 @@ async fn on_thread<T: Send + 'static>(
     spawn_blocking(work).await.map_err(|panicked| Failure::Failed(panicked.to_string()))?
 }
 
-impl Create {
-    async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-        let passphrase = self.sealing.passphrase()?;
-        let link = AdminLink::to_running(&admin_socket(data_dir)).await?;
-        let source = match &link {
-            Some(link) => Source::Running(link.stream(Method::GET, "/v1/admin/backup", Body::empty()).await?),
-            None => Source::StoppedStore(Box::new(stopped::StoppedStore::open(data_dir, config).await?)),
-        };
-        let is_usual = self.folder.is_none();
-        let folder = backup_folder(self.folder, data_dir);
-        let store = Disk::of(data_dir, &config.store);
-        let (to, chunks) = mpsc::channel(CHUNKS_AHEAD);
-        let node_user = if is_usual { std::fs::metadata(data_dir).ok() } else { None };
-        let writing = on_thread(move || {
-            let mut bar = Bar::counting("rows");
-            let made = writing::write(&folder, &store, passphrase.as_ref(), chunks, &mut |done, total| {
-                bar.show_count(done, total);
-            });
-            bar.clear();
-            if let Some(user) = node_user {
-                give_to(&user, [Some(folder.as_path()), made.as_ref().ok().map(|made| made.file.as_path())]);
-            }
-            made
-        });
-        // An error of the writer explains that of the sender, unless only the latter failed.
-        let (made, given) = tokio::join!(writing, source.send(to));
-        given?;
-        let made = made?;
-        if let Some(link) = link {
-            let new = NewBackup { cut: made.header.cut, file: made.file.display().to_string(), bytes: made.bytes };
-            let noted: Result<BackupStatus, Failure> = link.post("/v1/admin/backups", &new).await;
-            if let Err(failure) = noted {
-                output::to_stderr(&format!("the backup is made, and the node could not note it: {failure}"));
-            }
-        }
-        report(&made, self.json)
+/// The folder of the schedule: that of the running node if it has one, else as `config` says.
+async fn usual_folder(data_dir: &Path, config: &NodeConfig) -> Result<PathBuf, Failure> {
+    #[derive(Deserialize)]
+    struct Files {
+        folder: PathBuf,
     }
-}
-
-/// Gives what root has made in the data directory to the node's user: the node keeps its own backups there, and removes
-/// old ones. For anybody else nothing changes.
-fn give_to(user: &Metadata, made: [Option<&Path>; 2]) {
-    for path in made.into_iter().flatten() {
-        let _ = chown(path, Some(user.uid()), Some(user.gid()));
+    // Whoever may not reach the node may still read the folder.
+    if let Ok(Some(link)) = AdminLink::to_running(&admin_socket(data_dir)).await
+        && link.get::<BackupStatus>("/v1/admin/backups").await.is_ok_and(|status| status.scheduled)
+    {
+        return Ok(link.get::<Files>("/v1/admin/backups/files").await?.folder);
     }
-}
-
-fn report(made: &FinishedBackup, json: bool) -> Result<(), Failure> {
-    let FinishedBackup { file, bytes, header } = made;
-    if json {
-        return output::json(&json!({
-            "file": file, "bytes": bytes, "cut": header.cut, "rows": header.rows, "events": header.events,
-        }));
-    }
-    output::line(&format!(
-        "{}: {} rows, {} events among them, in {}",
-        file.display(),
-        header.rows,
-        header.events,
-        HumanBytes(*bytes)
-    ));
-    Ok(())
-}
-
-/// Where the backup comes from.
-enum Source {
-    Running(Body),
-    StoppedStore(Box<stopped::StoppedStore>),
-}
-
-impl Source {
-    async fn send(self, to: mpsc::Sender<Bytes>) -> Result<(), Failure> {
-        let body = match self {
-            Self::StoppedStore(store) => return store.send(to).await,
-            Self::Running(body) => body,
-        };
-        let mut chunks = body.into_data_stream();
-        // The writer reports a backup that ends early.
-        while let Some(Ok(chunk)) = chunks.next().await {
-            if to.send(chunk).await.is_err() {
-                break;
-            }
-        }
-        Ok(())
-    }
+    Ok(Backups::of(config, data_dir, SystemClock.now()).folder().to_owned())
 }
 
 impl List {
-    fn run(self, data_dir: &Path) -> Result<(), Failure> {
+    async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let is_usual = self.folder.is_none();
-        let folder = backup_folder(self.folder, data_dir);
+        let folder = match self.folder {
+            Some(folder) => folder,
+            None => usual_folder(data_dir, config).await?,
+        };
         let entries = match folder::list(&folder, usize::MAX) {
             // The first backup makes the folder of a node.
             Err(Failure::NotFound(_)) if is_usual && DataDir::has_data(data_dir) => Vec::new(),

@@ -4,9 +4,10 @@
 //! says how it ended: the status of the answer only says that it began.
 
 pub mod backup;
+pub mod create_backup;
 mod replay_lines;
 
-use std::{path::PathBuf, sync::Arc};
+use std::sync::Arc;
 
 use axum::{
     Json,
@@ -40,6 +41,7 @@ use crate::{
         progress::Report,
         source::{BATCH_LINES, Chunks, batches},
     },
+    scratch,
     state::App,
 };
 
@@ -51,7 +53,7 @@ const LINES: &str = "application/x-ndjson";
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     let own = OpenApiRouter::new().routes(routes!(import)).routes(routes!(names)).routes(routes!(export));
-    own.merge(replay_lines::routes()).merge(backup::routes())
+    own.merge(replay_lines::routes()).merge(backup::routes()).merge(create_backup::routes())
 }
 
 /// Which community.
@@ -201,7 +203,7 @@ async fn export(
     let (lines, mut written) = mpsc::channel(export::CHUNKS_AHEAD);
     let (chunks, answer) = mpsc::channel(1);
     tokio::spawn(async move {
-        let work = exporter.run(scratch(), lines);
+        let work = exporter.run(scratch::folder(&[&app.doctor_settings.data_dir]), lines);
         let pass_on = async {
             while let Some(chunk) = written.recv().await {
                 if chunks.send(Ok(chunk)).await.is_err() {
@@ -216,9 +218,4 @@ async fn export(
         }
     });
     Ok(stream(answer))
-}
-
-/// Where an archive that does not fit in memory is sorted.
-fn scratch() -> PathBuf {
-    std::env::temp_dir()
 }

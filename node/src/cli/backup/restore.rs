@@ -21,7 +21,7 @@ use super::{Sealing, Verify, on_thread, scratch::Scratch};
 use crate::{
     backup::{
         opening::{OpenBackup, flawed, open},
-        restored,
+        restored, routine,
     },
     cli::{bar::Bar, failure::Failure, output},
     clock::SystemClock,
@@ -47,8 +47,10 @@ pub struct Restore {
     pub json: bool,
 }
 
-async fn open_backup(file: &Path, sealing: &Sealing) -> Result<OpenBackup, Failure> {
-    let (path, passphrase) = (file.to_owned(), sealing.passphrase()?);
+async fn open_backup(file: &Path, sealing: &Sealing, config: &NodeConfig) -> Result<OpenBackup, Failure> {
+    // The configured file may be missing on a new machine; a sealed backup then says how to give a passphrase.
+    let passphrase = sealing.passphrase()?.or_else(|| routine::passphrase(&config.backup).ok().flatten());
+    let path = file.to_owned();
     on_thread(move || open(&path, passphrase.as_ref())).await
 }
 
@@ -73,17 +75,16 @@ async fn fill(
 }
 
 /// Restores a backup into a temporary store to check it.
-pub(super) async fn verify(options: Verify) -> Result<(), Failure> {
-    let backup = open_backup(&options.file, &options.sealing).await?;
-    let unmade = |error| {
-        Failure::Failed(format!(
-            "cannot make a scratch store: name a folder with room by the variable TMPDIR ({error})"
-        ))
-    };
-    let scratch = Scratch::make().map_err(unmade)?;
+pub(super) async fn verify(options: Verify, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
+    let backup = open_backup(&options.file, &options.sealing, config).await?;
+    let parent = crate::scratch::folder(&[crate::scratch::named().as_deref().unwrap_or(data_dir), data_dir]);
+    let elsewhere =
+        |why: String| Failure::Failed(format!("{why}; the variable TMPDIR names another folder, on a disk"));
+    let scratch = Scratch::below(&parent)
+        .map_err(|error| elsewhere(format!("cannot make a scratch store in {}: {error}", parent.display())))?;
     let restored = fill(&options.file, backup, RestoreTarget::File(&scratch.store()), None).await;
     let restored = restored.map_err(|failure| match failure {
-        Failure::Failed(why) => Failure::Failed(format!("{why}; the variable TMPDIR names another folder for it")),
+        Failure::Failed(why) => elsewhere(why),
         other => other,
     })?;
     report(&options.file, &restored, "can be restored", options.json)
@@ -145,7 +146,7 @@ async fn ensure_empty(data: &DataDir) -> Result<PathBuf, Failure> {
 
 impl Restore {
     pub(super) async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-        let backup = open_backup(&self.file, &self.sealing).await?;
+        let backup = open_backup(&self.file, &self.sealing, config).await?;
         let (bits, wanted) = (config.store.shard_bits, backup.header.shard_bits);
         if bits != wanted {
             return Err(Failure::Usage(format!(

@@ -4,7 +4,6 @@
 //! has left is removed by the next one.
 
 use std::{
-    env,
     fs::{self, File, Permissions},
     io,
     os::unix::fs::{MetadataExt, PermissionsExt},
@@ -24,12 +23,8 @@ pub(super) struct Scratch {
 }
 
 impl Scratch {
-    /// Makes one below `$TMPDIR`.
-    pub(super) fn make() -> io::Result<Self> {
-        Self::below(&env::temp_dir())
-    }
-
-    fn below(parent: &Path) -> io::Result<Self> {
+    /// Makes one in `parent`.
+    pub(super) fn below(parent: &Path) -> io::Result<Self> {
         remove_abandoned(parent);
         let only_ours = Permissions::from_mode(0o700);
         let folder = tempfile::Builder::new().prefix(PREFIX).permissions(only_ours).tempdir_in(parent)?;

@@ -26,7 +26,10 @@ use rustix::fs::OFlags;
 use tempfile::NamedTempFile;
 use tokio::{io::AsyncWrite, time::Instant};
 
-use crate::cli::{failure::Failure, output};
+use crate::{
+    cli::{failure::Failure, output},
+    scratch,
+};
 
 /// How long a pipe may be without a reader: enough to start one.
 const READER_WITHIN: Duration = Duration::from_secs(10);
@@ -217,7 +220,7 @@ fn replace(to: &Path, existing: &Metadata) -> io::Result<WriteMode> {
         Ok(part) if existing.nlink() == 1 && !is_mounted(to, existing) => {
             Ok(WriteMode::Replace(part, to.to_owned()))
         }
-        _ => Ok(WriteMode::Overwrite(tempfile::tempfile()?, target)),
+        _ => Ok(WriteMode::Overwrite(tempfile::tempfile_in(scratch::folder(&[folder_of(to)]))?, target)),
     }
 }
 

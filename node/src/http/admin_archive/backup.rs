@@ -28,7 +28,7 @@ use super::super::{
 use crate::{
     backup::{
         folder::{self, Entry},
-        status::{BackupStatus, LastBackup},
+        status::{BackupStatus, Kind, LastBackup},
         writing::CHUNKS_AHEAD,
     },
     disk::Disk,
@@ -71,7 +71,7 @@ pub struct NewBackup {
     pub bytes: u64,
 }
 
-/// Notes that a backup is whole and on disk; over the node's own socket alone.
+/// Notes that a backup is whole and on disk; over the node's own socket alone. It does not postpone the schedule.
 #[utoipa::path(
     post, path = "/v1/admin/backups", tag = "admin", request_body = NewBackup,
     responses(
@@ -88,7 +88,7 @@ async fn note(
     require_socket(operator)?;
     let NewBackup { cut, file, bytes } = made;
     let last = LastBackup { cut, file, bytes, node: app.placement.this_node() };
-    app.backups.store_last(app.store(), last).await?;
+    app.backups.store_last(app.store(), Kind::Manual, last).await?;
     Ok(Json(app.backups.status(app.now())))
 }
 
@@ -144,7 +144,7 @@ async fn run(State(app): State<App>, _: Operator) -> ApiResult<(StatusCode, Json
     Ok((StatusCode::ACCEPTED, Json(app.backups.status(app.now()))))
 }
 
-fn require_socket(operator: Operator) -> Result<(), Refusal> {
+pub(super) fn require_socket(operator: Operator) -> Result<(), Refusal> {
     let message = "a backup holds the keys of the installation: make it on the node's machine, with `hubbub backup \
                    create`";
     match operator {

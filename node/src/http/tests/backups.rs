@@ -6,7 +6,10 @@ use axum::http::StatusCode;
 use hubbub_protocol::{ids::NodeId, ports::Clock as _};
 use serde_json::{Value, json};
 
-use crate::{backup::status::LastBackup, testing::World};
+use crate::{
+    backup::status::{Kind, LastBackup},
+    testing::World,
+};
 
 #[tokio::test]
 async fn an_owner_has_a_backup_made_one_at_a_time_and_not_again_at_once() {
@@ -28,7 +31,7 @@ async fn an_owner_has_a_backup_made_one_at_a_time_and_not_again_at_once() {
         (&json!(7), &json!(9))
     );
     let last = LastBackup { cut: world.clock.now(), file: "/b".to_owned(), bytes: 1, node: NodeId(1) };
-    backups.store_last(&*world.store, last).await.expect("a store in memory");
+    backups.store_last(&*world.store, Kind::Routine, last).await.expect("a store in memory");
     backups.finish(None);
     world.clock.advance(Duration::from_secs(60));
     let refused = run(&root).await;

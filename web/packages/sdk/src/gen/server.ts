@@ -154,8 +154,27 @@ export type BackupFiles = {
     node: NodeId;
 };
 
+/** One line of the answer. */
+export type BackupReport = {
+    /** It is being made. */
+    progress: {
+        /** Rows that are in it. */
+        rows: number;
+        /** Rows that will be. */
+        rows_total: number;
+    };
+} | {
+    /** It is made, and `backup.command` has run. */
+    done: CreatedBackup;
+} | {
+    /** What has failed, and the remedy. */
+    error: string;
+};
+
 /** How the backups of an installation stand. */
 export type BackupStanding = {
+    /** Whether it has a `folder`, `passphrase_file` or `command` for them, scheduled or not. */
+    configured?: boolean;
     /** When the next one is due. */
     due: Timestamp | null;
     /** Why the last try of this node failed, or the command after it. */
@@ -230,6 +249,12 @@ export type Correction = {
     instead: string[];
     /** As it was typed. */
     word: string;
+};
+
+/** How a backup is to differ from a scheduled one. */
+export type CreateBackup = {
+    /** Seals it in place of `backup.passphrase_file`. */
+    passphrase?: string | undefined;
 };
 
 /** `POST /v1/communities`. */
@@ -310,6 +335,20 @@ export type CreateUser = {
     owner?: boolean | undefined;
     /** At least 10 characters; without one nobody can sign in by password. */
     password?: string | undefined;
+};
+
+/** A backup that was made. */
+export type CreatedBackup = {
+    /** Its size. */
+    bytes: number;
+    /** The moment that it holds. */
+    cut: Timestamp;
+    /** Messages and other events among them. */
+    events: number;
+    /** Its file. */
+    file: string;
+    /** Rows of all tables. */
+    rows: number;
 };
 
 /** What a look at a node found. */
