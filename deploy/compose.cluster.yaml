@@ -25,10 +25,9 @@ x-node: &node
   healthcheck: {test: [CMD, hubbub, health], interval: 5s, timeout: 5s, start_period: 60s}
   stop_grace_period: 60s
   read_only: true
-  tmpfs: [/tmp]
+  tmpfs: ["/tmp:size=64m"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  ulimits: {nofile: 1048576}
 
 x-environment: &environment
   HUBBUB__STORE__URL: postgres://hubbub:${HUBBUB_DB_PASSWORD:?choose a password for the database}@database:5432/hubbub

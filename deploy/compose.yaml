@@ -13,10 +13,9 @@ services:
     healthcheck: {test: [CMD, hubbub, health], interval: 10s, timeout: 5s, start_period: 60s}
     stop_grace_period: 60s
     read_only: true
-    tmpfs: [/tmp]
+    tmpfs: ["/tmp:size=64m"]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    ulimits: {nofile: 1048576}
 
 volumes:
   data:

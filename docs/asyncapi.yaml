@@ -803,6 +803,7 @@ components:
           node: {type: string, description: "The node's name."}
           version: {type: string, description: "Its version."}
           time: {"$ref": "#/components/schemas/Time"}
+          restored_at: {"$ref": "#/components/schemas/Time", description: "When the store was last restored from a backup; absent if never."}
           heartbeat_ms: {type: integer, minimum: 0}
           limits: {type: object, required: [frame_bytes, text_chars, in_flight, subscriptions], properties: {frame_bytes: {type: integer, minimum: 0}, text_chars: {type: integer, minimum: 0}, in_flight: {type: integer, minimum: 0}, subscriptions: {type: integer, minimum: 0}}}
     TypingPush:
