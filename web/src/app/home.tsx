@@ -1,9 +1,10 @@
-/** Where no room is named: on to the one that was open last, or to the first steps of who has none. */
+/** Where no room is named: leads to the one that was open last, or to the first steps of a newcomer. */
 
 import type { CommunityId } from "@hubbub/sdk";
 import { lazy } from "react";
-import { Link, Redirect } from "wouter";
+import { Redirect } from "wouter";
 import { DIRECT, useChosen } from "@/features/rooms/chosen-community.ts";
+import { isListed } from "@/features/rooms/direct-order.ts";
 import { groupRooms } from "@/features/rooms/room-groups.ts";
 import { useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
@@ -16,6 +17,7 @@ import { Button } from "@/ui/button.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";
 
 const Welcome = lazy(() => import("@/features/rooms/welcome.tsx"));
+const JoinOffer = lazy(() => import("@/features/rooms/join-offer.tsx"));
 
 /** `community` is what the address names: `null` for direct messages. */
 export function Home({ community }: { community?: CommunityId | null }) {
@@ -35,20 +37,17 @@ export function Home({ community }: { community?: CommunityId | null }) {
     if (community === undefined && isPhone) {
         return <Redirect to={chosen === DIRECT ? routes.direct : routes.community(chosen)} replace />;
     }
-    if (community && !communities.has(community)) {
-        return (
-            <Empty title={text("shell.gone")}>
-                <Link href={routes.home}>{text("shell.goHome")}</Link>
-            </Empty>
-        );
-    }
+    if (community && !communities.has(community)) return <JoinOffer id={community} otherwise={text("shell.gone")} />;
     // On a phone the list itself is the view.
     if (isPhone) return null;
 
     const place = community === undefined ? (chosen === DIRECT ? null : chosen) : community;
-    const isHere = (id: string) => rooms.get(id)?.community === place && !rooms.get(id)?.archived;
+    const isHere = (id: string) => {
+        const room = rooms.get(id);
+        return room?.community === place && !room.archived && isListed(room);
+    };
     const first = groupRooms(rooms.values(), place ?? DIRECT).groups[0]?.rooms[0]?.id;
-    const own = place ? first : [...rooms.values()].find((room) => room.community === null)?.id;
+    const own = place ? first : [...rooms.keys()].find(isHere);
     const room = recentRooms().find(isHere) ?? own;
     if (room) return <Redirect to={routes.room(room)} replace />;
     return place ? (

@@ -17,6 +17,7 @@ const dialogs = {
     status: lazy(() => import("@/features/people/status-dialog.tsx")),
     "new-community": lazy(() => import("@/features/rooms/new-community-dialog.tsx")),
     join: lazy(() => import("@/features/rooms/join-dialog.tsx")),
+    directory: lazy(() => import("@/features/rooms/directory-dialog.tsx")),
     "new-room": lazy(() => import("@/features/rooms/new-room-dialog.tsx")),
     "new-direct": lazy(() => import("@/features/people/new-direct-dialog.tsx")),
     "add-people": lazy(() => import("@/features/people/add-people-dialog.tsx")),

@@ -48,8 +48,11 @@ export function Shell() {
 function Chat() {
     const [path] = useLocation();
     const isLoaded = useMe() !== null;
-    const isNowhere = useListedRooms().size === 0 && useCommunities().size === 0;
-    const view = path.startsWith("/rooms/") ? "room" : isLoaded && isNowhere ? "welcome" : "list";
+    const communities = useCommunities();
+    const [, place, id = ""] = path.split("/");
+    const isNowhere = useListedRooms().size === 0 && communities.size === 0;
+    const isOutside = isNowhere || (place === "communities" && !communities.has(id));
+    const view = place === "rooms" ? "room" : isLoaded && isOutside ? "welcome" : "list";
     return (
         <div className={css.shell} data-view={view}>
             <button type="button" className={css.skip} onClick={focusWriting}>
@@ -66,7 +69,7 @@ function Chat() {
             </RoomList>
             <div className={css.main}>
                 {/* Another room is another try. */}
-                <Part key={path.split("/")[2]}>
+                <Part key={id}>
                     <Switch>
                         <Route path="/rooms/:room/*?">
                             {({ room, "*": rest }) => (

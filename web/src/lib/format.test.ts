@@ -3,7 +3,7 @@ import { timeOf } from "./format.ts";
 
 test("writes times as the browser would", () => {
     for (const tag of ["en", "en-US", "en-GB", "de", "de-DE"]) {
-        const format = new Intl.DateTimeFormat(tag, { hour: "numeric", minute: "2-digit" });
+        const format = new Intl.DateTimeFormat(tag, { timeStyle: "short" });
         for (let hour = 0; hour < 24; hour++) {
             const date = new Date(2026, 5, 1, hour, 7);
             expect(timeOf(date.toISOString(), tag)).toBe(format.format(date).replace(/\s/, " "));

@@ -22,7 +22,7 @@ export function timeOf(ts: Timestamp, tag = locale()): string {
     const hours = date.getHours();
     const minutes = String(date.getMinutes()).padStart(2, "0");
     if (/^en(-US)?$/.test(tag)) return `${hours % 12 || 12}:${minutes} ${hours < 12 ? "AM" : "PM"}`;
-    if (/^(en-GB|de(-DE)?)$/.test(tag)) return `${hours}:${minutes}`;
+    if (/^(en-GB|de(-DE)?)$/.test(tag)) return `${String(hours).padStart(2, "0")}:${minutes}`;
     return format(ts, "time", { timeStyle: "short" });
 }
 export const momentOf = (ts: Timestamp) => format(ts, "moment", { dateStyle: "full", timeStyle: "short" });
@@ -45,6 +45,12 @@ export function dayLabel(ts: Timestamp, now = client.serverNow()): string {
     const at = (ms: number) => new Date(ms).toISOString();
     if (isSameDay(ts, at(now))) return text("messages.today");
     return isSameDay(ts, at(now - DAY_MS)) ? text("messages.yesterday") : dayOf(ts, now);
+}
+
+/** The day in little space, "20 Apr 2020"; today and yesterday by these names. */
+export function shortDayLabel(ts: Timestamp, now = client.serverNow()): string {
+    const isRecent = [now, now - DAY_MS].some((ms) => isSameDay(ts, new Date(ms).toISOString()));
+    return isRecent ? dayLabel(ts, now) : format(ts, "short day", { day: "numeric", month: "short", year: "numeric" });
 }
 
 /** "3 minutes ago", by the clock of the server, which `ts` mostly comes from. */

@@ -16,6 +16,8 @@ export interface Preferences {
     writing: "markdown" | "plain" | "rich";
     /** Width of the pane beside the messages. */
     paneWidth: number;
+    /** Width of the room list; 0 lets it follow the window. */
+    listWidth: number;
 }
 
 const DEFAULTS: Preferences = {
@@ -26,6 +28,7 @@ const DEFAULTS: Preferences = {
     notify: false,
     writing: "markdown",
     paneWidth: 340,
+    listWidth: 0,
 };
 
 const current = createStore(load("preferences", DEFAULTS));

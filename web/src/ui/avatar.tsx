@@ -14,7 +14,7 @@ interface AvatarProps {
 export function Avatar({ id, name, size = 36, status }: AvatarProps) {
     return (
         <span className={css.avatar} style={{ "--size": `${size}px`, "--hue": hueOf(id) } as object}>
-            <span aria-hidden="true">{initialsOf(name)}</span>
+            <span aria-hidden="true">{size > 16 ? initialsOf(name) : [...initialsOf(name)][0]}</span>
             {status && (
                 <span className={`${css.status} ${css[status]}`}>
                     <span className="visually-hidden">{text(`status.${status}`)}</span>

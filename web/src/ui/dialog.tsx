@@ -4,6 +4,7 @@ import { text } from "@/lib/text/text.ts";
 import { takeTyped } from "@/lib/typed-ahead.ts";
 import { IconButton } from "./button.tsx";
 import css from "./dialog.module.css";
+import { enterTyped } from "./enter-typed.ts";
 
 interface DialogProps {
     title: string;
@@ -25,7 +26,7 @@ export function Dialog({ title, onClose, children, actions, size = "medium" }: D
         // Where there is something to type, that is what it was opened for.
         const field = dialog.current?.querySelector<HTMLInputElement>("form input:not([type=hidden]), [type=search]");
         field?.focus();
-        enter(field, takeTyped());
+        enterTyped(field, takeTyped());
         return () => {
             if (before instanceof HTMLElement && before.isConnected) before.focus();
         };
@@ -56,14 +57,4 @@ export function Dialog({ title, onClose, children, actions, size = "medium" }: D
             </div>
         </dialog>
     );
-}
-
-/** Writes into a field what was typed before it was there, with `\n` for Enter. Enter alone was meant for what opened it. */
-function enter(field: HTMLInputElement | null | undefined, typed: string): void {
-    const [words = "", ...entered] = typed.split("\n");
-    if (!field || !words) return;
-    // As if by hand: whoever listens to the field hears of it.
-    document.execCommand("insertText", false, words);
-    // A switch takes no words, and Enter was not meant for a form without them.
-    if (entered.length && field.value.endsWith(words)) setTimeout(() => field.form?.requestSubmit());
 }

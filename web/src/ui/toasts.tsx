@@ -1,4 +1,4 @@
-/** Short notes at the upper edge: at most three, each for six seconds, never the only place where a failure shows. */
+/** Short notes in a lower corner: at most three, each for six seconds, never the only place where a failure shows. */
 
 import { useSyncExternalStore } from "react";
 import { createStore } from "@/lib/store.ts";
@@ -24,8 +24,13 @@ export function toast(message: string, action?: Toast["action"]): void {
 
 export function Toasts() {
     const shown = useSyncExternalStore(toasts.subscribe, toasts.get);
+    const composers = shown.length ? [...document.querySelectorAll("[data-composer]")] : [];
+    const heights = composers
+        .map((composer) => composer.getBoundingClientRect())
+        .map(({ top }) => top && innerHeight - top);
+    const style = { "--composer-height": `${Math.max(0, ...heights)}px` } as object;
     return (
-        <div className={css.toasts} role="status" aria-live="polite">
+        <div className={css.toasts} style={style} role="status" aria-live="polite">
             {shown.map(({ id, message, action }) => (
                 <div key={id} className={css.toast}>
                     <span>{message}</span>

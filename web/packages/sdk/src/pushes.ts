@@ -51,6 +51,8 @@ export class Pushes {
                 else void this.directory.read(push.community);
                 break;
             case "notify":
+                // It also comes for a room that a new session does not follow yet.
+                this.state.changeRoom(push.room, (room) => withHead(room, push.seq));
                 // In a thread, or in a conversation that somebody has just begun.
                 void this.directory.find(push.room);
                 break;

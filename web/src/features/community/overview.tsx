@@ -1,12 +1,14 @@
 import { type Community, updateCommunity } from "@hubbub/sdk";
 import { client, useCommunities } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
+import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useDraft } from "@/lib/use-draft.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
+import { CopyField } from "@/ui/copy-field.tsx";
 import { Field, TextArea } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
@@ -24,6 +26,11 @@ export function Overview({ id, rights }: SectionProps) {
     return (
         <>
             {rights.may("manageCommunity") ? <Facts community={community} /> : <Card community={community} />}
+            {community.public && (
+                <Panel title={text("community.address")} hint={text("community.addressHint")} isForm>
+                    <CopyField label={text("community.address")} value={location.origin + routes.community(id)} />
+                </Panel>
+            )}
             {!rights.isOwner && (
                 <Panel>
                     <Row title={text("community.leave")} hint={text("community.leaveHint")}>

@@ -3,8 +3,8 @@ import { Hash, Lock, Megaphone, MessagesSquare } from "lucide-react";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
+import { ConversationAvatar } from "@/parts/room/conversation-avatar.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
-import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import css from "./room-start.module.css";
 import { Skeleton } from "./skeleton.tsx";
@@ -37,7 +37,7 @@ export function RoomStart({ room, isEmpty, isLoading, failure, onRetry }: RoomSt
     return (
         <div className={css.start}>
             {isDirect ? (
-                <Avatar id={entry.people[0] ?? room} name={name} size={48} />
+                <ConversationAvatar room={entry} size={48} />
             ) : (
                 <span className={css.tile} aria-hidden="true">
                     {entry.kind === "thread" ? <MessagesSquare size={24} /> : <Icon size={24} />}

@@ -21,6 +21,7 @@ export default function AddPeopleDialog({ room: id, onClose }: { room: RoomId; o
     const communities = useCommunities();
     const [chosen, choose] = useState<readonly User[]>([]);
     const [members, setMembers] = useState<ReadonlySet<string>>(new Set());
+    const [isPending, setPending] = useState(false);
     const [busy, setBusy] = useState(false);
     const [refusal, setRefusal] = useState<Refusal | null>(null);
     useEffect(() => {
@@ -51,13 +52,14 @@ export default function AddPeopleDialog({ room: id, onClose }: { room: RoomId; o
                 communities={room?.community ? [room.community] : [...communities.keys()]}
                 chosen={chosen}
                 onChange={choose}
+                onPending={setPending}
                 max={AT_ONCE_MAX}
                 without={members}
             />
             <div role="alert">{refusal && <p className={css.mistake}>{why(refusal)}</p>}</div>
             <div className={css.actions}>
                 <Button onClick={onClose}>{text("common.cancel")}</Button>
-                <Button kind="primary" busy={busy} disabled={!chosen.length} onClick={() => void add()}>
+                <Button kind="primary" busy={busy} disabled={!chosen.length || isPending} onClick={() => void add()}>
                     {text("dialogs.addPeopleYes")}
                 </Button>
             </div>

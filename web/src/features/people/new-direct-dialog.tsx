@@ -20,6 +20,7 @@ export default function NewDirectDialog({ onClose }: { onClose: () => void }) {
     const [, navigate] = useLocation();
     const communities = useCommunities();
     const [chosen, choose] = useState<readonly User[]>([]);
+    const [isPending, setPending] = useState(false);
     const [busy, setBusy] = useState(false);
     const [refusal, setRefusal] = useState<Refusal | null>(null);
     const begin = async () => {
@@ -40,12 +41,13 @@ export default function NewDirectDialog({ onClose }: { onClose: () => void }) {
                 communities={[...communities.keys()]}
                 chosen={chosen}
                 onChange={choose}
+                onPending={setPending}
                 max={OTHERS_MAX}
             />
             <div role="alert">{refusal && <p className={css.mistake}>{why(refusal)}</p>}</div>
             <div className={css.actions}>
                 <Button onClick={onClose}>{text("common.cancel")}</Button>
-                <Button kind="primary" busy={busy} disabled={!chosen.length} onClick={() => void begin()}>
+                <Button kind="primary" busy={busy} disabled={!chosen.length || isPending} onClick={() => void begin()}>
                     {text("dialogs.newDirectYes")}
                 </Button>
             </div>

@@ -23,6 +23,7 @@ export function AddMenu({ className }: { className: string }) {
             )}
             items={[
                 { label: text("rooms.newCommunity"), run: () => openDialog({ kind: "new-community" }) },
+                { label: text("rooms.browse"), run: () => openDialog({ kind: "directory" }) },
                 { label: text("rooms.join"), run: () => openDialog({ kind: "join" }) },
             ]}
         />

@@ -3,7 +3,7 @@
 import type { CommunityId, RoomEntry, RoomId } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { useLocation } from "wouter";
-import { useCommunities, useValue } from "@/lib/client.ts";
+import { useCommunities, useMe, useValue } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
@@ -27,10 +27,14 @@ export function useChosen(): Chosen {
     const rooms = useListedRooms();
     const communities = useCommunities();
     const before = useValue(kept);
+    const isLoaded = useMe() !== null;
     // Until communities are known, what was chosen the last time holds.
-    const isThere = before === DIRECT || communities.has(before) || (before !== "" && communities.size === 0);
+    const isThere = before === DIRECT || communities.has(before) || (before !== "" && !isLoaded);
     const first: Chosen = communities.keys().next().value ?? DIRECT;
-    const chosen = communityOf(path, rooms) ?? (isThere ? before : first);
+    const named = communityOf(path, rooms);
+    // The address of a community that the reader has not joined leaves the lists as they are.
+    const isForeign = isLoaded && named !== DIRECT && !communities.has(named ?? "");
+    const chosen = (isForeign ? null : named) ?? (isThere ? before : first);
     const isKnown = communities.size > 0;
     useEffect(() => {
         if (!isKnown) return;

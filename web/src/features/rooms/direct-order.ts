@@ -1,7 +1,8 @@
 /** Direct messages, the one with the latest news first. The contract tells no times, so they are taken from what grows. */
 
-import type { RoomEntry, RoomId, Seq } from "@hubbub/sdk";
+import { isUnread, type RoomEntry, type RoomId, type Seq } from "@hubbub/sdk";
 import { useMemo } from "react";
+import { client } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { load, save } from "@/lib/storage.ts";
 
@@ -23,6 +24,19 @@ export const sortDirect = (rooms: Iterable<RoomEntry>, heads: Heads): RoomEntry[
             const later = (heads[other]?.at ?? 0) - (heads[one]?.at ?? 0);
             return later || (one < other ? 1 : -1);
         });
+
+/** A conversation of two begins with one event for each who joins it. */
+export const isBlank = (room: RoomEntry): boolean => room.kind === "dm" && room.head <= 2 && !isUnread(room);
+
+/** Where this browser keeps the reader's closed conversations, each with the head at which it was closed. */
+export const closedKey = (): string => `closed-direct.${client.state.me.get()?.id}`;
+
+/** Whether lists show a room that is not open: a conversation must have messages or a draft, and not be closed. */
+export function isListed(room: RoomEntry): boolean {
+    if (room.community) return true;
+    if (room.head <= (load<Record<RoomId, Seq>>(closedKey(), {})[room.id] ?? -1)) return false;
+    return !isBlank(room) || client.drafts.of(room.id).get() !== "";
+}
 
 let heads: Heads = load("direct-heads", {});
 

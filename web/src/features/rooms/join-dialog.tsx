@@ -25,6 +25,12 @@ export default function JoinDialog({ onClose }: { onClose: () => void }) {
     const [, navigate] = useLocation();
     const form = useForm({
         run: async ({ link = "" }) => {
+            // The address of an open community, or of something in it, offers to join by itself.
+            const address = /\/(communities|rooms)\/\w[\w/]*/.exec(link)?.[0];
+            if (address) {
+                onClose();
+                return navigate(address);
+            }
             const { community } = await acceptInvite(client.api, codeOf(link));
             await client.directory.read(community.id);
             onClose();

@@ -1,7 +1,8 @@
 /** Where the quick switcher can go, and what it can do. */
 
-import { type CommunityId, isConversation, isUnread, listMembers, type User, type UserId } from "@hubbub/sdk";
+import { type Community, isConversation, isUnread } from "@hubbub/sdk";
 import {
+    Compass,
     Keyboard,
     LogOut,
     MessageCirclePlus,
@@ -14,7 +15,7 @@ import {
     Ticket,
     UserPlus,
 } from "lucide-react";
-import { type ReactNode, useEffect, useMemo, useState } from "react";
+import { type ReactNode, useMemo } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
@@ -23,34 +24,45 @@ import { recentRooms } from "@/lib/recent-rooms.ts";
 import { routes } from "@/lib/routes.ts";
 import { signOut } from "@/lib/sign-out.ts";
 import { type Key, text } from "@/lib/text/text.ts";
+import type { Person } from "@/parts/person/find-people.ts";
 import { type OpenDialog, openDialog } from "@/parts/room/open-dialog.ts";
 import { useRights } from "@/parts/room/rights.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { openSearch } from "@/parts/search/open-search.ts";
-import { Avatar, initialsOf } from "@/ui/avatar.tsx";
+import { Avatar } from "@/ui/avatar.tsx";
 import { DIRECT, useChosen } from "./chosen-community.ts";
+import { isBlank, isListed } from "./direct-order.ts";
 import type { Findable } from "./quick-search.ts";
+import type { Lookup } from "./use-lookup.ts";
 
 export interface Target extends Findable {
     readonly key: string;
     readonly icon: ReactNode;
     readonly note: string;
     readonly isUnread?: boolean;
-    readonly run: () => unknown;
+    /** Where it leads. A conversation may have to be begun first. */
+    readonly path?: () => string | Promise<string>;
+    /** What it does, if it is no place. */
+    readonly run?: () => unknown;
 }
 
-export function useTargets(query: string): Target[] {
-    const rooms = useRoomTargets();
-    const people = usePeople(query);
-    const communities = useCommunityTargets();
+export function useTargets(query: string, lookup: Lookup): Target[] {
+    const hasQuery = query.trim() !== "";
+    const rooms = useRoomTargets(hasQuery);
+    const communities = useCommunities();
     const actions = useActions();
-    return useMemo(() => {
-        const known = new Set(rooms.map(({ key }) => key));
-        const others = people.filter(({ key }) => !known.has(key));
-        // Without a word there are only places: nobody opens this to look at a list of everything.
-        return query.trim() ? [...rooms, ...others, ...communities, ...actions] : rooms;
-    }, [rooms, people, communities, actions, query]);
+    // Without a word there are only places: nobody opens this to look at a list of everything.
+    if (!hasQuery) return rooms;
+    const known = new Set(rooms.map(({ key }) => key));
+    const open = lookup.communities.filter(({ id }) => !communities.has(id));
+    return [
+        ...rooms,
+        ...peopleTargets(lookup.people).filter(({ key }) => !known.has(key)),
+        ...[...communities.values()].map((community) => communityTarget(community, "switcher.community", 6)),
+        ...actions,
+        ...open.map((community) => communityTarget(community, "switcher.openCommunity", -5)),
+    ];
 }
 
 /** What has no such name may have been said. */
@@ -63,94 +75,65 @@ export const searchTarget = (query: string): Target => ({
     run: () => openSearch(query),
 });
 
-function useRoomTargets(): Target[] {
+function useRoomTargets(hasQuery: boolean): Target[] {
     const rooms = useListedRooms();
     const communities = useCommunities();
     return useMemo(() => {
         const recent = recentRooms();
-        const places = [...rooms.values()].filter((room) => room.kind !== "thread" && !room.archived);
+        const places = [...rooms.values()].filter(
+            (room) => room.kind !== "thread" && !room.archived && (hasQuery ? !isBlank(room) : isListed(room)),
+        );
         return places.map((room) => {
             const at = recent.indexOf(room.id);
             const isOpen = location.pathname.startsWith(routes.room(room.id));
             const [other] = room.kind === "dm" ? room.people : [];
+            const username = other && client.state.users.get(other)?.name;
+            const likelihood = 2 + (at >= 0 ? Math.max(0, 18 - at) : 0) + (isUnread(room) ? 6 : 0);
+            // Nobody jumps to where they are, but a typed name most likely means the person they are talking with.
+            const whenOpen = hasQuery && isConversation(room) ? 27 : 1;
             return {
                 key: other ?? room.id,
                 name: isConversation(room) ? nameOfRoom(room) : room.name,
+                words: username ?? "",
                 icon: <RoomIcon room={room} />,
-                note: other ? handleOf(other) : (communities.get(room.community ?? "")?.name ?? ""),
+                note: username ? `@${username}` : (communities.get(room.community ?? "")?.name ?? ""),
                 isUnread: isUnread(room),
-                weight: isOpen ? 1 : 2 + (at >= 0 ? Math.max(0, 18 - at) : 0) + (isUnread(room) ? 6 : 0),
-                run: () => navigate(routes.room(room.id)),
+                weight: isOpen ? whenOpen : likelihood,
+                standing: "familiar",
+                path: () => routes.room(room.id),
             };
         });
-    }, [rooms, communities]);
+    }, [rooms, communities, hasQuery]);
 }
 
-function handleOf(user: UserId): string {
-    const name = client.state.users.get(user)?.name;
-    return name ? `@${name}` : "";
+/** People without a conversation. Those who have written in the open room are likelier than the rest. */
+function peopleTargets(people: readonly Person[]): Target[] {
+    const me = client.state.me.get()?.id;
+    const [, view, room = ""] = location.pathname.split("/");
+    const authors = new Set(view === "rooms" ? client.timelines.get(room).messages.map(({ by }) => by) : []);
+    return people
+        .filter(({ id }) => id !== me)
+        .map(({ id, name, display, isImported }) => ({
+            key: id,
+            name: display,
+            words: name,
+            icon: <Avatar id={id} name={display} size={24} />,
+            weight: authors.has(id) ? 10 : 3,
+            // An imported author cannot answer, so there is no conversation to begin.
+            ...(isImported
+                ? { standing: "imported", note: text("switcher.imported"), run: () => openSearch(`from:${name}`) }
+                : { note: `@${name}`, path: async () => routes.room(await client.openDirect([id])) }),
+        }));
 }
 
-const AFTER_MS = 120;
-/** Communities whose members are searched for one word. */
-const SEARCHED_MAX = 4;
-
-/** People who share a community with the reader, asked for as they are typed. */
-function usePeople(query: string): Target[] {
-    const chosen = useChosen();
-    const communities = useCommunities();
-    const me = useMe()?.id;
-    const [people, setPeople] = useState<readonly User[]>([]);
-    const word = query.trim();
-    useEffect(() => {
-        if (!word) return setPeople([]);
-        const gone = new AbortController();
-        const timer = setTimeout(async () => {
-            const first = communities.has(chosen) ? [chosen] : [];
-            const places = [...new Set<CommunityId>([...first, ...communities.keys()])].slice(0, SEARCHED_MAX);
-            const search = (id: CommunityId) => listMembers(client.api, id, { q: word }, { signal: gone.signal });
-            const pages = await Promise.allSettled(places.map(search));
-            if (gone.signal.aborted) return;
-            const found = pages.flatMap((page) => (page.status === "fulfilled" ? page.value.items : []));
-            setPeople([...new Map(found.map(({ user }) => [user.id, user])).values()]);
-        }, AFTER_MS);
-        return () => {
-            clearTimeout(timer);
-            gone.abort();
-        };
-    }, [word, chosen, communities]);
-    return useMemo(
-        () =>
-            people
-                .filter(({ id }) => id !== me)
-                .map(({ id, name, display }) => ({
-                    key: id,
-                    name: display,
-                    words: name,
-                    icon: <Avatar id={id} name={display} size={24} />,
-                    note: `@${name}`,
-                    weight: 3,
-                    run: async () => navigate(routes.room(await client.openDirect([id]))),
-                })),
-        [people, me],
-    );
-}
-
-function useCommunityTargets(): Target[] {
-    const communities = useCommunities();
-    return useMemo(
-        () =>
-            [...communities.values()].map(({ id, name }) => ({
-                key: id,
-                name,
-                icon: <Avatar id={id} name={initialsOf(name)} size={24} />,
-                note: text("switcher.community"),
-                weight: 2,
-                run: () => navigate(routes.community(id)),
-            })),
-        [communities],
-    );
-}
+const communityTarget = ({ id, name }: Community, note: Key, weight: number): Target => ({
+    key: id,
+    name,
+    icon: <Avatar id={id} name={name} size={24} />,
+    note: text(note),
+    weight,
+    path: () => routes.community(id),
+});
 
 function useActions(): Target[] {
     const chosen = useChosen();
@@ -172,6 +155,7 @@ function useActions(): Target[] {
         may("manageRoom") &&
             action("rooms.newRoom", <Plus size={18} />, dialog({ kind: "new-room", community: chosen })),
         action("rooms.newCommunity", <Plus size={18} />, dialog({ kind: "new-community" })),
+        action("rooms.browse", <Compass size={18} />, dialog({ kind: "directory" })),
         action("rooms.join", <Ticket size={18} />, dialog({ kind: "join" })),
         action("people.settings", <Settings size={18} />, () => navigate(routes.settings())),
         isOperator && action("rooms.operator", <Server size={18} />, () => navigate(routes.operator())),

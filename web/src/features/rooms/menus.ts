@@ -7,5 +7,6 @@ learnWords(beside);
 
 export { AddMenu } from "./add-menu.tsx";
 export { CommunityMenu } from "./community-menu.tsx";
+export { ListResizer } from "./list-resizer.tsx";
 export { MentionsBelow } from "./mentions-below.tsx";
 export { RoomActions } from "./room-actions.tsx";

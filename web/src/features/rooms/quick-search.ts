@@ -6,7 +6,17 @@ export interface Findable {
     readonly words?: string;
     /** Up to 30: how likely it is meant, before anything is typed. */
     readonly weight: number;
+    /** A room or conversation of the reader's is `familiar`; an author of an archive is `imported`. */
+    readonly standing?: "familiar" | "imported" | undefined;
 }
+
+/** A match at the beginning of a word, and what is better. */
+const STRONG = 80;
+/** More than the weights and two strong matches can differ by. */
+const FAMILIAR = 60;
+const IMPORTED = -30;
+/** `@name` in full names one person. */
+const USERNAME = 200;
 
 /** Letters as people type them: without case and accents. */
 const plain = (text: string) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
@@ -23,18 +33,37 @@ function matchOf(token: string, name: string): number {
     return 20;
 }
 
-/** How well every word of `query` is found; 0 when one is not. */
-export function score(query: string, { name, words = "", weight }: Findable): number {
+/** How well each word of `query` is found. */
+function matchesOf(query: string, { name, words = "" }: Findable): number[] {
     const tokens = plain(query).split(/\s+/).filter(Boolean);
-    if (!tokens.length) return weight;
-    let sum = 0;
-    for (const token of tokens) {
-        const match = Math.max(matchOf(token, plain(name)), words ? matchOf(token, plain(words)) * 0.6 : 0);
-        if (!match) return 0;
-        sum += match;
-    }
+    return tokens.map((typed) => {
+        const token = typed.replace(/^[@#](?=.)/, "");
+        const byName = Math.max(matchOf(token, plain(name)), matchOf(typed, plain(name)));
+        return Math.max(byName, matchOf(token, plain(words)) * 0.8);
+    });
+}
+
+/** Whether a word of its name begins with each word of `query`. */
+export const isStrong = (query: string, target: Findable): boolean =>
+    matchesOf(query, target).every((match) => match >= STRONG);
+
+/** Whether nobody whom the server might still find could come before it. */
+export const isCertain = (query: string, target: Findable): boolean =>
+    target.standing === "familiar" && isStrong(query, target) && (!query.includes("@") || isUsername(query, target));
+
+const isUsername = (query: string, { words }: Findable) => plain(query).trim() === `@${words}`;
+
+/** How well every word of `query` is found; 0 when one is not. */
+export function score(query: string, target: Findable): number {
+    const { name, weight, standing } = target;
+    const matches = matchesOf(query, target);
+    if (!matches.length) return weight;
+    if (matches.includes(0)) return 0;
+    const match = matches.reduce((sum, one) => sum + one) / matches.length;
+    const isFamiliar = standing === "familiar" && Math.min(...matches) >= STRONG;
+    const bonus = isUsername(query, target) ? USERNAME : isFamiliar ? FAMILIAR : standing === "imported" ? IMPORTED : 0;
     // Of two that match alike, the one with less around the match.
-    return sum / tokens.length + weight - Math.min(name.length, 40) / 10;
+    return Math.max(1, match + weight + bonus - Math.min(name.length, 40) / 10);
 }
 
 export function find<T extends Findable>(targets: readonly T[], query: string, limit: number): T[] {

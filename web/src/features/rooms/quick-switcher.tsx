@@ -1,14 +1,16 @@
 import { asRefusal } from "@hubbub/sdk";
 import { Search } from "lucide-react";
 import { type KeyboardEvent, useEffect, useId, useLayoutEffect, useRef, useState } from "react";
+import { navigate } from "wouter/use-browser-location";
 import { beside } from "@/lib/text/en/beside.ts";
 import { learnWords, text } from "@/lib/text/text.ts";
-import { takeTyped } from "@/lib/typed-ahead.ts";
+import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { searchTarget, type Target, useTargets } from "./jump-targets.tsx";
-import { find } from "./quick-search.ts";
+import { find, isCertain, isStrong } from "./quick-search.ts";
 import css from "./quick-switcher.module.css";
+import { useLookup } from "./use-lookup.ts";
 
 learnWords(beside);
 
@@ -18,42 +20,75 @@ const SHOWN_MAX = 12;
 export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
     const dialog = useRef<HTMLDialogElement>(null);
     const list = useRef<HTMLDivElement>(null);
-    // What was typed while this was on its way, with `\n` for Enter.
-    const [typed] = useState(() => takeTyped().split("\n"));
-    const [query, setQuery] = useState(typed[0] ?? "");
-    const [at, setAt] = useState(0);
+    // What was typed while this was on its way: the query, and what followed an Enter.
+    const [[first = "", ...entered]] = useState(() => takeTyped().split("\n"));
+    const [query, setQuery] = useState(first);
+    /** The key of the target that was pointed at: answers that arrive later do not move the choice. */
+    const [pointed, point] = useState<string | null>(null);
+    /** Set while an Enter waits, for the server's answer or for its target. A change of the query withdraws it. */
+    const [enter, setEnter] = useState(first && entered.length ? { after: entered.join("\n") } : null);
+    const going = useRef<object | null>(null);
     const id = useId();
-    const named = find(useTargets(query), query, SHOWN_MAX);
+    const lookup = useLookup(query);
+    const named = find(useTargets(query, lookup), query, SHOWN_MAX);
     const found = query.trim() ? [...named, searchTarget(query.trim())] : named;
-    const chosen = Math.min(at, found.length - 1);
+    const pointedAt = found.findIndex(({ key }) => key === pointed);
+    const chosen = Math.max(pointedAt, 0);
+    const target = found[chosen];
+    const isDecided = pointedAt >= 0 || !query.trim() || (target !== undefined && isCertain(query, target));
 
     useLayoutEffect(() => {
         const before = document.activeElement;
         dialog.current?.showModal();
-        if (typed.length > 1 && query) void run(found[0]);
+        if (enter) typeAhead();
         return () => {
+            going.current = null;
             if (before instanceof HTMLElement && before.isConnected) before.focus();
         };
     }, []);
     useEffect(() => {
         list.current?.children[chosen]?.scrollIntoView({ block: "nearest" });
     }, [chosen]);
+    useLayoutEffect(() => {
+        if (!enter || going.current || (!isDecided && lookup.state === "waiting")) return;
+        // Without a whole answer, a poor match may not be what was meant: the reader gets to see it first.
+        const isSafe = isDecided || lookup.state === "complete" || (named[0] && isStrong(query, named[0]));
+        if (target && isSafe) void go(target, enter.after);
+        else withdraw();
+    });
 
-    const run = async (target: Target | undefined) => {
-        if (!target) return;
-        onClose();
+    const accept = () => {
+        typeAhead();
+        setEnter(enter ?? { after: "" });
+    };
+    const withdraw = () => {
+        going.current = null;
+        takeTyped();
+        setEnter(null);
+    };
+    /** The switcher stays until the place is known, so that no key reaches the room behind it. */
+    const go = async ({ path, run }: Target, after = "") => {
+        const attempt = {};
+        going.current = attempt;
         try {
-            await target.run();
+            const place = path?.();
+            const address = place instanceof Promise ? await place : place;
+            if (going.current !== attempt) return;
+            const words = (after + takeTyped()).replace(/^\n+|\n+$/g, "");
+            onClose();
+            if (address) goTo(address, words);
+            else await run?.();
         } catch (error) {
+            if (going.current === attempt) onClose();
             toast(why(asRefusal(error)));
         }
     };
     const onKeyDown = (event: KeyboardEvent) => {
         if (event.nativeEvent.isComposing) return;
-        const { length } = found;
-        if (event.key === "ArrowDown") setAt((chosen + 1) % Math.max(length, 1));
-        else if (event.key === "ArrowUp") setAt((chosen - 1 + length) % Math.max(length, 1));
-        else if (event.key === "Enter") void run(found[chosen]);
+        const move = (step: number) => point(found.at((chosen + step) % found.length)?.key ?? null);
+        if (event.key === "ArrowDown") move(1);
+        else if (event.key === "ArrowUp") move(-1);
+        else if (event.key === "Enter") accept();
         else return;
         event.preventDefault();
     };
@@ -82,15 +117,27 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
                     value={query}
                     onInput={(event) => {
                         setQuery(event.currentTarget.value);
-                        setAt(0);
+                        point(null);
+                        withdraw();
                     }}
                     onKeyDown={onKeyDown}
                 />
             </div>
             {!named.length && query.trim() && (
-                <p className={css.nothing}>{text("switcher.nothing", { query: query.trim() })}</p>
+                <p className={css.nothing}>
+                    {text(lookup.state === "waiting" ? "switcher.searching" : "switcher.nothing", {
+                        query: query.trim(),
+                    })}
+                </p>
             )}
-            <div ref={list} id={id} role="listbox" aria-label={text("switcher.title")} className={css.list}>
+            <div
+                ref={list}
+                id={id}
+                role="listbox"
+                aria-label={text("switcher.title")}
+                aria-busy={enter !== null}
+                className={css.list}
+            >
                 {found.map((target, index) => (
                     // biome-ignore lint/a11y/useKeyWithClickEvents: the field above has the keyboard
                     <div
@@ -100,8 +147,11 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
                         tabIndex={-1}
                         aria-selected={index === chosen}
                         data-unread={target.isUnread || undefined}
-                        onPointerMove={() => setAt(index)}
-                        onClick={() => void run(target)}
+                        onPointerMove={() => enter || point(target.key)}
+                        onClick={() => {
+                            point(target.key);
+                            accept();
+                        }}
                     >
                         <span className={css.icon}>{target.icon}</span>
                         <span className={css.name}>{target.name}</span>
@@ -125,4 +175,15 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
             </footer>
         </dialog>
     );
+}
+
+/** Opens a place. `words` that were typed on the way go into its field, unsent: their writer has not seen it yet. */
+function goTo(address: string, words: string): void {
+    navigate(address);
+    if (!words) return;
+    typeAhead();
+    setTimeout(() => {
+        const all = words + takeTyped();
+        if (document.activeElement?.closest("[data-composer]")) document.execCommand("insertText", false, all);
+    });
 }

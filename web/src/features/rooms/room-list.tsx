@@ -4,6 +4,7 @@ import { useLocation } from "wouter";
 import { useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
+import { usePreferences } from "@/lib/preferences.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
@@ -12,12 +13,13 @@ import { moveByArrows } from "@/ui/arrow-keys.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Part } from "@/ui/part.tsx";
 import { type Chosen, DIRECT, useChosen } from "./chosen-community.ts";
-import { useDirect } from "./direct-order.ts";
+import { isListed, useDirect } from "./direct-order.ts";
 import { groupRooms } from "./room-groups.ts";
 import css from "./room-list.module.css";
 import { RoomSection } from "./room-section.tsx";
 
 const CommunityMenu = soon(() => import("./menus.ts").then((menus) => ({ default: menus.CommunityMenu })));
+const ListResizer = soon(() => import("./menus.ts").then((menus) => ({ default: menus.ListResizer })));
 
 /** Conversations shown below the rooms of a community; all of them have a list of their own. */
 const DIRECT_SHOWN = 6;
@@ -28,8 +30,16 @@ const COMMAND = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘K" : "Ctrl K";
 export function RoomList({ children }: { children: ReactNode }) {
     const chosen = useChosen();
     const isLoading = useMe() === null;
+    const { listWidth } = usePreferences();
+    const style = listWidth ? ({ "--list-width": `${listWidth}px` } as object) : undefined;
     return (
-        <nav className={css.list} data-region="rooms" aria-label={text("rooms.rooms")} onKeyDown={moveByArrows}>
+        <nav
+            className={css.list}
+            style={style}
+            data-region="rooms"
+            aria-label={text("rooms.rooms")}
+            onKeyDown={moveByArrows}
+        >
             <header className={css.header}>
                 {chosen === DIRECT ? (
                     <>
@@ -53,6 +63,9 @@ export function RoomList({ children }: { children: ReactNode }) {
             </button>
             <div className={css.rooms}>{isLoading ? <Skeleton /> : <Sections key={chosen} chosen={chosen} />}</div>
             {children}
+            <Part instead={null}>
+                <ListResizer />
+            </Part>
         </nav>
     );
 }
@@ -62,11 +75,11 @@ const CommunityName = ({ id }: { id: string }) => <h2>{useCommunities().get(id)?
 function Sections({ chosen }: { chosen: Chosen }) {
     const rooms = useListedRooms();
     const levels = useLevels();
-    const direct = useDirect();
     const may = useRights(chosen === DIRECT ? null : chosen);
     const [path] = useLocation();
     /** A thread stands beside its room: both are open. */
     const [, , open = "", pane, thread = ""] = path.split("/");
+    const direct = useDirect().filter((room) => room.id === open || isListed(room));
     const { groups, archived, threads } = useMemo(() => groupRooms(rooms.values(), chosen), [rooms, chosen]);
     const common = { open, levels, community: chosen };
     if (chosen === DIRECT) {

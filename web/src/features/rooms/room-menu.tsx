@@ -1,10 +1,11 @@
-import { asRefusal, isConversation, leaveRoom, type RoomEntry } from "@hubbub/sdk";
-import { Ellipsis, Link2, LogOut, Search, Settings, UserPlus } from "lucide-react";
+import { asRefusal, isConversation, leaveRoom, type RoomEntry, type RoomId, type Seq } from "@hubbub/sdk";
+import { Ellipsis, Link2, LogOut, Search, Settings, UserPlus, X } from "lucide-react";
 import { useLocation } from "wouter";
 import { client } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { isPhone } from "@/lib/media.ts";
 import { routes } from "@/lib/routes.ts";
+import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
@@ -14,6 +15,17 @@ import { openSearch } from "@/parts/search/open-search.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
 import { toast } from "@/ui/toasts.tsx";
+import { closedKey } from "./direct-order.ts";
+
+/** Hides a conversation from this browser's lists until something new happens in it. */
+function closeConversation(id: RoomId): void {
+    const rooms = client.state.rooms.get();
+    const head = rooms.get(id)?.head ?? 0;
+    const closed = Object.entries(load<Record<RoomId, Seq>>(closedKey(), {}));
+    const stillClosed = closed.filter(([room, at]) => rooms.get(room)?.head === at);
+    save(closedKey(), { ...Object.fromEntries(stillClosed), [id]: head });
+    client.read(id, head);
+}
 
 /** What can be done with a room beside reading it. */
 export function RoomMenu({ room }: { room: RoomEntry }) {
@@ -49,6 +61,14 @@ export function RoomMenu({ room }: { room: RoomEntry }) {
                 run: () => openDialog({ kind: "add-people", room: room.id }),
             },
         { label: text("rooms.copyLink"), icon: <Link2 size={16} />, run: () => void copyLink() },
+        isConversation(room) && {
+            label: text("rooms.closeDirect"),
+            icon: <X size={16} />,
+            run: () => {
+                closeConversation(room.id);
+                navigate(routes.home);
+            },
+        },
         hasOwnMembers && {
             label: text("rooms.leaveRoom", { room: nameOfRoom(room) }),
             icon: <LogOut size={16} />,

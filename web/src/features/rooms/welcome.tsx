@@ -5,12 +5,17 @@ import { learnWords, text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Button } from "@/ui/button.tsx";
 import css from "./first-steps.module.css";
+import { OpenCommunities } from "./open-communities.tsx";
+import { useOpenCommunities } from "./use-open-communities.ts";
 
 learnWords(beside);
 
-/** For who is signed in and is in no community yet. */
+const OPEN_SHOWN = 3;
+
+/** The first page of someone who is in no community yet. */
 export default function Welcome() {
     const name = useMe()?.display ?? "";
+    const { items, isLoading, refusal } = useOpenCommunities("");
     const ways = [
         { key: "create", icon: <Plus size={20} />, run: () => openDialog({ kind: "new-community" }) },
         { key: "join", icon: <Ticket size={20} />, run: () => openDialog({ kind: "join" }) },
@@ -34,6 +39,15 @@ export default function Welcome() {
                     </li>
                 ))}
             </ul>
+            {(items.length > 0 || (refusal && !isLoading)) && (
+                <section className={css.open}>
+                    <header>
+                        <h2>{text("directory.title")}</h2>
+                        <Button onClick={() => openDialog({ kind: "directory" })}>{text("directory.all")}</Button>
+                    </header>
+                    <OpenCommunities items={items.slice(0, OPEN_SHOWN)} />
+                </section>
+            )}
         </main>
     );
 }

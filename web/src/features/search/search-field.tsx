@@ -4,7 +4,7 @@ import { Search, X } from "lucide-react";
 import { type KeyboardEvent, useEffect, useId, useLayoutEffect, useRef, useState } from "react";
 import { useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
-import { takeTyped } from "@/lib/typed-ahead.ts";
+import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 import { fieldAsked } from "@/parts/search/open-search.ts";
 import {
     type Filter,
@@ -20,6 +20,7 @@ import {
     writeQuery,
 } from "@/parts/search/search-text.ts";
 import { IconButton } from "@/ui/button.tsx";
+import { enterTyped } from "@/ui/enter-typed.ts";
 import { readingKey } from "@/ui/reading-key.ts";
 import { DayPicker } from "./day-picker.tsx";
 import { FilterChip } from "./filter-chip.tsx";
@@ -69,7 +70,8 @@ export function SearchField({ query, wrong, describedBy, begin, onSearch, onLeav
         field.current?.focus();
         field.current?.select();
         const [words = "", ...entered] = takeTyped().split("\n");
-        if (entered.length) submit(words);
+        // Enter alone was meant for what opened the field.
+        if (words && entered.length) submit(words);
         else if (words) write(words, words.length);
     }, [asked]);
 
@@ -102,14 +104,21 @@ export function SearchField({ query, wrong, describedBy, begin, onSearch, onLeav
         }
         field.current?.focus();
     };
-    const list = useSuggestions(choose);
+    const list = useSuggestions(choose, (suggestion, typedSince) => {
+        if (suggestion) choose(suggestion);
+        else submit(draft.words);
+        if (!typedSince) return;
+        // Once the field shows the filter.
+        typeAhead();
+        setTimeout(() => enterTyped(field.current, typedSince + takeTyped()));
+    });
 
     begin.current = (words) => {
         const before = draft.words && `${draft.words.trimEnd()} `;
         write(before + words, before.length + words.length);
         field.current?.focus();
     };
-    // Who has just pressed Enter can write at once what should stand there.
+    // The mistake is selected, so that typing replaces it.
     useEffect(() => {
         if (wrong && "from" in wrong && document.activeElement === field.current) {
             field.current?.setSelectionRange(wrong.from, wrong.to);

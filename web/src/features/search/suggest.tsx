@@ -108,6 +108,7 @@ function findRooms(asked: string): RoomEntry[] {
     const found = searchedRooms().filter((room) => isCalled(room.name, asked) || plain(room.name).includes(asked));
     const open = location.pathname.split("/")[2];
     const weigh = (room: RoomEntry) =>
+        Number(plain(room.name) === asked) * 16 +
         Number(room.id === open) * 8 +
         Number(plain(room.name).startsWith(asked)) * 4 +
         Number(!room.archived) * 2 +
@@ -118,7 +119,9 @@ function findRooms(asked: string): RoomEntry[] {
 function knownPeople(asked: string): User[] {
     const me = client.state.me.get()?.id;
     const people = [...client.state.users.keys()].flatMap((id) => client.state.users.get(id) ?? []);
-    return people.filter(({ id, name, display }) => id !== me && (name.startsWith(asked) || isCalled(display, asked)));
+    return people
+        .filter(({ id, name, display }) => id !== me && (name.startsWith(asked) || isCalled(display, asked)))
+        .sort((one, other) => Number(other.name === asked) - Number(one.name === asked));
 }
 
 /** Those who are known already, then who else is called so in the reader's communities. */

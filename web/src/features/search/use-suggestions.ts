@@ -1,8 +1,11 @@
-import { type KeyboardEvent, useEffect, useState } from "react";
+import { type KeyboardEvent, useEffect, useLayoutEffect, useState } from "react";
+import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 import { type Suggested, type Suggestion, suggest } from "./suggest.tsx";
 import { filterIn, type Typed, typedAt } from "./typed.ts";
 
 const ASK_AFTER_MS = 120;
+/** How long Enter waits for the server. Less than the time for which keys typed after it are held back. */
+const WAIT_MS_MAX = 3_500;
 
 /** Enter completes a filter by the first of its values, and searches for everything else as it was typed. */
 function firstOf(typed: Typed | null, [item]: readonly Suggestion[]): number {
@@ -29,11 +32,20 @@ interface Shown {
     readonly later?: Suggested["later"];
 }
 
-/** What may follow what is being typed. The focus stays in the field. */
-export function useSuggestions(choose: (suggestion: Suggestion) => void): Suggestions {
+/**
+ * What may follow what is being typed. The focus stays in the field.
+ *
+ * While the server may still know a better completion, Enter waits for it. Then `chooseLate` gets the best one, or none
+ * if no answer came, and what was typed meanwhile.
+ */
+export function useSuggestions(
+    choose: (suggestion: Suggestion) => void,
+    chooseLate: (suggestion: Suggestion | undefined, typedSince: string) => void,
+): Suggestions {
     const [shown, setShown] = useState<Shown | null>(null);
-    /** What was pointed at; nothing yet for `null`. */
-    const [pointed, setPointed] = useState<number | null>(null);
+    /** The key of what was pointed at, so that suggestions which arrive later do not move it. */
+    const [pointed, setPointed] = useState<string | null>(null);
+    const [waiting, setWaiting] = useState<"answer" | "overdue" | null>(null);
 
     useEffect(() => {
         if (!shown?.later) return;
@@ -42,9 +54,8 @@ export function useSuggestions(choose: (suggestion: Suggestion) => void): Sugges
         const add = () =>
             later(gone.signal).then(
                 (items) => !gone.signal.aborted && setShown({ typed, items }),
-                () => {
-                    // What is known stays.
-                },
+                // What is known stays.
+                () => !gone.signal.aborted && setShown({ typed, items: shown.items }),
             );
         const timer = setTimeout(add, ASK_AFTER_MS);
         return () => {
@@ -55,29 +66,59 @@ export function useSuggestions(choose: (suggestion: Suggestion) => void): Sugges
 
     const { typed = null, items = [] } = shown ?? {};
     const first = firstOf(typed, items);
-    const active = Math.min(pointed ?? first, items.length - 1);
-    const close = () => setShown(null);
+    const pointedAt = items.findIndex(({ key }) => key === pointed);
+    const active = pointedAt >= 0 ? pointedAt : first;
+    const point = (at: number) => setPointed(items[at]?.key ?? null);
+    const close = () => {
+        setShown(null);
+        setWaiting(null);
+    };
+
+    useEffect(() => {
+        if (waiting !== "answer") return;
+        const timer = setTimeout(() => setWaiting("overdue"), WAIT_MS_MAX);
+        return () => clearTimeout(timer);
+    }, [waiting]);
+    useLayoutEffect(() => {
+        if (!waiting || (waiting === "answer" && shown?.later)) return;
+        setWaiting(null);
+        chooseLate(waiting === "answer" ? items[active] : undefined, takeTyped());
+    });
+
+    /** Whether the first suggestion completes a filter, and is not simply what was typed. */
+    const isGuess = () => {
+        const gives = items[first]?.gives;
+        const value = gives && "filter" in gives ? gives.filter.value : undefined;
+        const filter = typed && filterIn(typed.text);
+        return filter && pointedAt < 0 && value !== filter.asked;
+    };
     return {
         items,
         active,
         typed,
         close,
-        point: setPointed,
+        point,
         look(words, caret) {
             const next = typedAt(words, caret);
             const { now, later } = suggest(next, words);
             setShown({ typed: next, items: now, later });
             setPointed(null);
+            setWaiting(null);
         },
         onKeyDown(event) {
-            if (!items.length || event.ctrlKey || event.metaKey || event.altKey) return false;
             const { key } = event;
+            const isTaking = key === "Enter" || (key === "Tab" && !event.shiftKey && items.length > 0);
+            const mustWait = isTaking && shown?.later && isGuess();
+            if ((!items.length && !mustWait) || event.ctrlKey || event.metaKey || event.altKey) return false;
             const chosen = items[active];
             // Beyond both ends lies the field itself, with what was typed.
-            if (key === "ArrowDown") setPointed(active + 1 < items.length ? active + 1 : first);
-            else if (key === "ArrowUp") setPointed(active > first ? active - 1 : items.length - 1);
+            if (key === "ArrowDown") point(active + 1 < items.length ? active + 1 : first);
+            else if (key === "ArrowUp") point(active > first ? active - 1 : items.length - 1);
             else if (key === "Escape") close();
-            else if (chosen && (key === "Enter" || (key === "Tab" && !event.shiftKey))) choose(chosen);
+            else if (mustWait) {
+                typeAhead();
+                setWaiting("answer");
+            } else if (chosen && isTaking) choose(chosen);
             else return false;
             event.preventDefault();
             event.stopPropagation();

@@ -14,9 +14,11 @@ import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
+import { DisplayNameField } from "./display-name-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { nextAddress, withNext } from "./next-address.ts";
+import { useDestination } from "./use-destination.ts";
 
 learnWords(entering);
 
@@ -27,9 +29,15 @@ export default function Register() {
     const next = nextAddress(location.search);
     const form = useForm({
         check: accountMistakes,
-        run: async ({ name = "", password = "", invite = given }) => {
+        run: async ({ name = "", password = "", display = "", invite = given }) => {
             const code = inviteCode(invite);
-            await client.api.register({ name: accountName(name), password, ...(code ? { invite: code } : {}) });
+            const shown = display.trim();
+            await client.api.register({
+                name: accountName(name),
+                password,
+                ...(shown ? { display: shown } : {}),
+                ...(code ? { invite: code } : {}),
+            });
             navigate(invited ? routes.community(invited.community.id) : next, { replace: true });
             signedIn();
         },
@@ -44,10 +52,13 @@ export default function Register() {
             return nameIsTaken(refusal, values);
         },
     });
-    const lead = invited ? text("register.introInvite", { community: invited.community.name }) : text("register.intro");
+    const destination = useDestination(next);
+    const community = invited?.community.name ?? destination ?? "";
+    const lead = invited ? "register.introInvite" : destination ? "register.introCommunity" : "register.intro";
     return (
-        <Gate title={text("register.title")} lead={lead}>
+        <Gate title={text("register.title")} lead={text(lead, { community })}>
             <form {...form.props} className={css.form}>
+                <DisplayNameField error={form.mistakes.display} />
                 <AccountNameField error={form.mistakes.name} />
                 <NewPasswordField name="password" label={text("signIn.password")} error={form.mistakes.password} />
                 {hasInvite && (

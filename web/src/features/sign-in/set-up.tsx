@@ -14,6 +14,7 @@ import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
+import { DisplayNameField } from "./display-name-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 
@@ -50,14 +51,7 @@ function OwnerAccount({ token, done }: { token: string; done: () => void }) {
     return (
         <Gate title={text("setUp.title")} eyebrow={text("setUp.step", { step: 1 })} lead={text("setUp.intro")}>
             <form {...form.props} className={css.form}>
-                <Field
-                    name="display"
-                    label={text("register.display")}
-                    hint={text("register.displayHint")}
-                    error={form.mistakes.display}
-                    autoComplete="name"
-                    maxLength={100}
-                />
+                <DisplayNameField error={form.mistakes.display} />
                 <AccountNameField error={form.mistakes.name} />
                 <NewPasswordField name="password" label={text("signIn.password")} error={form.mistakes.password} />
                 <FormNote form={form} />

@@ -12,6 +12,7 @@ import { PasswordField } from "@/ui/password-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { nextAddress, withNext } from "./next-address.ts";
+import { useDestination } from "./use-destination.ts";
 
 /** Stands at every address as long as nobody is signed in, and makes way for what was asked for. */
 export function SignIn() {
@@ -31,9 +32,10 @@ export function SignIn() {
             return {};
         },
     });
-    const lead = next === routes.home ? "signIn.intro" : "signIn.introAddress";
+    const community = useDestination(next) ?? "";
+    const lead = community ? "signIn.introCommunity" : next === routes.home ? "signIn.intro" : "signIn.introAddress";
     return (
-        <Gate title={text("signIn.title")} lead={text(hasEnded ? "why.signedOut" : lead)}>
+        <Gate title={text("signIn.title")} lead={text(hasEnded ? "why.signedOut" : lead, { community })}>
             <form {...form.props} className={css.form}>
                 <Field
                     name="name"

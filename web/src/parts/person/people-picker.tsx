@@ -1,12 +1,13 @@
-import { type CommunityId, listMembers, type User, type UserId } from "@hubbub/sdk";
+import type { CommunityId, User, UserId } from "@hubbub/sdk";
 import { X } from "lucide-react";
-import { useEffect, useState } from "react";
-import { client, useMe } from "@/lib/client.ts";
+import { type KeyboardEvent, useEffect, useRef, useState } from "react";
+import { useMe } from "@/lib/client.ts";
 import { beside } from "@/lib/text/en/beside.ts";
 import { learnWords, text } from "@/lib/text/text.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Field } from "@/ui/field.tsx";
 import { Loading } from "@/ui/states.tsx";
+import { findPeople, isFoundBy, nameIn, type Person } from "./find-people.ts";
 import css from "./people-picker.module.css";
 
 learnWords(beside);
@@ -23,19 +24,53 @@ interface PeoplePickerProps {
     max: number;
     /** People who are there already. */
     without?: ReadonlySet<UserId>;
+    /** Told whether a name that was entered is still being looked up, so that `chosen` is not final. */
+    onPending?: (isPending: boolean) => void;
 }
 
 /** Chooses people by name: those found below the field, those chosen above it. */
-export function PeoplePicker({ label, communities, chosen, onChange, max, without }: PeoplePickerProps) {
+export function PeoplePicker({ label, communities, chosen, onChange, max, without, onPending }: PeoplePickerProps) {
     const me = useMe()?.id;
     const [query, setQuery] = useState("");
-    const found = useFound(communities, query)?.filter(({ id }) => id !== me && !without?.has(id));
+    const isOffered = ({ id }: User) => id !== me && !without?.has(id);
+    const found = useFound(communities, nameIn(query))?.filter(isOffered);
     const isChosen = (id: UserId) => chosen.some((user) => user.id === id);
     const toggle = (user: User) => {
         if (isChosen(user.id)) onChange(chosen.filter(({ id }) => id !== user.id));
         else onChange([...(max === 1 ? [] : chosen), user]);
     };
     const isFull = max > 1 && chosen.length >= max;
+
+    const [unknown, setUnknown] = useState<readonly string[]>([]);
+    const latest = useRef({ chosen, onChange });
+    latest.current = { chosen, onChange };
+    const [entered] = useState(() => ({ last: Promise.resolve(), count: 0, gone: new AbortController() }));
+    useEffect(() => () => entered.gone.abort(), []);
+    /** Enter takes the best match of exactly these letters, however late it comes. Names are taken in their order. */
+    const onKeyDown = (event: KeyboardEvent<HTMLInputElement>) => {
+        if (event.key !== "Enter" || event.nativeEvent.isComposing) return;
+        event.preventDefault();
+        const word = nameIn(event.currentTarget.value);
+        if (!word || entered.count >= SHOWN_MAX) return;
+        event.currentTarget.value = "";
+        setQuery("");
+        if (!entered.count++) setUnknown([]);
+        onPending?.(true);
+        const answer = findPeople(communities, word, entered.gone.signal);
+        entered.last = entered.last.then(async () => {
+            const { people, isComplete } = await answer;
+            if (entered.gone.signal.aborted) return;
+            const best = isComplete ? people.find(isOffered) : undefined;
+            const { current } = latest;
+            const others = max === 1 ? [] : current.chosen.filter(({ id }) => id !== best?.id);
+            if (best && others.length < max) {
+                current.chosen = [...others, best];
+                current.onChange(current.chosen);
+            } else setUnknown((before) => [...before, word]);
+            entered.count--;
+            onPending?.(entered.count > 0);
+        });
+    };
     return (
         <div className={css.picker}>
             {chosen.length > 0 && (
@@ -61,14 +96,8 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
                 autoComplete="off"
                 value={query}
                 onInput={(event) => setQuery(event.currentTarget.value)}
-                onKeyDown={(event) => {
-                    if (event.key !== "Enter") return;
-                    event.preventDefault();
-                    const [first] = found ?? [];
-                    if (!first || isChosen(first.id) || isFull) return;
-                    toggle(first);
-                    setQuery("");
-                }}
+                onKeyDown={onKeyDown}
+                error={unknown.length ? text("people.notAdded", { names: unknown.join(", ") }) : undefined}
             />
             <fieldset className={css.found} aria-label={text("people.pick")}>
                 {!found && <Loading />}
@@ -78,7 +107,10 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
                         <Avatar id={user.id} name={user.display} size={32} />
                         <span>
                             <b>{user.display}</b>
-                            <small>@{user.name}</small>
+                            <small>
+                                @{user.name}
+                                {user.isImported && ` · ${text("people.imported")}`}
+                            </small>
                         </span>
                         <input
                             type={max === 1 ? "radio" : "checkbox"}
@@ -93,29 +125,22 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
     );
 }
 
-/** Members whose name begins so; `null` until the first answer. */
-function useFound(communities: readonly CommunityId[], query: string): User[] | null {
-    const [found, setFound] = useState<User[] | null>(null);
-    const places = communities.join(" ");
-    const word = query.trim();
+/** Members whose name begins so; `null` while none of an earlier answer fit and the answer is awaited. */
+function useFound(communities: readonly CommunityId[], word: string): readonly Person[] | null {
+    const [found, setFound] = useState<{ word: string; people: readonly Person[] } | null>(null);
     useEffect(() => {
         const gone = new AbortController();
-        const timer = setTimeout(
-            async () => {
-                const search = (id: CommunityId) =>
-                    listMembers(client.api, id, word ? { q: word } : {}, { signal: gone.signal });
-                const pages = await Promise.allSettled(places.split(" ").filter(Boolean).map(search));
-                if (gone.signal.aborted) return;
-                const users = pages.flatMap((page) => (page.status === "fulfilled" ? page.value.items : []));
-                const unique = [...new Map(users.map(({ user }) => [user.id, user])).values()];
-                setFound(unique.sort((one, other) => one.display.localeCompare(other.display)));
-            },
-            word ? AFTER_MS : 0,
-        );
+        const look = async () => {
+            const { people } = await findPeople(communities, word, gone.signal);
+            if (!gone.signal.aborted) setFound({ word, people });
+        };
+        const timer = setTimeout(look, word ? AFTER_MS : 0);
         return () => {
             clearTimeout(timer);
             gone.abort();
         };
-    }, [places, word]);
-    return found;
+    }, [communities.join(), word]);
+    if (found?.word === word) return found.people;
+    const still = found?.people.filter((person) => isFoundBy(word, person));
+    return still?.length ? still : null;
 }

@@ -4,7 +4,7 @@ import { Avatar } from "@/ui/avatar.tsx";
 
 interface PersonAvatarProps {
     id: UserId;
-    size?: 24 | 32 | 36 | 48 | 80;
+    size?: 16 | 24 | 32 | 36 | 48 | 80;
     /** Whether to follow and show if they are there. */
     presence?: boolean;
 }

@@ -5,7 +5,7 @@ import { createStore } from "@/lib/store.ts";
 import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 
 export type OpenDialog =
-    | { kind: "new-community" | "join" | "new-direct" | "status" | "switcher" | "help" }
+    | { kind: "new-community" | "join" | "directory" | "new-direct" | "status" | "switcher" | "help" }
     | { kind: "new-room"; community: CommunityId; category?: string }
     | { kind: "invite" | "leave"; community: CommunityId }
     | { kind: "room-settings" | "add-people"; room: RoomId };

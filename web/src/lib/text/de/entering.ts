@@ -2,6 +2,7 @@ export const entering = {
     "register.title": "Lege dein Konto an",
     "register.intro": "Ein Name und ein Passwort, und du bist drin.",
     "register.introInvite": "Du bist zu {community} eingeladen. Wähle einen Namen, um hereinzukommen.",
+    "register.introCommunity": "Mit einem Konto kannst du {community} beitreten.",
     "register.display": "Wie sollen andere dich nennen?",
     "register.displayHint": "Steht neben deinen Nachrichten. Du kannst es jederzeit ändern.",
     "register.invite": "Einladung",

@@ -2,6 +2,7 @@ export const signIn = {
     "signIn.title": "Anmelden",
     "signIn.intro": "Deine Communitys sind da, wo du sie gelassen hast.",
     "signIn.introAddress": "Melde dich an, um zu öffnen, was du sehen wolltest.",
+    "signIn.introCommunity": "{community} ist offen für alle. Melde dich an, oder lege ein Konto an, um beizutreten.",
     "signIn.name": "Benutzername",
     "signIn.password": "Passwort",
     "signIn.submit": "Anmelden",

@@ -3,6 +3,7 @@ export const entering = {
     "register.title": "Create your account",
     "register.intro": "A name and a password, and you are in.",
     "register.introInvite": "You are invited to {community}. Choose a name to come in.",
+    "register.introCommunity": "With an account you can join {community}.",
     "register.display": "What should people call you?",
     "register.displayHint": "Shown beside your messages. You can change it at any time.",
     "register.invite": "Invite",

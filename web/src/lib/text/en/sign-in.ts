@@ -2,6 +2,7 @@ export const signIn = {
     "signIn.title": "Sign in",
     "signIn.intro": "Your communities are where you left them.",
     "signIn.introAddress": "Sign in to open what you came for.",
+    "signIn.introCommunity": "{community} is open to everybody. Sign in, or create an account to join.",
     "signIn.name": "Username",
     "signIn.password": "Password",
     "signIn.submit": "Sign in",

@@ -1,0 +1,110 @@
+/** Ctrl-K, pickers of people and the search field take what was typed, however fast, and however late the answers. */
+
+import assert from "node:assert/strict";
+import { standBetween } from "../between.mjs";
+import { call, freePort, PASSWORD, until } from "../node.mjs";
+import { chooseFrom, composer, roomLink } from "../room.mjs";
+
+const PEOPLE = {
+    kim: "Kim Sato",
+    noor: "Noor Tanaka",
+    noor2: "Noor Abe",
+    noor3: "Noor Al",
+    sam: "Sam Ek",
+    samantha: "Samantha Ode",
+    zoe: "Zoe Falk",
+};
+
+export default async function switcher({ node, visit }) {
+    const [ids, by] = [{}, {}];
+    for (const [name, display] of Object.entries(PEOPLE)) {
+        const made = await call(node.url, null, "POST", "/v1/auth/register", { name, display, password: PASSWORD });
+        ids[name] = made.user.id;
+        by[name] = (...request) => call(node.url, made.access_token, ...request);
+    }
+    const { id } = await by.kim("POST", "/v1/communities", { name: "Rowers" });
+    const { code } = await by.kim("POST", `/v1/communities/${id}/invites`, {});
+    for (const ask of Object.values(by)) await ask("POST", `/v1/invites/${code}`);
+    const general = (await by.kim("GET", `/v1/communities/${id}/rooms`)).items[0].id;
+    await by.samantha("POST", `/v1/rooms/${general}/messages`, { text: "Oars are in the shed" });
+    const direct = (await by.noor("POST", "/v1/dms", { users: [ids.kim] })).id;
+    await by.noor("POST", `/v1/rooms/${direct}/messages`, { text: "Rowing tonight?" });
+
+    const between = await standBetween(node, await freePort());
+    // Only an import makes such accounts; the server's own tests cover the mark.
+    const json = (value) => {
+        for (const member of value?.items ?? []) if (member.user?.name === "noor3") member.imported = true;
+        return value;
+    };
+    between.trouble = { json };
+    let page;
+    const heading = (name) => page.getByRole("heading", { level: 1, name }).waitFor();
+    const jump = async (keys) => {
+        await page.keyboard.press("Control+k");
+        await page.keyboard.type(keys);
+    };
+    const steps = {
+        async "the open conversation comes first, an imported author last"() {
+            await jump("noor");
+            await page.getByRole("option", { name: /Noor Al/ }).waitFor();
+            const names = await page.getByRole("option").allTextContents();
+            assert.deepEqual(names.join().match(/Noor \w+?(?=@|Imported|online|offline)/gi), [
+                "Noor Tanaka",
+                "Noor Abe",
+                "Noor Al",
+            ]);
+            await page.keyboard.press("Escape");
+        },
+        async "Enter waits for the people of these letters, and what follows reaches nobody else"() {
+            between.trouble = { json, delayMs: 250 };
+            await jump("zoe\nsee you\n");
+            await heading("Zoe Falk");
+            await until(async () => (await composer(page).inputValue()) === "see you");
+            await composer(page).fill("");
+            const { messages } = await by.kim("GET", `/v1/rooms/${direct}/messages`);
+            assert.equal(messages.length, 1);
+        },
+        async "a conversation in which nothing was said is in no list"() {
+            await roomLink(page, /^general/).click();
+            await roomLink(page, /Zoe Falk/).waitFor({ state: "detached" });
+        },
+        async "a picker takes each name that was entered"() {
+            await page.getByRole("button", { name: "New message…" }).first().click();
+            await page.keyboard.type("zoe\nnobody\nsam\n");
+            const dialog = page.getByRole("dialog");
+            await dialog.getByRole("button", { name: "Take Sam Ek out" }).waitFor();
+            assert.deepEqual(await dialog.getByRole("listitem").allTextContents(), ["Zoe Falk", "Sam Ek"]);
+            await dialog.getByText("Not added: nobody").waitFor();
+            await page.keyboard.press("Escape");
+        },
+        async "the search field prefers the exact name to a longer one that it knows"() {
+            await page.keyboard.press("Control+f");
+            await page.getByRole("combobox").waitFor();
+            await page.keyboard.type("from:sam\noars\n");
+            await until(() => /from:sam oars$/.test(new URL(page.url()).searchParams.get("q")));
+        },
+        async "a closed conversation stays away until a new message"() {
+            between.trouble = {};
+            await roomLink(page, /Noor Tanaka/).click();
+            await heading("Noor Tanaka");
+            await chooseFrom(page, "More", "Close conversation");
+            await heading("general");
+            await roomLink(page, /Noor Tanaka/).waitFor({ state: "detached" });
+            await page.reload();
+            await composer(page).waitFor();
+            await roomLink(page, /^general/).waitFor();
+            assert.equal(await page.locator(`nav a[href="/rooms/${direct}"]`).count(), 0);
+            await by.noor("POST", `/v1/rooms/${direct}/messages`, { text: "Or tomorrow?" });
+            await roomLink(page, /Noor Tanaka/).waitFor();
+        },
+    };
+    try {
+        page = await visit(between).open("kim", { path: `/rooms/${direct}` });
+        await heading("Noor Tanaka");
+        for (const [name, step] of Object.entries(steps)) {
+            await step().catch((cause) => Promise.reject(new Error(name, { cause })));
+        }
+    } finally {
+        await between.leave();
+    }
+}

@@ -1,0 +1,58 @@
+/** What the server knows of a name that is typed into the quick switcher: people, and open communities. */
+
+import { listOpenCommunities, type OpenCommunity } from "@hubbub/sdk";
+import { useEffect, useState } from "react";
+import { client, useCommunities, useMe } from "@/lib/client.ts";
+import { findPeople, isFoundBy, nameIn, type Person } from "@/parts/person/find-people.ts";
+import { useChosen } from "./chosen-community.ts";
+
+const ASK_AFTER_MS = 120;
+/** Less than the time for which keys typed after Enter are held back. */
+const WAIT_MS_MAX = 3_500;
+/** Communities whose members are searched for one name. */
+const SEARCHED_MAX = 4;
+const OPEN_SHOWN_MAX = 3;
+
+export interface Lookup {
+    readonly people: readonly Person[];
+    readonly communities: readonly OpenCommunity[];
+    /** `waiting` until the answer for exactly this query has come; `partial` if some of it failed or is overdue. */
+    readonly state: "waiting" | "partial" | "complete";
+}
+
+const NOTHING = { people: [], communities: [] };
+
+export function useLookup(query: string): Lookup {
+    const chosen = useChosen();
+    const joined = useCommunities();
+    const isKnown = useMe() !== null;
+    const word = nameIn(query);
+    const places = [...new Set([chosen, ...joined.keys()])].filter((id) => joined.has(id)).slice(0, SEARCHED_MAX);
+    const asked = JSON.stringify([word, places, isKnown]);
+    const [answer, setAnswer] = useState<Lookup & { asked: string }>({ ...NOTHING, state: "waiting", asked: "" });
+    useEffect(() => {
+        if (!word) return;
+        const gone = new AbortController();
+        const { signal } = gone;
+        const look = async () => {
+            const [{ people, isComplete }, open] = await Promise.all([
+                findPeople(places, word, signal),
+                listOpenCommunities(client.api, { q: word, limit: OPEN_SHOWN_MAX }, { signal }).catch(() => null),
+            ]);
+            if (signal.aborted) return;
+            clearTimeout(overdue);
+            setAnswer({ asked, people, communities: open?.items ?? [], state: isComplete ? "complete" : "partial" });
+        };
+        const timer = isKnown ? setTimeout(look, ASK_AFTER_MS) : undefined;
+        const overdue = setTimeout(() => setAnswer({ ...NOTHING, asked, state: "partial" }), WAIT_MS_MAX);
+        return () => {
+            clearTimeout(timer);
+            clearTimeout(overdue);
+            gone.abort();
+        };
+    }, [asked]);
+    if (!word) return { ...NOTHING, state: "complete" };
+    if (answer.asked === asked) return answer;
+    // What an earlier answer has of this name stays, so that the list does not flicker.
+    return { ...answer, people: answer.people.filter((person) => isFoundBy(word, person)), state: "waiting" };
+}

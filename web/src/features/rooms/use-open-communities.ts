@@ -1,0 +1,42 @@
+import { asRefusal, listOpenCommunities, type OpenCommunity, type Refusal } from "@hubbub/sdk";
+import { useEffect, useState } from "react";
+import { client } from "@/lib/client.ts";
+
+const ASK_AFTER_MS = 150;
+
+interface Found {
+    /** The query that these answer; `null` before the first answer. */
+    readonly query: string | null;
+    readonly items: readonly OpenCommunity[];
+    readonly next: string | null;
+    readonly refusal: Refusal | null;
+}
+
+/** The open communities that match `query`. `more` loads the next page, or repeats a request that failed. */
+export function useOpenCommunities(query: string): Found & { isLoading: boolean; more: () => void } {
+    const [found, setFound] = useState<Found>({ query: null, items: [], next: null, refusal: null });
+    const [wanted, want] = useState<Found | null>(null);
+    const before = wanted === found && found.query === query ? found : null;
+    const isLoading = found.query !== query || before !== null;
+    useEffect(() => {
+        if (!isLoading) return;
+        const gone = new AbortController();
+        const { items = [], next: cursor = null } = before ?? {};
+        const load = async () => {
+            const loaded = await listOpenCommunities(client.api, { q: query, cursor }, { signal: gone.signal }).then(
+                (page) => ({ query, items: [...items, ...page.items], next: page.next, refusal: null }),
+                (error) => ({ query, items, next: cursor, refusal: asRefusal(error) }),
+            );
+            if (gone.signal.aborted) return;
+            setFound(loaded);
+            // The server searches only so many communities a request: an empty page need not be the last.
+            if (!loaded.items.length && loaded.next && !loaded.refusal) want(loaded);
+        };
+        const timer = setTimeout(load, query && !before ? ASK_AFTER_MS : 0);
+        return () => {
+            clearTimeout(timer);
+            gone.abort();
+        };
+    }, [query, before, isLoading]);
+    return { ...found, isLoading, more: () => want(found) };
+}

@@ -1,0 +1,19 @@
+import type { Community } from "@hubbub/sdk";
+import { useEffect, useState } from "react";
+
+/** The name of the open community that `address` leads into, if the server tells it to a visitor. */
+export function useDestination(address: string): string | null {
+    const id = /^\/(?:communities|rooms)\/(\w+)/.exec(address)?.[1];
+    const [found, setFound] = useState<{ id: string; name: string } | null>(null);
+    useEffect(() => {
+        if (!id) return;
+        // Not through the client, which would take a refusal for the end of a session.
+        fetch(`/v1/directory/${id}`)
+            .then((answer) => answer.json() as Promise<Partial<Community>>)
+            .then(({ name }) => name && setFound({ id, name }))
+            .catch(() => {
+                // The page works without the name.
+            });
+    }, [id]);
+    return found && found.id === id ? found.name : null;
+}

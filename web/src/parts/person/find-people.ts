@@ -1,0 +1,47 @@
+/** Looks members up by the beginning of their name. */
+
+import { type CommunityId, listMembers, type User } from "@hubbub/sdk";
+import { client } from "@/lib/client.ts";
+
+export interface Person extends User {
+    /** An author of an imported archive, who cannot sign in. */
+    readonly isImported: boolean;
+}
+
+export interface FoundPeople {
+    /** The best match first. */
+    readonly people: readonly Person[];
+    /** Whether every community answered. */
+    readonly isComplete: boolean;
+}
+
+/** A name as the server is asked for it: "@ana " is "ana". */
+export const nameIn = (typed: string): string => typed.trim().replace(/^@/, "");
+
+/** Whether the server would find this person for `word`, so that an earlier answer may still be shown. */
+export const isFoundBy = (word: string, { name, display }: User): boolean =>
+    [name, display].some((one) => one.toLowerCase().startsWith(word.toLowerCase()));
+
+/** People who can answer come before imported authors, and an exact name before a longer one. */
+export function byMatch(word: string): (one: Person, other: Person) => number {
+    const wanted = word.toLowerCase();
+    const rank = ({ name, display, isImported }: Person) =>
+        (isImported ? 3 : 0) + (name === wanted ? 0 : display.toLowerCase() === wanted ? 1 : 2);
+    return (one, other) => rank(one) - rank(other) || one.display.localeCompare(other.display);
+}
+
+export async function findPeople(
+    communities: readonly CommunityId[],
+    word: string,
+    signal: AbortSignal,
+): Promise<FoundPeople> {
+    const pages = await Promise.allSettled(
+        communities.map((id) => listMembers(client.api, id, { q: word }, { signal })),
+    );
+    const members = pages.flatMap((page) => (page.status === "fulfilled" ? page.value.items : []));
+    const people = new Map(members.map(({ user, imported }) => [user.id, { ...user, isImported: imported === true }]));
+    return {
+        people: [...people.values()].sort(byMatch(word)),
+        isComplete: pages.every(({ status }) => status === "fulfilled"),
+    };
+}
