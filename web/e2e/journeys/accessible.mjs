@@ -81,6 +81,10 @@ const overRoom = {
         await page.keyboard.press("Control+k");
         await page.getByRole("option").first().waitFor();
     },
+    "open communities": async (page) => {
+        await chooseFrom(page, "Add a community", "Browse open communities…");
+        await page.getByRole("button", { name: "Open Rivermouth" }).waitFor();
+    },
     "the list of keys": (page) => page.keyboard.press("Control+/").then(() => dialog(page)),
     "a person": async (page) => {
         await article(page, "forgiven").getByRole("button", { name: "Ana Ferreira" }).click();

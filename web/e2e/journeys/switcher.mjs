@@ -65,6 +65,7 @@ export default async function switcher({ node, visit }) {
             assert.equal(messages.length, 1);
         },
         async "a conversation in which nothing was said is in no list"() {
+            await roomLink(page, /Zoe Falk/).waitFor();
             await roomLink(page, /^general/).click();
             await roomLink(page, /Zoe Falk/).waitFor({ state: "detached" });
         },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { timeOf } from "./format.ts";
+import { shortDayLabel, timeOf } from "./format.ts";
 
 test("writes times as the browser would", () => {
     for (const tag of ["en", "en-US", "en-GB", "de", "de-DE"]) {
@@ -9,4 +9,10 @@ test("writes times as the browser would", () => {
             expect(timeOf(date.toISOString(), tag)).toBe(format.format(date).replace(/\s/, " "));
         }
     }
+});
+
+test("a short day has no weekday, and today keeps its name", () => {
+    const [then, now] = [new Date(2020, 3, 20, 12), new Date(2026, 5, 1, 12)];
+    expect(shortDayLabel(then.toISOString(), now.getTime())).toBe("Apr 20, 2020");
+    expect(shortDayLabel(now.toISOString(), now.getTime())).toBe("Today");
 });

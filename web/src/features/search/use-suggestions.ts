@@ -51,12 +51,12 @@ export function useSuggestions(
         if (!shown?.later) return;
         const { typed, later } = shown;
         const gone = new AbortController();
-        const add = () =>
-            later(gone.signal).then(
-                (items) => !gone.signal.aborted && setShown({ typed, items }),
-                // What is known stays.
-                () => !gone.signal.aborted && setShown({ typed, items: shown.items }),
-            );
+        const add = async () => {
+            // If the server does not answer, what is known stays.
+            const items = await later(gone.signal).catch(() => shown.items);
+            // Effects are cleaned up after the next paint, so an answer for earlier letters can still get here.
+            setShown((now) => (now === shown ? { typed, items } : now));
+        };
         const timer = setTimeout(add, ASK_AFTER_MS);
         return () => {
             clearTimeout(timer);
