@@ -287,7 +287,7 @@ pub(crate) struct TransportArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct CompareArgs {
-    /// Of fan5k, fan20k, small, hot, big, and tiny, which only tries the rig
+    /// Of fan5k, fan20k, small, hot, big, busy125, busy180, event, and tiny, which only tries the rig
     #[arg(long, value_delimiter = ',', default_value = "fan5k,fan20k,small", value_parser = case_named)]
     pub(crate) cases: Vec<Case>,
     /// Servers that take turns; a node's settings follow its name as @KEY=VALUE, as in hubbub@edge.heartbeat=30s
@@ -350,7 +350,7 @@ mod tests {
         };
         assert_eq!(args.cases.len(), 2);
         let refusal = parse("fan9").expect_err("no such case").to_string();
-        assert!(refusal.contains("fan5k, fan20k, small, hot, big, tiny"), "{refusal}");
+        assert!(refusal.contains("fan5k, fan20k, small, hot, big, busy125, busy180, event, tiny"), "{refusal}");
     }
 
     #[test]

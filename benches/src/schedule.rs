@@ -33,12 +33,16 @@ pub(crate) struct Case {
 pub(crate) const BODY_BYTES: usize = 120;
 
 /// The cases of docs/benchmarks.md. `small` has two senders a room, so that the order between senders is tried too.
-pub(crate) const CASES: [Case; 6] = [
+pub(crate) const CASES: [Case; 9] = [
     case("fan5k", [10, 100, 20], 50),
     case("fan20k", [10, 100, 20], 200),
     case("small", [100, 10, 200], 500),
     case("hot", [1, 500, 20], 100),
     case("big", [1, 1_000, 20], 1),
+    // Rooms that forget keys within a minute, but for `busy125`; a window of minutes shows what that costs.
+    case("busy125", [1, 20, 20], 125),
+    case("busy180", [1, 20, 20], 180),
+    case("event", [10, 20, 200], 2_000),
     // Tries the rig, and says nothing of a server.
     case("tiny", [2, 5, 4], 20),
 ];

@@ -58,7 +58,8 @@ pub struct StoredEvent {
     pub push: Bytes,
 }
 
-/// The newest message of a room that is not deleted, with what it takes to tell whether a user has read everything.
+/// The newest message of a room that is neither deleted nor imported, with what it takes to tell whether a user has read
+/// everything.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NewestMessage {
     /// Its seq; 0 when there is none.
@@ -133,6 +134,16 @@ pub struct MessagePage {
     pub more_before: bool,
     /// Whether it has messages after them.
     pub more_after: bool,
+}
+
+impl MessagePage {
+    /// Messages that are compared to date a room whose newest message was imported out of order.
+    pub(crate) const DATED_BY: usize = 100;
+
+    /// When the latest of its messages that are not deleted was written.
+    pub(crate) fn last_written_at(&self) -> Option<Timestamp> {
+        self.messages.iter().filter(|message| !message.deleted).map(MessageState::written_at).max()
+    }
 }
 
 /// The log of rooms, by shard.
@@ -263,6 +274,19 @@ pub trait LogStore: Send + Sync + Debug {
     async fn recent_keys(&self, room: RoomId, since: Timestamp, limit: usize)
     -> Result<Vec<RecentKey>, StoreError>;
 
+    /// For each author, the greatest version 7 key among the messages of `room` sent at `since` or later and before the
+    /// event `before`. At most `limit` authors, in any order.
+    ///
+    /// # Errors
+    /// [`StoreError::Read`].
+    async fn latest_keys(
+        &self,
+        room: RoomId,
+        since: Timestamp,
+        before: Seq,
+        limit: usize,
+    ) -> Result<Vec<(UserId, MessageKey)>, StoreError>;
+
     /// Looks for the message of `by` with `key` among all of `room` sent at `since` or later. Times of one room go back
     /// only after one that was too late, so bisection finds the first such event, or one before it.
     ///
@@ -276,8 +300,8 @@ pub trait LogStore: Send + Sync + Debug {
         since: Timestamp,
     ) -> Result<Option<RecentKey>, StoreError>;
 
-    /// For each room, how many messages it has that are not deleted, and when the newest of them was sent; in the order
-    /// asked.
+    /// For each room, how many messages it has that are not deleted, and when the latest of them was written (an imported
+    /// one has its own date); in the order asked.
     ///
     /// # Errors
     /// [`StoreError::Read`].

@@ -2,10 +2,12 @@
 //!
 //! # Invariants
 //!
-//! * Every key stored at [`KeyWindow::since`] or later is in the window.
+//! * Every version 7 key stored at [`KeyWindow::since`] or later is in the window, or accounted for in `forgotten`.
 //! * A message dated in the future counts from when it was taken in, or what came before it would be forgotten at once.
-//! * [`Seen::Never`] is answered only for a key that cannot have been stored before the window: a
-//!   version 7 key whose own time lies inside it, allowing for [`SKEW_MS`] between the two clocks.
+//! * [`Seen::Never`] is answered only for a key that cannot have been stored: a version 7 key whose own time lies
+//!   inside the window, allowing for [`SKEW_MS`] between the two clocks, and after that of its author's forgotten keys.
+
+mod forgotten;
 
 use std::collections::{HashMap, VecDeque};
 
@@ -14,6 +16,9 @@ use hubbub_protocol::{
     limits::KEY_WINDOW_MS,
     time::Timestamp,
 };
+
+pub use self::forgotten::AUTHORS_MAX;
+use self::forgotten::ForgottenKeys;
 
 /// Most keys remembered: 8,192 of about 100 bytes, two tables, under 1 MB in the busiest room.
 pub const KEYS_MAX: usize = 8_192;
@@ -31,19 +36,20 @@ pub enum Seen {
     Never,
 }
 
-/// The keys of the room's last ten minutes, or of its last [`KEYS_MAX`] messages if those are fewer.
+/// The keys of the room's last ten minutes: the last [`KEYS_MAX`] in full, of the others only each author's latest time.
 #[derive(Debug)]
 pub struct KeyWindow {
     since: Timestamp,
     by_key: HashMap<(UserId, MessageKey), (Seq, Timestamp)>,
     in_order: VecDeque<(UserId, MessageKey, Timestamp)>,
+    forgotten: ForgottenKeys,
 }
 
 impl KeyWindow {
     /// An empty window that holds all from `since` on.
     #[must_use]
     pub fn new(since: Timestamp) -> Self {
-        Self { since, by_key: HashMap::new(), in_order: VecDeque::new() }
+        Self { since, by_key: HashMap::new(), in_order: VecDeque::new(), forgotten: ForgottenKeys::default() }
     }
 
     /// Remembers the key of a message that is taken in at `ts`; forgets the oldest beyond the bounds.
@@ -63,7 +69,22 @@ impl KeyWindow {
             }
             self.in_order.pop_front();
             self.by_key.remove(&(by, key));
-            self.since = self.since.max(oldest.plus_ms(1));
+            if oldest < horizon {
+                self.since = self.since.max(oldest.plus_ms(1));
+            } else {
+                self.insert_forgotten(by, key, oldest);
+            }
+        }
+        if let Some(dropped) = self.forgotten.sweep(horizon) {
+            self.since = self.since.max(dropped.plus_ms(1));
+        }
+    }
+
+    /// Notes that `by` has stored keys up to `key` that are not in the window, the last of them by the time `stored`.
+    pub fn insert_forgotten(&mut self, by: UserId, key: MessageKey, stored: Timestamp) {
+        // Keys without a time are always looked for in the log.
+        if let Some(made) = time_of(key) {
+            self.forgotten.insert(by, made, stored);
         }
     }
 
@@ -73,14 +94,15 @@ impl KeyWindow {
         if let Some((seq, ts)) = self.by_key.get(&(by, key)) {
             return Seen::As(*seq, *ts);
         }
-        let Some(made) = key.unix_ms().and_then(|ms| i64::try_from(ms).ok()).map(Timestamp) else {
+        let Some(made) = time_of(key) else {
             return Seen::MaybeSince(Timestamp(0));
         };
         if made > now.plus_ms(SKEW_MS) {
             return Seen::MaybeSince(Timestamp(0));
         }
         let earliest = made.plus_ms(-SKEW_MS);
-        if earliest >= self.since { Seen::Never } else { Seen::MaybeSince(earliest) }
+        let is_new = earliest >= self.since && !self.forgotten.may_contain(by, made);
+        if is_new { Seen::Never } else { Seen::MaybeSince(earliest) }
     }
 
     /// When each author in the window last sent, as far as the times of their messages tell.
@@ -91,6 +113,10 @@ impl KeyWindow {
         };
         self.in_order.iter().filter(is_true).map(|(by, _, stored)| (*by, *stored)).collect()
     }
+}
+
+fn time_of(key: MessageKey) -> Option<Timestamp> {
+    key.unix_ms().and_then(|ms| i64::try_from(ms).ok()).map(Timestamp)
 }
 
 #[cfg(test)]
@@ -117,6 +143,30 @@ mod tests {
         }
         assert!(matches!(window.find(ADA, first, NOW.plus_ms(9)), Seen::MaybeSince(_)));
         assert!(window.by_key.len() <= KEYS_MAX && window.in_order.len() <= KEYS_MAX);
+    }
+
+    #[test]
+    fn at_any_rate_new_keys_need_no_search_and_old_ones_are_never_called_new() {
+        for per_second in [180, 20_000] {
+            let mut window = KeyWindow::new(NOW.plus_ms(-600_000));
+            let mut sent = Vec::new();
+            for n in 0..3 * KEYS_MAX as i64 {
+                let now = NOW.plus_ms(n * 1_000 / per_second);
+                let (by, clock_ms) = (UserId::from_raw(1 + n as u64 % 100), (n % 100 - 50) * 1_000);
+                let key = timed(now.plus_ms(clock_ms));
+                assert_eq!(window.find(by, key, now), Seen::Never, "message {n} at {per_second} a second");
+                window.insert(by, key, Seq(n as u64 + 1), now);
+                sent.push((by, key, now));
+            }
+            let end = sent[sent.len() - 1].2;
+            for (by, key, stored) in sent {
+                match window.find(by, key, end) {
+                    Seen::As(_, ts) => assert_eq!(ts, stored),
+                    Seen::MaybeSince(since) => assert!(since <= stored),
+                    Seen::Never => panic!("the key stored at {stored} was called new"),
+                }
+            }
+        }
     }
 
     #[test]

@@ -4,7 +4,6 @@ use hubbub_protocol::{
     error::Refusal,
     ids::{Epoch, NodeId, Seq, UserId},
     message::MessageState,
-    time::Timestamp,
 };
 use hubbub_storage::{BatchLoadError, RecentKey, StoreError, StoredEvent};
 use ractor::{ActorRef, RpcReplyPort};
@@ -12,6 +11,7 @@ use tokio::sync::oneshot;
 
 use super::{
     core::Rules,
+    keys::KeyWindow,
     request::{RoomReply, RoomRequest},
 };
 use crate::{answer::Answer, directory::Access, meter::Stamp, permit::Permit, relay::RelayMessage};
@@ -119,8 +119,7 @@ pub struct Loaded {
     pub(super) epoch: Epoch,
     pub(super) head: Seq,
     pub(super) last: Option<StoredEvent>,
-    pub(super) keys: Vec<RecentKey>,
-    pub(super) keys_since: Timestamp,
+    pub(super) keys: KeyWindow,
     pub(super) rules: Rules,
 }
 

@@ -4,6 +4,7 @@
 mod support;
 
 mod budget;
+mod busy_room;
 mod expiry;
 mod following;
 mod joining;

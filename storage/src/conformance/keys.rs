@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    ids::{Seq, UserId},
+    ids::{MessageKey, Seq, UserId},
     time::Timestamp,
 };
 
@@ -57,6 +57,25 @@ pub async fn recent_keys_are_those_of_the_window_newest_first(store: Arc<dyn Sto
     }
     let elsewhere = store.recent_keys(OTHER_ROOM, DAWN, MANY).await;
     assert_eq!(elsewhere.expect("a read"), []);
+}
+
+pub async fn the_latest_timed_key_of_each_author_is_told(store: Arc<dyn Store>) {
+    let timed = |ms: u64| MessageKey(uuid::Builder::from_unix_timestamp_millis(ms, &[0xFF; 10]).into_uuid());
+    let mut owner = Owner::of(&store, SHARD).await;
+    owner.stage_keyed(ROOM, ADA, Some(timed(0xFFFF)), says("too early"));
+    owner.now = owner.now.plus_ms(1_000);
+    let since = owner.now;
+    for (by, key) in [(ADA, timed(0xA0)), (ADA, timed(0x9F)), (BOB, timed(7)), (BOB, key(u128::MAX)), (EVE, key(1))]
+    {
+        owner.stage_keyed(ROOM, by, Some(key), says("keyed"));
+    }
+    owner.stage_keyed(ROOM, EVE, None, says("no key"));
+    let before = owner.stage_keyed(ROOM, BOB, Some(timed(0xFFFF)), says("too late"));
+    owner.commit().await;
+    let mut latest = store.latest_keys(ROOM, since, before, MANY).await.expect("a read");
+    latest.sort_by_key(|(by, _)| *by != ADA);
+    assert_eq!(latest, [(ADA, timed(0xA0)), (BOB, timed(7))]);
+    assert_eq!(store.latest_keys(ROOM, since, before, 1).await.expect("a read").len(), 1);
 }
 
 pub async fn a_key_of_any_age_is_found_from_its_time_on(store: Arc<dyn Store>) {

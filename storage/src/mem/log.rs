@@ -123,6 +123,18 @@ impl LogStore for MemStore {
         Ok(log.map_or_else(Vec::new, |log| log.recent_keys(since, limit)))
     }
 
+    async fn latest_keys(
+        &self,
+        room: RoomId,
+        since: Timestamp,
+        before: Seq,
+        limit: usize,
+    ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
+        let state = self.read("keys").await?;
+        let log = state.log.rooms.get(&room);
+        Ok(log.map_or_else(Vec::new, |log| log.latest_keys(since, before, limit)))
+    }
+
     async fn find_key(
         &self,
         room: RoomId,

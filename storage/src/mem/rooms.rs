@@ -6,7 +6,7 @@ use std::{
 };
 
 use hubbub_protocol::{
-    event::{Event, EventBody, EventKind},
+    event::{Event, EventBody, EventKind, Imported},
     ids::{MessageKey, Seq, UserId},
     message::MessageState,
     time::Timestamp,
@@ -62,6 +62,20 @@ impl RoomLog {
             push: event.push.clone(),
         };
         self.events.insert(seq, stored);
+    }
+
+    /// Replaces the title in the `thread.created` of a message, if it is `from`.
+    pub(super) fn retitle(&mut self, message: Seq, from: &str, to: &str) {
+        for seq in self.about.get(&message).into_iter().flatten() {
+            if let Some(stored) = self.events.get_mut(seq)
+                && let Ok(mut event) = decode(stored)
+                && let EventBody::ThreadCreated { title, .. } = &mut event.body
+                && title == from
+            {
+                to.clone_into(title);
+                stored.push = event.encode();
+            }
+        }
     }
 
     /// An event as it was appended.
@@ -191,6 +205,17 @@ impl RoomLog {
         recent.take_while(|known| known.ts >= since).take(limit).collect()
     }
 
+    pub(super) fn latest_keys(&self, since: Timestamp, before: Seq, limit: usize) -> Vec<(UserId, MessageKey)> {
+        let mut latest = BTreeMap::new();
+        for known in self.recent_keys(since, usize::MAX) {
+            if known.seq < before && known.key.unix_ms().is_some() {
+                let key = latest.entry(known.by).or_insert(known.key.0);
+                *key = known.key.0.max(*key);
+            }
+        }
+        latest.into_iter().map(|(by, key)| (by, MessageKey(key))).take(limit).collect()
+    }
+
     pub(super) fn find_key(&self, by: UserId, key: MessageKey, since: Timestamp) -> Option<RecentKey> {
         let seq = *self.keys.get(&(by, key))?;
         Some(self.recent_key(seq, by, key)).filter(|known| known.ts >= since)
@@ -208,11 +233,14 @@ impl RoomLog {
     }
 
     pub(super) fn count(&self) -> (u64, Option<Timestamp>) {
-        (self.not_deleted().count() as u64, self.not_deleted().next().map(|newest| newest.ts))
+        let last = self.not_deleted().next().and_then(|last| self.message(last.seq).ok()?);
+        let page = || self.page(Window::Newest, MessagePage::DATED_BY).ok()?.last_written_at();
+        let earlier = last.as_ref().filter(|last| last.written_at() != last.ts).and_then(|_| page());
+        (self.not_deleted().count() as u64, last.as_ref().map(MessageState::written_at).max(earlier))
     }
 
     pub(super) fn newest(&self) -> NewestMessage {
-        let mut not_deleted = self.not_deleted();
+        let mut not_deleted = self.not_deleted().filter(|message| !Imported::is_in(&message.push));
         let Some(StoredEvent { seq, by, .. }) = not_deleted.next() else { return NewestMessage::default() };
         let other = not_deleted.map_while(|other| (other.seq.0 + NewestMessage::REACH > seq.0).then_some(other));
         let other = other.filter(|other| other.by != *by).map(|other| other.seq).next();

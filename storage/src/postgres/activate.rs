@@ -179,6 +179,16 @@ impl LogStore for PostgresStore {
         self.read_recent_keys(room, since, limit).await
     }
 
+    async fn latest_keys(
+        &self,
+        room: RoomId,
+        since: Timestamp,
+        before: Seq,
+        limit: usize,
+    ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
+        self.read_latest_keys(room, since, before, limit).await
+    }
+
     async fn find_key(
         &self,
         room: RoomId,

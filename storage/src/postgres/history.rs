@@ -42,15 +42,18 @@ macro_rules! select_redacted {
 /// back after one that was too late, it may be one before it.
 macro_rules! from_first_at {
     ($rest:literal) => {
+        from_first_at!("sender, uuid_send(client_msg_id), seq, ts", $rest)
+    };
+    ($columns:literal, $rest:literal) => {
         concat!(
             "WITH RECURSIVE bisect(low, high) AS (SELECT 1::bigint, coalesce((SELECT seq FROM message \
              WHERE room_id = $1 ORDER BY seq DESC LIMIT 1), 0) + 1 \
              UNION ALL SELECT CASE WHEN m.ts < $2 THEN m.seq + 1 ELSE low END, \
              CASE WHEN m.ts < $2 THEN high ELSE m.seq END FROM bisect CROSS JOIN LATERAL \
              (SELECT seq, ts FROM message WHERE room_id = $1 AND seq = low + (high - low) / 2) AS m \
-             WHERE low < high) \
-             SELECT sender, uuid_send(client_msg_id), seq, ts FROM message \
-             WHERE room_id = $1 AND seq >= (SELECT low FROM bisect WHERE low >= high) AND ",
+             WHERE low < high) SELECT ",
+            $columns,
+            " FROM message WHERE room_id = $1 AND seq >= (SELECT low FROM bisect WHERE low >= high) AND ",
             $rest
         )
     };
@@ -86,6 +89,11 @@ const HEAD: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = $1 
 const HEADS: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = wanted.value ORDER BY seq DESC LIMIT 1), 0) \
                      FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted(value, at) ORDER BY wanted.at";
 const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
+/// `max` takes no UUID, so it compares their text. The upper half of a UUID's seventh byte is its version.
+const LATEST_KEYS: &str = from_first_at!(
+    "sender, uuid_send(max(client_msg_id::text COLLATE \"C\")::uuid)",
+    "seq < $3 AND get_byte(uuid_send(client_msg_id), 6) >> 4 = 7 GROUP BY sender LIMIT $4"
+);
 const FIND_KEY: &str = from_first_at!("sender = $3 AND client_msg_id = $4::uuid LIMIT 1");
 const AT: &str = with_later!(
     "page AS MATERIALIZED (SELECT room_id, seq, shard_seq, kind::bigint AS kind, sender, ts, body FROM message \
@@ -225,6 +233,18 @@ impl PostgresStore {
     ) -> Result<Vec<RecentKey>, StoreError> {
         let keys = Statement::of(RECENT_KEYS).bind(room.to_sql()).bind(since.0).bind(limit_of(limit));
         Ok(self.read("keys", keys).await?.iter().filter_map(recent).collect())
+    }
+
+    pub(super) async fn read_latest_keys(
+        &self,
+        room: RoomId,
+        since: Timestamp,
+        before: Seq,
+        limit: usize,
+    ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
+        let keys = Statement::of(LATEST_KEYS).bind(room.to_sql()).bind(since.0).bind(before.to_sql());
+        let rows = self.read("keys", keys.bind(limit_of(limit))).await?;
+        Ok(rows.iter().filter_map(|row| events::key_of(row.number(0), row.bytes(1))).collect())
     }
 
     pub(super) async fn search_key(

@@ -61,12 +61,13 @@ pub(crate) fn redacted_event(row: &impl Columns) -> Result<StoredEvent, StoreErr
 
 /// A key of a message.
 pub(crate) fn recent(by: i64, key: &[u8], seq: i64, ts: i64) -> Option<RecentKey> {
-    Some(RecentKey {
-        by: UserId::from_sql(by),
-        key: MessageKey(Uuid::from_slice(key).ok()?),
-        seq: Seq::from_sql(seq),
-        ts: Timestamp(ts),
-    })
+    let (by, key) = key_of(by, key)?;
+    Some(RecentKey { by, key, seq: Seq::from_sql(seq), ts: Timestamp(ts) })
+}
+
+/// An author and a key from their columns.
+pub(crate) fn key_of(by: i64, key: &[u8]) -> Option<(UserId, MessageKey)> {
+    Some((UserId::from_sql(by), MessageKey(Uuid::from_slice(key).ok()?)))
 }
 
 fn decoded(event: &StoredEvent) -> Result<Event, StoreError> {

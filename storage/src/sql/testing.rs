@@ -109,6 +109,7 @@ async fn read_the_log(store: &impl Store) {
     store.counts(&[ROOM]).await.expect("a read");
     store.newest(&[ROOM]).await.expect("a read");
     store.recent_keys(ROOM, since, 10).await.expect("a read");
+    store.latest_keys(ROOM, since, seq, 10).await.expect("a read");
     store.find_key(ROOM, ADA, key, since).await.expect("a read").expect("a known key");
     store.fences(&[SHARD]).await.expect("a read");
     store.resolve(&messages(0, 1)).await.expect("a read");
@@ -149,6 +150,7 @@ async fn read_the_facts(store: &impl Store) {
     store.invites_of(community).await.expect("a read");
     store.markers(one).await.expect("a read");
     store.mention_counts(one, &[room]).await.expect("a read");
+    store.mentioned_threads(&[one]).await.expect("a read");
     store.memberships(&[one]).await.expect("a read");
     store.own_rooms_of(&[one]).await.expect("a read");
     store.heads(&[room, ROOM]).await.expect("a read");
@@ -166,6 +168,12 @@ async fn change_the_facts(store: &impl Store) {
         Effect::AddMention { user: None, room, seq },
         Effect::RemoveMention { user: None, room, seq },
         Effect::ForgetName { room, name: "a".to_owned() },
+        Effect::RetitleThread {
+            thread: room,
+            parent: hubbub_protocol::room::Parent { room, seq },
+            from: "a".to_owned(),
+            to: "b".to_owned(),
+        },
         Effect::PutMarker { user, room, seq },
         Effect::PutRoomMember { room, user },
         Effect::RemoveRoomMember { room, user },

@@ -195,6 +195,31 @@ impl SqliteStore {
         Ok(rows.iter().filter_map(recent).collect())
     }
 
+    pub(super) async fn read_latest_keys(
+        &self,
+        room: RoomId,
+        since: Timestamp,
+        before: Seq,
+        limit: usize,
+    ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
+        let failed = read_failed("keys");
+        let mut connection = self.reader().await.map_err(&failed)?;
+        let from = first_at(&mut connection, room, since).await.map_err(&failed)?;
+        // The upper half of a UUID's seventh byte is its version.
+        let rows = sqlx::query(
+            "SELECT sender, max(client_msg_id) FROM message WHERE room_id = ? AND seq >= ? AND seq < ? \
+             AND substr(client_msg_id, 7, 1) BETWEEN x'70' AND x'7F' GROUP BY sender LIMIT ?",
+        )
+        .bind(room.to_sql())
+        .bind(from)
+        .bind(before.to_sql())
+        .bind(limit_of(limit))
+        .fetch_all(&mut *connection)
+        .await
+        .map_err(&failed)?;
+        Ok(rows.iter().filter_map(|row| events::key_of(row.get(0), row.get(1))).collect())
+    }
+
     pub(super) async fn search_key(
         &self,
         room: RoomId,

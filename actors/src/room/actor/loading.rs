@@ -10,10 +10,11 @@ use hubbub_protocol::{
 use ractor::{ActorProcessingErr, ActorRef};
 
 use super::{RoomMessage, RoomState};
+use crate::env::Env;
 use crate::room::{
     Dependencies,
     core::{RoomCore, Rules},
-    keys::{KEYS_MAX, KeyWindow},
+    keys::{AUTHORS_MAX, KEYS_MAX, KeyWindow, SKEW_MS},
     message::{LoadError, Loaded},
 };
 
@@ -34,14 +35,37 @@ async fn read(deps: &Dependencies, room: RoomId) -> Result<Loaded, LoadError> {
     let rules =
         facts.map_or(Rules::default(), |facts| Rules { archived: facts.archived, slow_mode_s: facts.slow_mode_s });
     let head = directory.stored_head(room).await?;
-    let window_ms = KEY_WINDOW_MS.max(u64::from(rules.slow_mode_s) * 1_000);
-    let since = env.now().plus_ms(-(window_ms.cast_signed()));
-    let keys = env.store.recent_keys(room, since, KEYS_MAX).await?;
-    // Some may be dated in the future: the earliest time tells when the oldest was stored at the latest.
-    let oldest = keys.iter().map(|key| key.ts).min().filter(|_| keys.len() == KEYS_MAX);
-    let keys_since = oldest.map_or(since, |oldest| oldest.plus_ms(1));
+    let keys = read_keys(env, room, rules).await?;
     let last = env.store.events(room, Seq(head.0.saturating_sub(1)), 1).await?;
-    Ok(Loaded { epoch, head, last: last.into_iter().next(), keys, keys_since, rules })
+    Ok(Loaded { epoch, head, last: last.into_iter().next(), keys, rules })
+}
+
+async fn read_keys(env: &Env, room: RoomId, rules: Rules) -> Result<KeyWindow, LoadError> {
+    let now = env.now();
+    let window_ms = KEY_WINDOW_MS.max(u64::from(rules.slow_mode_s) * 1_000);
+    let mut since = now.plus_ms(-(window_ms.cast_signed()));
+    let recent = env.store.recent_keys(room, since, KEYS_MAX).await?;
+    let mut forgotten = Vec::new();
+    if let Some(first) = recent.last().filter(|_| recent.len() == KEYS_MAX) {
+        // Some may be dated in the future: the earliest time tells when the oldest was stored at the latest.
+        since = recent.iter().map(|key| key.ts).fold(first.ts, Ord::min).plus_ms(1);
+        // A new key from a clock that is behind can be told from old ones only if the window reaches back this far.
+        let needed = now.plus_ms(-2 * SKEW_MS);
+        if needed < since {
+            forgotten = env.store.latest_keys(room, needed, first.seq, AUTHORS_MAX).await?;
+            if forgotten.len() < AUTHORS_MAX {
+                since = needed;
+            }
+        }
+    }
+    let (mut keys, now) = (KeyWindow::new(since), env.now());
+    for (by, key) in forgotten {
+        keys.insert_forgotten(by, key, now);
+    }
+    for key in recent.iter().rev() {
+        keys.insert_at(key.by, key.key, key.seq, key.ts, now);
+    }
+    Ok(keys)
 }
 
 /// What a thread allows: it is archived with the room that it grew out of.
@@ -78,13 +102,8 @@ impl RoomState {
         let (env, directory) = (&self.deps.env, &self.deps.directory);
         self.epoch = loaded.epoch;
         self.deps.slots.loaded(self.room, self.me.get_id(), loaded.epoch);
-        let mut keys = KeyWindow::new(loaded.keys_since);
-        let now = env.now();
-        for key in loaded.keys.iter().rev() {
-            keys.insert_at(key.by, key.key, key.seq, key.ts, now);
-        }
         let last_ts = loaded.last.as_ref().map_or(Timestamp(0), |event| event.ts);
-        self.core = Some(RoomCore::new(self.room, loaded.head, last_ts, keys, loaded.rules));
+        self.core = Some(RoomCore::new(self.room, loaded.head, last_ts, loaded.keys, loaded.rules));
         self.deps.tails.loaded(&*env.ports.cache, self.room, loaded.last.as_ref());
         self.committed = loaded.head;
         self.has_waited = true;

@@ -10,7 +10,7 @@ use hubbub_protocol::message::MessageState;
 use hubbub_protocol::shard::ShardId;
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::effect::ImportKind;
-use hubbub_storage::facts::{Community, Invite, Member, ResumeState, Room, Session, User};
+use hubbub_storage::facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User};
 use hubbub_storage::{
     AccountStore, Activation, AppendBatch, AppendOutcome, Effect, LogStore, MessagePage, MetaStore, NewestMessage,
     OpenCommunityStore, PublishedStore, RecentKey, StoreError, StoredEvent, Window,
@@ -104,7 +104,8 @@ part! {
     use_invite(&str, Timestamp) -> Option<Invite>;
     give_back_invite(&str) -> ();
     markers_of(&[UserId]) -> HashMap<(UserId, RoomId), Seq>;
-    mentions_of(&[(UserId, RoomId)]) -> HashMap<(UserId, RoomId), u64>;
+    unread_mentions(&[(UserId, RoomId)]) -> HashMap<(UserId, RoomId), Vec<Seq>>;
+    mentioned_threads(&[UserId]) -> Vec<MentionedThread>;
     put_resume_states(&[ResumeState]) -> ();
     resume_states(&[SessionId]) -> Vec<ResumeState>;
     forget_resume_states(Timestamp) -> u64;
