@@ -9,13 +9,20 @@
 
 mod blocks;
 mod emphasis;
+mod escapes;
 mod inline;
 mod letters;
+mod lines;
 mod links;
+mod plain;
+mod spans;
 
 use crate::ids::{RoomId, UserId};
 
-pub use self::emphasis::Mark;
+pub use self::{
+    emphasis::Mark,
+    plain::{Named, SPOILER, emoji_named, named_in, plain_text, plain_text_of},
+};
 
 /// A run of words, and what stands in it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -109,4 +116,25 @@ pub enum Block {
 pub fn parse(text: &str) -> Vec<Block> {
     let lines: Vec<&str> = text.split('\n').map(|line| line.strip_suffix('\r').unwrap_or(line)).collect();
     blocks::read(&lines, 0)
+}
+
+/// Calls `see` with every node of the blocks, in reading order.
+pub fn visit(blocks: &[Block], see: &mut impl FnMut(&Inline)) {
+    fn words(children: &[Inline], see: &mut impl FnMut(&Inline)) {
+        for child in children {
+            see(child);
+            if let Inline::Marked(_, inner) | Inline::Link { children: inner, .. } = child {
+                words(inner, see);
+            }
+        }
+    }
+    for block in blocks {
+        match block {
+            Block::Paragraph(children) | Block::Heading { children, .. } => words(children, see),
+            Block::Quote(inner) => visit(inner, see),
+            Block::List { items, .. } => items.iter().for_each(|item| visit(&item.blocks, see)),
+            Block::Table { rows, .. } => rows.iter().flatten().for_each(|cell| words(cell, see)),
+            Block::Code { .. } | Block::Rule => {}
+        }
+    }
 }

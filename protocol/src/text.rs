@@ -1,13 +1,12 @@
 //! The text of a message: what is allowed, and whom it mentions.
 
-pub(crate) mod code;
-
 use serde::{Deserialize, Serialize};
 
 use crate::{
     error::{ErrorCode, Refusal},
     ids::UserId,
     limits::{MENTIONS_MAX, TEXT_BYTES_MAX, TEXT_CHARS_MAX},
+    markdown::{Inline, parse, visit},
     permissions::Permissions,
 };
 
@@ -61,27 +60,25 @@ pub struct Mentions {
 }
 
 impl Mentions {
-    /// Reads the mentions out of `text`; what is code mentions nobody.
+    /// Reads the mentions out of `text`: those that a reader is shown. Code and addresses mention nobody.
     #[must_use]
     pub fn of(text: &str) -> Self {
-        if !text.contains('@') {
-            return Self::default();
-        }
-        let text = &*code::left_out(text);
         let mut mentions = Self::default();
-        for (at, _) in text.match_indices("<@") {
-            let (ids, rest) = match text[at + 2..].strip_prefix('&') {
-                Some(rest) => (&mut mentions.roles, rest),
-                None => (&mut mentions.users, &text[at + 2..]),
-            };
-            let Some(Ok(id)) = rest.get(..13).map(str::parse) else {
-                continue;
-            };
-            if rest[13..].starts_with('>') && !ids.contains(&id) && ids.len() < MENTIONS_MAX {
-                ids.push(id);
-            }
+        // Most texts need not be parsed.
+        if !text.contains('@') || !["<@", "@everyone", "@here"].iter().any(|mark| text.contains(mark)) {
+            return mentions;
         }
-        mentions.everyone = ["@everyone", "@here"].iter().any(|word| has_word(text, word));
+        let add = |ids: &mut Vec<UserId>, id: &UserId| {
+            if ids.len() < MENTIONS_MAX && !ids.contains(id) {
+                ids.push(*id);
+            }
+        };
+        visit(&parse(text), &mut |node| match node {
+            Inline::User(id) => add(&mut mentions.users, id),
+            Inline::Role(id) => add(&mut mentions.roles, id),
+            Inline::Everyone(_) => mentions.everyone = true,
+            _ => {}
+        });
         mentions
     }
 
@@ -92,17 +89,6 @@ impl Mentions {
         mentions.everyone &= rights.has(Permissions::MENTION_EVERYONE);
         mentions
     }
-}
-
-/// Whether `word` stands in `text` with no letter or digit on either side, and not as a name in an address
-/// (`https://example.org/@here`).
-fn has_word(text: &str, word: &str) -> bool {
-    text.match_indices(word).any(|(at, _)| {
-        let before = text[..at].chars().next_back();
-        let after = text[at + word.len()..].chars().next();
-        !before.is_some_and(|char| char.is_alphanumeric() || char == '/')
-            && !after.is_some_and(char::is_alphanumeric)
-    })
 }
 
 /// Checks a short line such as a name or a title: 1 to `chars_max` characters, no control characters.

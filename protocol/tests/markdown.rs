@@ -202,6 +202,10 @@ fn a_long_text_of_nothing_but_marks_is_read() {
         "<",
         "a@",
         "\\",
+        "\\*",
+        "\\[a\\](",
+        "https://a“",
+        ",@here",
         "> \n",
         "``` \n",
     ] {

@@ -4,15 +4,15 @@ use super::{
     Align, Block, Inline, Item,
     inline::read_inline,
     letters::{is_space, trim},
-};
-use crate::text::code::{
-    DEPTH_MAX, item,
     lines::{
-        Bullet, Fence, SPACES, blanks, indent_of, indented_less, is_blank, is_delimiter, is_heading, is_rule,
-        unquoted,
+        Bullet, Fence, SPACES, begins_quote, blanks, indent_of, indented_less, is_blank, is_delimiter, is_heading,
+        is_rule, unquoted,
     },
     spans::spans_of,
 };
+
+/// Quotes and lists within each other; what is deeper is read as words.
+const DEPTH_MAX: usize = 8;
 
 /// The blocks of `lines`, `depth` quotes and lists deep.
 pub(super) fn read(lines: &[&str], depth: usize) -> Vec<Block> {
@@ -51,7 +51,7 @@ fn block(lines: &[&str], depth: usize) -> Option<(Block, usize)> {
     if is_heading(line) {
         return Some((heading(line), 1));
     }
-    if depth < DEPTH_MAX && unquoted(line).is_some() {
+    if depth < DEPTH_MAX && begins_quote(line) {
         let inner: Vec<&str> = lines.iter().map_while(|line| unquoted(line)).collect();
         return Some((Block::Quote(read(&inner, depth + 1)), inner.len()));
     }
@@ -84,7 +84,12 @@ fn heading(line: &str) -> Block {
     let bare = words.trim_end_matches('#');
     let is_closed = bare.len() < words.len() && bare.ends_with(SPACES);
     let words = if is_closed { bare.trim_end_matches(SPACES) } else { words };
-    Block::Heading { level, children: read_inline(words) }
+    // A backslash keeps the last signs.
+    let bare = words.trim_end_matches('#');
+    let before = bare.trim_end_matches('\\');
+    let is_kept = bare.len() < words.len() && before.len() < bare.len() && before.ends_with(SPACES);
+    let words = if is_kept { [before, &words[before.len() + 1..]].concat() } else { words.to_owned() };
+    Block::Heading { level, children: read_inline(&words) }
 }
 
 fn list(lines: &[&str], depth: usize) -> (Block, usize) {
@@ -103,6 +108,36 @@ fn list(lines: &[&str], depth: usize) -> (Block, usize) {
         }
     }
     (Block::List { start: first[..digits].parse().ok(), items }, at)
+}
+
+/// The lines of an item, and how many: those that are indented under it, and a fence it begins up to the fence's end.
+fn item<'a>(lines: &[&'a str], bullet: &Bullet<'a>) -> (Vec<&'a str>, usize) {
+    let mut item = vec![bullet.words];
+    let mut fence = Fence::begun_by(Bullet::without(bullet.words));
+    let mut at = 1;
+    while let Some(line) = lines.get(at) {
+        if is_blank(line) && fence.is_none() {
+            // Empty lines belong to it if it goes on behind them.
+            let next = at + blanks(&lines[at..]);
+            if lines.get(next).is_none_or(|line| indent_of(line) < bullet.indent + 2) {
+                break;
+            }
+            item.push(line);
+            at = next;
+            continue;
+        }
+        if fence.is_none() && indent_of(line) < bullet.indent + 2 {
+            break;
+        }
+        let inner = indented_less(line, bullet.width);
+        item.push(inner);
+        fence = match fence {
+            None => Fence::begun_by(Bullet::without(inner)),
+            Some(fence) => Some(fence).filter(|fence| !fence.ends_with(inner)),
+        };
+        at += 1;
+    }
+    (item, at)
 }
 
 fn table(lines: &[&str]) -> (Block, usize) {

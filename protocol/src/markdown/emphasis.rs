@@ -25,8 +25,8 @@ pub enum Mark {
 pub(super) struct Run {
     pub(super) char: char,
     length: usize,
-    can_open: bool,
-    can_close: bool,
+    pub(super) can_open: bool,
+    pub(super) can_close: bool,
     /// Marks that have no partner yet.
     pub(super) left: usize,
     /// What ends here.

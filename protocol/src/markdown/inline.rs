@@ -3,14 +3,12 @@
 use super::{
     Inline,
     emphasis::{Chain, Mark, Run},
-    letters::{is_letter_or_digit, trim},
+    escapes::{Escape, Landmark, settle},
+    letters::{emoji_name, is_letter_or_digit, trim},
     links::{Found, angle_link, bare_link, destination, email_at, everyone_at},
+    spans::{Span, spans_of},
 };
-use crate::{
-    emoji::NAME_CHARS_MAX,
-    ids::ID_CHARS,
-    text::code::spans::{Span, spans_of},
-};
+use crate::ids::ID_CHARS;
 
 /// Marks within each other; those that are deeper are left out.
 const DEPTH_MAX: usize = 12;
@@ -25,6 +23,8 @@ enum Piece<'a> {
     Node(Inline),
     /// Marks, by their place in the chain.
     Marks(usize),
+    /// Backslashes, by their place among the escapes.
+    Escape(usize),
     /// A link begins, which ends at [`Piece::End`].
     Link(String),
     End,
@@ -34,20 +34,24 @@ enum Piece<'a> {
 struct Opener {
     /// Its place among the pieces.
     at: usize,
+    /// Its place in the text.
+    begin: usize,
     floor: Option<usize>,
 }
 
 /// Reads a run of words.
 pub(super) fn read_inline(text: &str) -> Vec<Inline> {
-    let words = Words { text, pieces: Vec::new(), chain: Chain::default(), openers: Vec::new(), from: 0 };
-    words.read()
+    Words { text, ..Words::default() }.read()
 }
 
+#[derive(Default)]
 struct Words<'a> {
     text: &'a str,
     pieces: Vec<Piece<'a>>,
     chain: Chain,
     openers: Vec<Opener>,
+    escapes: Vec<Escape>,
+    landmarks: Vec<Landmark>,
     /// Where the words begin that are not among the pieces yet.
     from: usize,
 }
@@ -69,7 +73,10 @@ impl<'a> Words<'a> {
         }
         self.words(self.text.len());
         self.chain.join(None);
-        nested(self.pieces, &self.chain.runs)
+        if !self.escapes.is_empty() {
+            settle(self.text, &mut self.escapes, &self.landmarks, &self.chain.runs);
+        }
+        nested(self.pieces, &self.chain.runs, &self.escapes)
     }
 
     /// Deals with what may stand at `at`; gives where to go on.
@@ -89,7 +96,7 @@ impl<'a> Words<'a> {
             },
             "[" | "![" => {
                 self.words(at);
-                self.openers.push(Opener { at: self.pieces.len(), floor: self.chain.last });
+                self.openers.push(Opener { at: self.pieces.len(), begin: at, floor: self.chain.last });
                 self.pieces.push(Piece::Words(mark));
                 self.from = at + mark.len();
                 self.from
@@ -118,19 +125,19 @@ impl<'a> Words<'a> {
     }
 
     fn backslash(&mut self, at: usize) -> usize {
-        if self.text[at..].starts_with(SHRUG) {
-            return at + SHRUG.len();
+        if let Some(end) = verbatim_end(self.text, at) {
+            return end;
         }
-        if !self.text.as_bytes().get(at + 1).is_some_and(u8::is_ascii_punctuation) {
-            return at + 1;
-        }
-        // Whoever is mentioned is told, so it is shown; a backslash does not change that.
-        if everyone_at(self.text, at + 1).is_some() || mention_at(self.text, at + 1).is_some() {
-            return at + 1;
-        }
-        self.words(at);
-        self.from = at + 1;
-        at + 2
+        let rest = self.text[at..].trim_start_matches('\\');
+        let end = self.text.len() - rest.len();
+        let (index, slashes) = (self.escapes.len(), end - at);
+        self.escapes.push(Escape { at, slashes, is_needed: false });
+        self.landmarks.push(Landmark::Escape(index));
+        self.put(at, end, Piece::Escape(index));
+        // Whoever is mentioned is notified, so the mention is shown; a backslash does not change that.
+        let is_mention = everyone_at(self.text, end).is_some() || mention_at(self.text, end).is_some();
+        let is_sign = rest.starts_with(|char: char| char.is_ascii_punctuation());
+        end + usize::from(slashes % 2 == 1 && is_sign && !is_mention)
     }
 
     fn marks(&mut self, char: char, at: usize) -> usize {
@@ -142,6 +149,7 @@ impl<'a> Words<'a> {
         let (previous, next) = (self.text[..at].chars().next_back(), rest.chars().next());
         let Some(run) = Run::between(char, end - at, previous, next) else { return end };
         let place = self.chain.add(run);
+        self.landmarks.push(Landmark::Marks { at, run: place });
         self.put(at, end, Piece::Marks(place))
     }
 
@@ -182,11 +190,24 @@ impl<'a> Words<'a> {
         self.chain.join(opener.floor);
         self.pieces[opener.at] = Piece::Link(href);
         self.pieces.push(Piece::End);
-        // There is no link within a link.
-        self.openers.clear();
+        self.landmarks.push(Landmark::Link { begin: opener.begin, end: at });
+        // There is no link within a link, but there may be an image.
+        if !self.text[opener.begin..].starts_with('!') {
+            self.openers.clear();
+        }
         self.from = end;
         end
     }
+}
+
+/// The end of a backslash and underscores that are no escape: the arm of a shrug, or in a path such as `pkg\__init__.py`.
+fn verbatim_end(text: &str, at: usize) -> Option<usize> {
+    if text[at..].starts_with(SHRUG) {
+        return Some(at + SHRUG.len());
+    }
+    let rest = text[at..].strip_prefix("\\_")?.trim_start_matches('_');
+    (text[..at].ends_with(is_letter_or_digit) && rest.starts_with(is_letter_or_digit))
+        .then(|| text.len() - rest.len())
 }
 
 /// The next thing from `from` on that may be more than words.
@@ -233,11 +254,7 @@ fn mention_at(text: &str, at: usize) -> Option<(Inline, usize)> {
 
 /// The name between two colons, of which the first is at `at`.
 fn emoji_at(text: &str, at: usize) -> Option<&str> {
-    let rest = &text[at + 1..];
-    let is_inner = |byte: &u8| byte.is_ascii_alphanumeric() || b"_+-".contains(byte);
-    let length = rest.bytes().take(NAME_CHARS_MAX).take_while(is_inner).count();
-    let is_word = text[..at].chars().next_back().is_some_and(is_letter_or_digit);
-    (length > 0 && !is_word && rest[length..].starts_with(':')).then(|| &rest[..length])
+    emoji_name(&text[at + 1..]).filter(|_| !text[..at].ends_with(is_letter_or_digit))
 }
 
 /// What holds the words that follow.
@@ -255,11 +272,15 @@ struct Frame {
 }
 
 /// The pieces as a tree: what begins and ends does so in pairs, one within the other.
-fn nested(pieces: Vec<Piece<'_>>, runs: &[Run]) -> Vec<Inline> {
+fn nested(pieces: Vec<Piece<'_>>, runs: &[Run], escapes: &[Escape]) -> Vec<Inline> {
     let mut tree = Tree(Vec::new(), vec![]);
     for piece in pieces {
         match piece {
             Piece::Words(words) => push(tree.children(), Inline::Words(words.to_owned())),
+            Piece::Escape(index) => {
+                let Escape { slashes, is_needed, .. } = escapes[index];
+                push(tree.children(), Inline::Words("\\".repeat(if is_needed { slashes / 2 } else { slashes })));
+            }
             Piece::End => tree.close(),
             Piece::Link(href) => tree.open(Holder::Link(href)),
             Piece::Marks(run) => {

@@ -5,6 +5,8 @@ use icu_properties::{
     props::{GeneralCategory, GeneralCategoryGroup, Script},
 };
 
+use crate::emoji::NAME_CHARS_MAX;
+
 const CATEGORY: CodePointMapDataBorrowed<'static, GeneralCategory> = CodePointMapData::<GeneralCategory>::new();
 const SCRIPT: CodePointMapDataBorrowed<'static, Script> = CodePointMapData::<Script>::new();
 
@@ -20,6 +22,21 @@ pub(super) fn trim(text: &str) -> &str {
 pub(super) fn is_letter_or_digit(char: char) -> bool {
     let category = CATEGORY.get(char);
     GeneralCategoryGroup::Letter.contains(category) || GeneralCategoryGroup::Number.contains(category)
+}
+
+pub(super) fn category_of(char: char) -> GeneralCategory {
+    CATEGORY.get(char)
+}
+
+pub(super) fn is_latin(char: char) -> bool {
+    SCRIPT.get(char) == Script::Latin
+}
+
+/// The name of an emoji that `text` begins with, up to its closing colon.
+pub(super) fn emoji_name(text: &str) -> Option<&str> {
+    let is_inner = |byte: &u8| byte.is_ascii_alphanumeric() || b"_+-".contains(byte);
+    let length = text.bytes().take(NAME_CHARS_MAX).take_while(is_inner).count();
+    (length > 0 && text[length..].starts_with(':')).then(|| &text[..length])
 }
 
 /// Punctuation and symbols.

@@ -1,12 +1,16 @@
 //! Addresses in a text: where they end, and which are safe to follow.
 
-use super::letters::{is_letter_or_digit, is_space};
+use icu_properties::props::GeneralCategory;
+
+use super::letters::{category_of, is_latin, is_letter_or_digit, is_space};
 
 /// Where an address ends, beside white space and control characters. Marks that turn the direction of writing would hide
 /// where it leads.
 const STOPS: &str = "<>`|\\\"、。，．！？；：「」『』（）【】《》\u{200e}\u{200f}";
 /// Brackets open at once within an address.
 const OPEN_MAX: usize = 4;
+/// How far back the beginning of an address is looked for.
+const ADDRESS_MAX: usize = 256;
 /// Longest beginning of an e-mail address.
 const MAILBOX_MAX: usize = 64;
 
@@ -27,7 +31,23 @@ pub(super) fn everyone_at(text: &str, at: usize) -> Option<&'static str> {
     let before = text[..at].chars().next_back();
     let after = text[at + word.len()..].chars().next();
     let is_part = before.is_some_and(|char| char.is_alphanumeric() || char == '/');
-    (!is_part && !after.is_some_and(char::is_alphanumeric)).then_some(word)
+    (!is_part && !after.is_some_and(char::is_alphanumeric) && !is_in_address(text, at)).then_some(word)
+}
+
+/// Whether `at` is within an address, one without a scheme included: `example.org/?u=`.
+fn is_in_address(text: &str, at: usize) -> bool {
+    let is_inner = |byte: &u8| byte.is_ascii_alphanumeric() || b"_/?#&=%+.,;:~@!$*-".contains(byte);
+    let length = text[..at].bytes().rev().take(ADDRESS_MAX).take_while(is_inner).count();
+    let word = &text[at - length..at];
+    word.match_indices('/').any(|(slash, _)| {
+        let host = word[..slash].trim_end_matches(|char: char| char.is_ascii_alphabetic());
+        word[..slash].ends_with(":/") || (host.ends_with('.') && slash - host.len() > 1)
+    })
+}
+
+/// Whether `text` begins as the address of a link does.
+pub(super) fn begins_with_scheme(text: &str) -> bool {
+    ["https://", "http://", "mailto:"].into_iter().any(|scheme| starts_with(text, scheme))
 }
 
 /// The length of the scheme at `at`, if an address follows it.
@@ -42,25 +62,57 @@ fn scheme_at(text: &str, at: usize) -> Option<usize> {
     is_address.then_some(scheme.len())
 }
 
-/// The end of the address that is under way at `at`.
-fn end_of(text: &str, at: usize) -> usize {
+/// The end of the address that is under way at `at`. One that `is_bare`, without brackets around it, also ends at the
+/// quotation marks and brackets of any language.
+fn end_of(text: &str, at: usize, is_bare: bool) -> usize {
     let mut open = 0;
     for (offset, char) in text[at..].char_indices() {
         let place = at + offset;
-        match char {
-            '(' | '[' => open += 1,
-            ')' | ']' if open > 0 => open -= 1,
-            ')' | ']' => return place,
-            '@' if everyone_at(text, place).is_some() => return place,
-            _ if is_space(char) || char.is_control() || STOPS.contains(char) => return place,
-            '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => return place,
-            _ => {}
-        }
-        if open > OPEN_MAX {
+        let turns_direction = matches!(char, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if is_space(char) || char.is_control() || STOPS.contains(char) || turns_direction {
             return place;
+        }
+        if !is_bare && !"()[]".contains(char) {
+            continue;
+        }
+        match role_of(char, &text[..place], &text[place + char.len_utf8()..]) {
+            Role::Inner => {}
+            Role::Opens if open < OPEN_MAX => open += 1,
+            Role::Closes if open > 0 => open -= 1,
+            Role::Opens | Role::Closes | Role::Ends => return place,
         }
     }
     text.len()
+}
+
+/// What a character does within an address.
+enum Role {
+    Inner,
+    Opens,
+    Closes,
+    Ends,
+}
+
+fn role_of(char: char, before: &str, after: &str) -> Role {
+    use GeneralCategory::{ClosePunctuation, FinalPunctuation, InitialPunctuation, OpenPunctuation};
+    // As in `/Крейсер_«Аврора»`.
+    let begins_word = || before.ends_with(['/', '_', '=', '+', '(', '-']) && after.starts_with(is_letter_or_digit);
+    match (char, category_of(char)) {
+        ('(' | '[' | '{', _) => Role::Opens,
+        ('’', _) if after.starts_with(is_latin) => Role::Inner,
+        (_, OpenPunctuation | InitialPunctuation) if begins_word() => Role::Opens,
+        (_, ClosePunctuation | InitialPunctuation | FinalPunctuation) => Role::Closes,
+        (_, OpenPunctuation) | ('＂' | '＇' | '｡' | '､' | '…', _) => Role::Ends,
+        _ => Role::Inner,
+    }
+}
+
+/// Punctuation that belongs to the sentence when it stands last.
+fn is_trailing(char: char) -> bool {
+    if char.is_ascii() {
+        return "?!.,:;*_~'".contains(char);
+    }
+    matches!(category_of(char), GeneralCategory::OtherPunctuation | GeneralCategory::DashPunctuation)
 }
 
 /// An address that stands in the text by itself; a full stop or a mark behind it is none of it.
@@ -70,8 +122,7 @@ pub(super) fn bare_link(text: &str, at: usize) -> Option<Found> {
         && starts_with(&text[at..], "www.")
         && text[at + 4..].chars().next().is_some_and(is_letter_or_digit);
     let begin = at + if is_www { 4 } else { scheme? };
-    let address =
-        text[at..end_of(text, begin)].trim_end_matches(['?', '!', '.', ',', ':', ';', '*', '_', '~', '\'']);
+    let address = text[at..end_of(text, begin, true)].trim_end_matches(is_trailing);
     let end = at + address.len();
     if is_www {
         let has_domain = address.get(4..).is_some_and(|host| host.contains('.'));
@@ -86,7 +137,7 @@ pub(super) fn destination(text: &str, at: usize) -> Option<Found> {
         return None;
     }
     scheme_at(text, at + 1)?;
-    let end = end_of(text, at + 1);
+    let end = end_of(text, at + 1, false);
     let close = end + title_length(&text[end..]);
     text[close..].starts_with(')').then(|| Found { href: text[at + 1..end].to_owned(), end: close + 1 })
 }
@@ -107,7 +158,7 @@ fn title_length(text: &str) -> usize {
 /// `<https://…>`
 pub(super) fn angle_link(text: &str, at: usize) -> Option<Found> {
     scheme_at(text, at + 1)?;
-    let end = end_of(text, at + 1);
+    let end = end_of(text, at + 1, false);
     text[end..].starts_with('>').then(|| Found { href: text[at + 1..end].to_owned(), end: end + 1 })
 }
 

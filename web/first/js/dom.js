@@ -80,9 +80,11 @@ export const fullTime = (ts) => FULL.format(new Date(ts));
 const FENCE = /^```([\w+-]{0,20})\s*$/;
 /** Sticky patterns: each scans a bounded stretch, so a hostile text costs no more than a long one. */
 const LINK = /\[([^[\]\n]{1,300})\]\((https?:\/\/[^\s()<>]{1,2000})\)/y;
-const URL_START = /https?:\/\/[^\s<>]{1,2000}/y;
+/** An address ends at quotation marks and brackets of any language; an apostrophe within a word belongs to it. */
+const URL_START = /https?:\/\/(?:[()[\]{}]|’(?=\p{Script=Latin})|[^\s<>"\p{Ps}\p{Pe}\p{Pi}\p{Pf}、。，！？…]){1,2000}/uy;
 const MENTION = /<(@&|@|#)([0-9A-Z]{13})>/y;
-const EVERYONE = /@(?:everyone|here)\b/y;
+/** As a word of its own, and not within an address. */
+const EVERYONE = /(?<![\p{L}\p{N}/]|(?:\.[A-Za-z]{2}|:\/)[A-Za-z]{0,24}\/[\w/?#&=%+.,;:~@!$*-]{0,256})@(?:everyone|here)\b/uy;
 const MARKS = [["**", "strong"], ["~~", "del"], ["*", "em"], ["_", "em"]];
 
 /** Blocks `{type: "p" | "quote" | "code"}` of a text. Linear in its length. */
@@ -142,7 +144,7 @@ export function parseInline(text) {
             at += found[0].length;
             continue;
         } else if (char === "h" && !/\w/.test(text[at - 1] ?? " ") && (found = match(URL_START, at))) {
-            const href = found[0].replace(/[.,;:!?'")\]*_~]+$/, "");
+            const href = found[0].replace(/(?:[.,;:!?')\]}*_~]|(?![!-~])\p{P})+$/u, "");
             add({ type: "link", href, children: [href] });
             at += href.length;
             continue;

@@ -25,6 +25,17 @@ test("only http and https become links", () => {
     for (const text of ["[x](javascript:alert(1))", "[x](data:text/html,hi)", "javascript:alert(1)", "[x](//a.example)"]) assert.equal(inline(text), text);
 });
 
+test("a link ends before a closing mark of any language", () => {
+    for (const [begin, end] of ["„“", "«»", "「」", "（）"])
+        assert.equal(inline(`${begin}https://a.example/x${end}y`), `${begin}<link>https://a.example/x</>${end}y`);
+    assert.equal(inline("https://a.example/L’Île…"), "<link>https://a.example/L’Île</>…");
+});
+
+test("an address mentions nobody", () => {
+    assert.equal(inline("https://a.example/?u=@here"), "<link>https://a.example/?u=@here</>");
+    for (const text of ["a.example/?u=@everyone", "me@here.example"]) assert.equal(inline(text), text);
+});
+
 test("tags are text", () => assert.equal(inline("<script>alert(1)</script>"), "<script>alert(1)</script>"));
 
 test("mentions", () => {

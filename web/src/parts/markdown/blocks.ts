@@ -2,8 +2,8 @@
  * Which lines of a text are paragraphs, quotes, lists, code, tables and headings.
  *
  * CommonMark as far as people use it in a chat: a line break is a line break, a quote or a list ends with its lines, and
- * there is no code by indentation. `protocol/src/text/code.rs` reads the same blocks, to leave out the mentions in code:
- * whoever changes one changes both, and the corpus they share tells.
+ * there is no code by indentation. `protocol/src/markdown/blocks.rs` reads the same blocks; a shared corpus keeps the two
+ * in step.
  */
 
 import type { Align, Block, Item } from "./tree.ts";
@@ -25,7 +25,9 @@ export interface Reader<T> {
 const DEPTH_MAX = 8;
 const TAB = 4;
 
-const QUOTE = /^[ \t]*>(?![:;=._<]) ?/; // ">:(" and ">.<" are faces
+/** `>50%` and `>>> print(1)` are words. */
+const QUOTE_BEGIN = /^[ \t]*> [ \t]*[^ \t]/;
+const QUOTE = /^[ \t]*>(?: |$)/;
 const BULLET = /^([ \t]*)(?:[-*+]|(\d{1,9})[.)])[ \t]+(?=[^ \t])/;
 const TASK = /^\[([ xX])\][ \t]+(?=[^ \t])/;
 const FENCE = /^[ \t]*(`{3,}|~{3,})/;
@@ -93,7 +95,7 @@ class Blocks<T> {
             return { type: "heading", level: heading[1]?.length ?? 1, children: this.reader.words([words]) };
         }
         if (this.depth < DEPTH_MAX) {
-            if (QUOTE.test(line.text)) return this.quote();
+            if (QUOTE_BEGIN.test(line.text)) return this.quote();
             if (BULLET.test(line.text)) return this.list();
         }
         return line.text.includes("|") ? this.table() : null;
@@ -181,6 +183,10 @@ class Blocks<T> {
 
 // ── Lines ────────────────────────────────────────────────────────────────────────────────────────
 
+/** Whether a line begins with something other than words, or could. */
+export const beginsBlock = (text: string): boolean =>
+    [QUOTE_BEGIN, BULLET, TASK, FENCE, HEADING, RULE].some((mark) => mark.test(text)) || !!alignOf(text);
+
 interface Fence {
     readonly mark: string;
     readonly length: number;
@@ -243,7 +249,7 @@ function withoutBullets(text: string): string {
     return rest;
 }
 
-/** `# Title #` may end as it begins. */
+/** `# Title #` may end as it begins; a backslash keeps the last signs. */
 function withoutHashes(line: Line): Line {
     let end = line.text.length;
     while (isSpace(line.text[end - 1])) end--;
@@ -251,7 +257,7 @@ function withoutHashes(line: Line): Line {
     while (line.text[hashes - 1] === "#") hashes--;
     if (hashes < end && isSpace(line.text[hashes - 1])) end = hashes;
     while (isSpace(line.text[end - 1])) end--;
-    return { text: line.text.slice(0, end), at: line.at };
+    return { text: line.text.slice(0, end).replace(/([ \t])\\(\\*#+)$/, "$1$2"), at: line.at };
 }
 
 /** How the columns are aligned by the line under a table's head, or null if it is no such line. */

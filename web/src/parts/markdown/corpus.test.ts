@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "./parse.ts";
-import { codeRanges } from "./places.ts";
+import { codeRanges, verbatimRanges } from "./places.ts";
 import type { Block } from "./tree.ts";
 
 interface Case {
@@ -45,6 +45,15 @@ test("code is found where it stands in the text", () => {
     expect(codeRanges(text).map(([from, to]) => text.slice(from, to))).toEqual(["`b\n> c`", "e", "`` f` ``"]);
 });
 
+test("addresses are found where they stand in the text", () => {
+    const text = "> https://a.example/?u=@ada, @bob\n\n[@eve](https://b.example/-#tides) `c`";
+    expect(verbatimRanges(text).map(([from, to]) => text.slice(from, to))).toEqual([
+        "https://a.example/?u=@ada",
+        "](https://b.example/-#tides)",
+        "`c`",
+    ]);
+});
+
 test("any mixture of signs is read, in whichever order it stands", () => {
     const signs = [
         ..."*_~|`[](){}<>@#:!\\-+=.&\"'/ \t\n\r\u200d\ufe0f\u202e\ud83d\ude00é漢",
@@ -83,6 +92,11 @@ test("a text that was made to be slow takes no longer than others", () => {
         "<",
         "a@",
         "\\",
+        "\\*",
+        "\\[a\\](",
+        "\\# ",
+        "https://a“",
+        ",@here",
         "> \n",
         "``` \n",
     ];

@@ -40,6 +40,12 @@ function neighbour(char: string): Neighbour {
     return UNSPACED.test(char) ? `unspaced ${kind}` : kind;
 }
 
+/** The whole character before `at`, and the one behind `end`; "" at an edge. */
+export const before = (text: string, at: number): string =>
+    text.slice(/[\udc00-\udfff]/.test(text[at - 1] ?? "") ? Math.max(0, at - 2) : Math.max(0, at - 1), at);
+export const after = (text: string, end: number): string =>
+    text.slice(end, end + (/[\ud800-\udbff]/.test(text[end] ?? "") ? 2 : 1));
+
 /** What stands beside a run decides what it may do. */
 export function runOf(mark: string, previous: string, next: string): Run {
     const [before, after] = [neighbour(previous), neighbour(next)];

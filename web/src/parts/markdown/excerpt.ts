@@ -8,11 +8,8 @@ import { wordsOf } from "./shape.ts";
 import type { Inline } from "./tree.ts";
 
 export function excerptOf(text: string, max = 200): string {
-    // What is far behind the end of the excerpt need not be read.
-    const plain = wordsOf(parse(text.slice(0, max * 8)))
-        .map(plainOf)
-        .join("")
-        .trim();
+    // All of it is read: a spoiler that is cut before its end would be none.
+    const plain = wordsOf(parse(text)).map(plainOf).join("").trim();
     const letters = [...plain];
     return letters.length > max
         ? `${letters

@@ -1,7 +1,8 @@
 /** A run of words as a tree: emphasis, links, code, mentions, emoji. Looks at each character a fixed number of times. */
 
 import { codeOf, codeSpans } from "./code-spans.ts";
-import { Chain, type Run, runOf } from "./emphasis.ts";
+import { after, before, Chain, type Run, runOf } from "./emphasis.ts";
+import { type Escape, settleEscapes } from "./escapes.ts";
 import { angleLink, bareLink, destination, emailAt, everyoneAt, type Found } from "./links.ts";
 import type { Inline } from "./tree.ts";
 
@@ -12,8 +13,8 @@ const SPECIAL = /[\\`*_~|<@:[\]]|!\[|(?<![a-z0-9])(?:https?:\/\/|mailto:|www\.)/
 const MENTION = /<(@&?|#)([0-7][0-9A-HJKMNP-TV-Z]{12})>/y;
 const EMOJI = /(?<![\p{L}\p{N}]):([A-Za-z0-9_+-]{1,64}):/uy;
 const PUNCTUATION = /[!-/:-@[-`{-~]/;
-/** Its arm is no escape. */
-const SHRUG = "\\_(ツ)_/¯";
+/** A backslash and underscores that are no escape: the arm of a shrug, and a path such as `pkg\__init__.py`. */
+const VERBATIM = /\\_\(ツ\)_\/¯|(?<=[\p{L}\p{N}])\\_+(?=[\p{L}\p{N}])/uy;
 
 interface Opener {
     /** Its place among the pieces. */
@@ -22,7 +23,7 @@ interface Opener {
 }
 
 export const END = { words: "" };
-export type Piece = { words: string } | Exclude<Inline, string> | Run | { link: string };
+export type Piece = { words: string } | Escape | Exclude<Inline, string> | Run | { link: string };
 
 export interface Pieces {
     readonly pieces: readonly Piece[];
@@ -64,6 +65,7 @@ class Words {
         }
         this.words(text.length);
         this.chain.join(null);
+        if (text.includes("\\")) settleEscapes(text, this.pieces, this.starts, END);
         return { pieces: this.pieces, starts: this.starts };
     }
 
@@ -118,14 +120,16 @@ class Words {
     }
 
     private backslash(at: number): number {
-        if (this.text.startsWith(SHRUG, at)) return at + SHRUG.length;
-        const next = this.text[at + 1] ?? "";
-        if (!PUNCTUATION.test(next)) return at + 1;
-        // Whoever is mentioned is told, so it is shown; a backslash does not change that.
-        if (everyoneAt(this.text, at + 1) || matches(MENTION, this.text, at + 1)) return at + 1;
-        this.words(at);
-        this.from = at + 1;
-        return at + 2;
+        const { text } = this;
+        let end = at;
+        while (text[end] === "\\") end++;
+        const slashes = end - at;
+        const verbatim = matches(VERBATIM, text, at);
+        if (verbatim) return at + verbatim[0].length;
+        this.put(at, end, { words: text.slice(at, end), slashes });
+        // Whoever is mentioned is notified, so the mention is shown; a backslash does not change that.
+        const isMention = everyoneAt(text, end) || matches(MENTION, text, end);
+        return slashes % 2 && PUNCTUATION.test(text[end] ?? "") && !isMention ? end + 1 : end;
     }
 
     private run(char: string, at: number): number {
@@ -171,10 +175,10 @@ class Words {
         this.words(at);
         if (this.pieces.length === opener.at + 1) this.add(at, { words: found.href });
         this.chain.join(opener.floor);
+        // There is no link within a link, but there may be an image.
+        if (this.text[this.starts[opener.at] as number] !== "!") this.openers = [];
         this.pieces[opener.at] = { link: found.href };
         this.add(at, END);
-        // There is no link within a link.
-        this.openers = [];
         this.from = found.end;
         return found.end;
     }
@@ -184,12 +188,6 @@ function matches(pattern: RegExp, text: string, at: number): RegExpExecArray | n
     pattern.lastIndex = at;
     return pattern.exec(text);
 }
-
-/** The whole character before `at`, and the one behind `end`; "" at an edge. */
-const before = (text: string, at: number): string =>
-    text.slice(/[\udc00-\udfff]/.test(text[at - 1] ?? "") ? Math.max(0, at - 2) : Math.max(0, at - 1), at);
-const after = (text: string, end: number): string =>
-    text.slice(end, end + (/[\ud800-\udbff]/.test(text[end] ?? "") ? 2 : 1));
 
 interface Frame {
     readonly children: Inline[];

@@ -1,7 +1,19 @@
 /** Addresses in a text: where they end, and which are safe to follow. */
 
 /** Where an address ends for certain. Marks that turn the direction of writing would hide where it leads. */
-const STOP = /[\s\p{Cc}<>`|\\"、。，．！？；：「」『』（）【】《》\u200e\u200f\u202a-\u202e\u2066-\u2069]|[()[\]@]/gu;
+const STOP = /[\s\p{Cc}<>`|\\"、。，．！？；：「」『』（）【】《》\u200e\u200f\u202a-\u202e\u2066-\u2069()[\]]/gu;
+/** An address without brackets around it also ends at the quotation marks and brackets of any language. */
+const BARE_STOP = new RegExp(`${STOP.source}|[\\p{Ps}\\p{Pe}\\p{Pi}\\p{Pf}＂＇｡､…]`, "gu");
+/** Such a mark that opens within an address, as in `/Крейсер_«Аврора»`. */
+const OPENING = /[([{]|(?<=[/_=+(-])[\p{Ps}\p{Pi}](?<![「『（【《])(?=[\p{L}\p{N}])/uy;
+const CLOSING = /[\p{Pe}\p{Pi}\p{Pf}](?<![」』）】》])/uy;
+const APOSTROPHE = /’\p{Script=Latin}/uy;
+/** Punctuation that belongs to the sentence when it stands last. */
+const TRAILING = /(?:[?!.,:;*_~']|(?![!-~])[\p{Po}\p{Pd}])$/u;
+/** The beginning of an address that is no link, such as `example.org/?u=`. */
+const ADDRESS = /(?:\.[A-Za-z]{2,}|:\/)\/[\w/?#&=%+.,;:~@!$*-]*$/;
+/** How far back it is looked for. */
+const ADDRESS_MAX = 256;
 const EVERYONE = /(?<![\p{Alphabetic}\p{N}/])@(?:everyone|here)(?![\p{Alphabetic}\p{N}])/uy;
 /** Without the flag for both cases: with classes of letters it takes browsers long to prepare. */
 const SCHEME = /(?:[Hh][Tt][Tt][Pp][Ss]?:\/\/(?=[\p{L}\p{N}[])|[Mm][Aa][Ii][Ll][Tt][Oo]:(?=\w))/uy;
@@ -14,19 +26,27 @@ const matchAt = (pattern: RegExp, text: string, at: number): string | null => {
     return pattern.exec(text)?.[0] ?? null;
 };
 
+/** Whether the place is within an address, one without a scheme included. */
+export const isInAddress = (text: string, at: number): boolean =>
+    ADDRESS.test(text.slice(Math.max(0, at - ADDRESS_MAX), at));
+
 /** `@everyone` or `@here` at `at`, if it is a word of its own and no part of an address. */
-export const everyoneAt = (text: string, at: number): string | null => matchAt(EVERYONE, text, at);
+export function everyoneAt(text: string, at: number): string | null {
+    const word = matchAt(EVERYONE, text, at);
+    return word && !isInAddress(text, at) ? word : null;
+}
 
 /** The end of the address that is under way at `at`. */
-function endOf(text: string, at: number): number {
+function endOf(text: string, at: number, stops = STOP): number {
     let open = 0;
-    STOP.lastIndex = at;
-    for (let stop = STOP.exec(text); stop; stop = STOP.exec(text)) {
-        const [char] = stop;
-        if (char === "(" || char === "[") open++;
-        else if ((char === ")" || char === "]") && open > 0) open--;
-        else if (char !== "@" || everyoneAt(text, stop.index)) return stop.index;
-        if (open > OPEN_MAX) return stop.index;
+    stops.lastIndex = at;
+    for (let stop = stops.exec(text); stop; stop = stops.exec(text)) {
+        const { index } = stop;
+        if (matchAt(APOSTROPHE, text, index)) continue;
+        if (matchAt(OPENING, text, index)) open++;
+        else if (open > 0 && matchAt(CLOSING, text, index)) open--;
+        else return index;
+        if (open > OPEN_MAX) return index;
     }
     return text.length;
 }
@@ -41,8 +61,10 @@ export function bareLink(text: string, at: number): Found | null {
     const scheme = matchAt(SCHEME, text, at);
     const isWww = !scheme && /^[Ww]{3}\.[\p{L}\p{N}]/u.test(text.slice(at, at + 6));
     if (!scheme && !isWww) return null;
-    let end = endOf(text, at + (scheme?.length ?? 4));
-    while ("?!.,:;*_~'".includes(text[end - 1] ?? " ")) end--;
+    let end = endOf(text, at + (scheme?.length ?? 4), BARE_STOP);
+    for (let last: string | undefined = ""; last !== undefined; last = TRAILING.exec(text.slice(end - 2, end))?.[0]) {
+        end -= last.length;
+    }
     const address = text.slice(at, end);
     if (isWww) return address.includes(".", 4) ? { href: `https://${address}`, end } : null;
     return end > at + (scheme?.length ?? 0) ? { href: address, end } : null;

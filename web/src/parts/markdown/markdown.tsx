@@ -1,19 +1,17 @@
 /** A message as it was written, drawn: from a tree of plain values to elements, never through HTML. */
 
 import { createElement, lazy, type ReactNode, Suspense, useMemo } from "react";
-import { soon } from "@/lib/soon.ts";
+import { CodeBlock } from "./code-block.tsx";
 import { EmojiName } from "./emoji-name.tsx";
 import css from "./markdown.module.css";
 import { PersonMention, RoleMention, RoomMention } from "./mentions.tsx";
 import { MessageLink } from "./message-link.tsx";
 import { parse } from "./parse.ts";
-import { PlainCode } from "./plain-code.tsx";
 import { isOnlyEmoji, wordsOf } from "./shape.ts";
 import { Spoiler } from "./spoiler.tsx";
 import { TaskMark } from "./task-mark.tsx";
 import type { Block, Inline } from "./tree.ts";
 
-const CodeBlock = soon(() => import("./code-block.tsx").then(({ CodeBlock }) => ({ default: CodeBlock })));
 const TableBlock = lazy(() => import("./table-block.tsx").then(({ TableBlock }) => ({ default: TableBlock })));
 
 interface MarkdownProps {
@@ -29,7 +27,8 @@ export function Markdown({ text, end, inline = false }: MarkdownProps) {
     if (inline) return createElement("span", { className: css.inline, dir: "auto" }, ...words(wordsOf(blocks), true));
     const last = blocks.at(-1);
     const holdsEnd = last?.type === "paragraph" || last?.type === "heading";
-    const children = blocks.map((block) => draw(block, end && holdsEnd && block === last ? end : null));
+    const outline: number[] = [];
+    const children = blocks.map((block) => draw(block, outline, end && holdsEnd && block === last ? end : null));
     if (end && !holdsEnd) children.push(<p>{end}</p>);
     const className = `${css.markdown} ${isOnlyEmoji(blocks) ? css.big : ""} ${STACKED.test(text) ? css.stacked : ""}`;
     return createElement("div", { className }, ...children);
@@ -40,21 +39,21 @@ const STACKED = /\p{Mn}{5}/u;
 
 // Children are handed over one by one and not as a list: they are never reordered, so they need no keys.
 
-function draw(block: Block, end: ReactNode = null): ReactNode {
+/** `outline` holds the written levels of the headings that the block stands under. */
+function draw(block: Block, outline: number[], end: ReactNode = null): ReactNode {
     switch (block.type) {
         case "paragraph":
             return createElement("p", null, ...words(block.children), end);
-        case "heading":
-            // The page's own headings come first: the name of the room is the second level.
-            return createElement(`h${Math.min(block.level, 4) + 2}`, { dir: "auto" }, ...words(block.children), end);
+        case "heading": {
+            // The size is as written; the rank skips none, so that the page's outline stays whole.
+            while ((outline.at(-1) ?? 0) >= block.level) outline.pop();
+            const rank = Math.min(outline.push(block.level) + 1, 6);
+            return createElement(`h${rank}`, { dir: "auto", "data-level": block.level }, ...words(block.children), end);
+        }
         case "code":
-            return (
-                <Suspense fallback={<PlainCode code={block.text} />}>
-                    <CodeBlock code={block.text} language={block.language} />
-                </Suspense>
-            );
+            return <CodeBlock code={block.text} language={block.language} />;
         case "quote":
-            return createElement("blockquote", null, ...block.blocks.map((inner) => draw(inner)));
+            return createElement("blockquote", null, ...block.blocks.map((inner) => draw(inner, outline)));
         case "rule":
             return <hr />;
         case "table":
@@ -69,7 +68,7 @@ function draw(block: Block, end: ReactNode = null): ReactNode {
                     "li",
                     { className: checked === null ? undefined : css.task, dir: "auto" },
                     checked === null ? null : <TaskMark checked={checked} />,
-                    ...blocks.map((inner) => draw(inner)),
+                    ...blocks.map((inner) => draw(inner, outline)),
                 ),
             );
             if (block.start === null) return createElement("ul", null, ...items);

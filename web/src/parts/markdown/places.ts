@@ -2,6 +2,7 @@
 
 import { type Line, readBlocks } from "./blocks.ts";
 import { codeSpans } from "./code-spans.ts";
+import { END, readPieces } from "./inline.ts";
 import { joined } from "./parse.ts";
 
 /** Where a place in the joined `lines` is in the whole text. To be asked from the beginning to the end. */
@@ -18,12 +19,26 @@ export function placesOf(lines: readonly Line[]): (at: number) => number {
 
 export type Range = readonly [from: number, to: number];
 
-/** Where `text` is code, in order: there nobody is mentioned and nothing is suggested. */
-export function codeRanges(text: string): Range[] {
+/** Where `text` is code, in order: there nothing is suggested. */
+export const codeRanges = (text: string): Range[] => rangesOf(text, codeSpans);
+
+/** Where `text` is code or an address, in order: there `@ada` and `#tides` name nobody. */
+export const verbatimRanges = (text: string): Range[] =>
+    rangesOf(text, (words) => {
+        const { pieces, starts } = readPieces(words);
+        return pieces.flatMap((piece, index) =>
+            piece === END || ("type" in piece && (piece.type === "code" || piece.type === "link"))
+                ? { from: starts[index] ?? 0, to: starts[index + 1] ?? words.length }
+                : [],
+        );
+    });
+
+/** Blocks of code, and what `find` finds in each run of words. */
+function rangesOf(text: string, find: (words: string) => { from: number; to: number }[]): Range[] {
     const ranges: Range[] = [];
     const spans = (lines: readonly Line[]) => {
         const placeOf = placesOf(lines);
-        for (const { from, to } of codeSpans(joined(lines))) ranges.push([placeOf(from), placeOf(to - 1) + 1]);
+        for (const { from, to } of find(joined(lines))) ranges.push([placeOf(from), placeOf(to - 1) + 1]);
     };
     readBlocks<null>(text, {
         words: (lines) => {

@@ -29,8 +29,8 @@ test("what messages can say passes through the rich field unchanged", () => {
         const doc = open(text);
         if (doc) expect(parse(markdownOf(doc)), text).toEqual(parse(text));
     }
-    // Marks within the same marks, and a quote of nothing, stay in the other field.
-    expect(corpus.filter((text) => !open(text))).toEqual(["*(*inner*)*", ">"]);
+    // Marks within the same marks, and the name of an emoji as words, stay in the other field.
+    expect(corpus.filter((text) => !open(text))).toEqual(["*(*inner*)*", "\\:wave:"]);
 });
 
 test("any mixture of texts is unchanged, or is not opened", () => {
@@ -108,10 +108,15 @@ test("signs that mean nothing get no backslash, others do", () => {
         "#general",
         "¯\\_(ツ)_/¯",
         "https://a.org/b_c_d",
+        "C:\\Users\\.ssh\\config",
+        "\\d+\\.\\d+",
+        "\\\\server\\share\\",
+        ">50% of us",
     ]) {
         expect(written(text)).toBe(text);
     }
     expect(written("*a*")).toBe("\\*a\\*");
+    expect(written("*a* [b] <c> d\\.e")).toBe("\\*a\\* [b] <c> d\\.e");
     expect(written("# a")).toBe("\\# a");
     expect(written("1. a")).toBe("1\\. a");
     expect(written("`a`")).toBe("\\`a\\`");

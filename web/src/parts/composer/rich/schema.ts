@@ -23,10 +23,10 @@ const nodes = {
             { tag: "[data-level]", getAttrs: (dom) => ({ level: Number(dom.dataset.level) || 1 }) },
             ...[1, 2, 3, 4, 5, 6].map((level) => ({ tag: `h${level}`, attrs: { level } })),
         ],
-        // As in a message: the page's own headings come first.
+        // The rank follows the room's heading whatever the size, so that the page's outline skips none.
         toDOM: ({ attrs: { level } }) => [
             `h${Math.min(level, 4) + 2}`,
-            { dir: "auto", "data-level": String(level) },
+            { dir: "auto", "aria-level": "2", "data-level": String(level) },
             0,
         ],
     },

@@ -1,6 +1,6 @@
 /** Words back as Markdown. Whether it reads as the same words is not guessed but asked of the parser. */
 
-import { readInline } from "@/parts/markdown/inline.ts";
+import { readInline, readPieces } from "@/parts/markdown/inline.ts";
 import type { Inline } from "@/parts/markdown/tree.ts";
 import { mentionOf } from "./live-words.ts";
 import { nested, type Run, withoutBlanks, withoutSigns } from "./runs.ts";
@@ -37,7 +37,8 @@ export function writeWords(
     for (const styles of [[...STYLES, ...ESCAPED], ESCAPED]) {
         const written = lines.map((line) => writeLine(line, styles));
         const said = written.flatMap(({ runs }, at) => (at ? [{ node: "\n", marks: [] }, ...runs] : runs));
-        words = finish(written.map((line) => line.words).join("\n"));
+        const joined = (key: "words" | "escaped") => written.map((line) => line[key]).join("\n");
+        words = finish(styles === ESCAPED ? withoutIdleEscapes(joined("escaped")) : joined("words"));
         if (isSame(read(words), nested(said))) break;
     }
     return words;
@@ -55,6 +56,8 @@ function linesOf(runs: readonly Run[]): Run[][] {
 
 interface Line {
     words: string;
+    /** The same before idle backslashes are taken out. */
+    escaped: string;
     /** What they say. */
     runs: readonly Run[];
 }
@@ -81,12 +84,30 @@ function tryLine(runs: readonly Run[], styles: readonly Style[]): Line {
         const children = nested(plainer);
         const tried = new Set<string>();
         for (const style of styles) {
-            const words = written(children, style);
-            if (!tried.has(words) && isSame(readInline(words), children)) return { words, runs: plainer };
-            tried.add(words);
+            const line = lineOf(plainer, written(children, style), style);
+            if (!tried.has(line.escaped) && isSame(readInline(line.words), children)) return line;
+            tried.add(line.escaped);
         }
     }
-    return { words: written(nested(unmarked), styles.at(-1) as Style), runs: unmarked };
+    const style = styles.at(-1) as Style;
+    return lineOf(unmarked, written(nested(unmarked), style), style);
+}
+
+const lineOf = (runs: readonly Run[], escaped: string, { isEscaped }: Style): Line => ({
+    words: isEscaped ? withoutIdleEscapes(escaped) : escaped,
+    escaped,
+    runs,
+});
+
+/** A backslash that prevents no formatting would be shown, so it is taken out again. */
+function withoutIdleEscapes(words: string): string {
+    const { pieces, starts } = readPieces(words);
+    return pieces
+        .map((piece, index) => {
+            const isIdle = "slashes" in piece && piece.words.length === piece.slashes;
+            return words.slice((starts[index] ?? 0) + (isIdle ? Math.ceil(piece.slashes / 2) : 0), starts[index + 1]);
+        })
+        .join("");
 }
 
 const KEYS = ["type", "children", "text", "href", "id", "word", "name"];
@@ -120,21 +141,11 @@ function markOf(node: Exclude<Inline, string>, style: Style): string {
     }
 }
 
-const SIGNS = /\\(?=[!-/:-@[-`{-~]|$)|[`<[\]]|([*_~|])\1*|!$/g;
+/** What may be a mark. An underscore within a word never is. */
+const SIGNS = /[\\`<[\]*~|]|!$|(?<=[\p{L}\p{N}])(_+)(?=[\p{L}\p{N}])|_/gu;
 
-/** Signs at an end of the words may stand beside a mark, so they never stay as they are. */
-function wordsOf(text: string, { isEscaped }: Style): string {
-    if (!isEscaped) return text;
-    return text.replace(SIGNS, (run: string, char: string | undefined, at: number) => {
-        const [before = "", after = ""] = [text[at - 1], text[at + run.length]];
-        const isAlone = /\s/.test(before) && /\s/.test(after);
-        const isWithin = /[\p{L}\p{N}]/u.test(before) && /[\p{L}\p{N}]/u.test(after);
-        if (char && before && after) {
-            if (char === "*" || char === "_" ? isAlone || (char === "_" && isWithin) : run.length === 1) return run;
-        }
-        return run.replace(/./g, "\\$&");
-    });
-}
+const wordsOf = (text: string, { isEscaped }: Style): string =>
+    isEscaped ? text.replace(SIGNS, (sign, within) => within ?? `\\${sign}`) : text;
 
 function codeOf(text: string): string {
     let marks = "`";

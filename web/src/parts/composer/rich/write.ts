@@ -55,7 +55,7 @@ class Writer {
         const words = writeWords(
             this.runs(node),
             // Signs at its end would be taken for those that may close it.
-            (words) => words.replace(/^[ \t]+|[ \t]+$/g, "").replace(/(?<=[ \t])(?=#+$)/, "\\"),
+            (words) => words.replace(/^[ \t]+|[ \t]+$/g, "").replace(/(?<=[ \t])(?=\\*#+$)/, "\\"),
             (words) => {
                 const [block, next] = parse(marks + words);
                 return block?.type === "heading" && !next ? block.children : undefined;
@@ -72,7 +72,7 @@ class Writer {
             const isWords = item.firstChild?.type.name === "paragraph";
             const text = this.blocks(item)
                 .replace(/^[ \t]+/, "")
-                .replace(isWords ? /^(?=\[[ xX]\][ \t])/ : /^$/, isWords ? "\\" : "")
+                .replace(isWords ? /^(?=\[[ xX]\][ \t]+[^ \t\n])/ : /^$/, isWords ? "\\" : "")
                 // A line across behind a bullet of the same sign would be a longer line.
                 .replace(/^---(?=\n|$)/, "***");
             if (!text) return;

@@ -2,27 +2,27 @@
 
 /// The columns of a tab.
 const TAB: usize = 4;
-pub(crate) const SPACES: [char; 2] = [' ', '\t'];
+pub(super) const SPACES: [char; 2] = [' ', '\t'];
 
 fn width_of(text: &str) -> usize {
     text.chars().map(|char| if char == '\t' { TAB } else { 1 }).sum()
 }
 
-pub(crate) fn is_blank(line: &str) -> bool {
+pub(super) fn is_blank(line: &str) -> bool {
     line.trim_matches(SPACES).is_empty()
 }
 
 /// How many empty lines stand first.
-pub(crate) fn blanks(lines: &[&str]) -> usize {
+pub(super) fn blanks(lines: &[&str]) -> usize {
     lines.iter().take_while(|line| is_blank(line)).count()
 }
 
-pub(crate) fn indent_of(line: &str) -> usize {
+pub(super) fn indent_of(line: &str) -> usize {
     width_of(&line[..line.len() - line.trim_start_matches(SPACES).len()])
 }
 
 /// The line without the first `width` columns, as far as they are empty.
-pub(crate) fn indented_less(line: &str, width: usize) -> &str {
+pub(super) fn indented_less(line: &str, width: usize) -> &str {
     let (mut rest, mut left) = (line, width);
     while left > 0
         && let Some(inner) = rest.strip_prefix(SPACES)
@@ -34,25 +34,42 @@ pub(crate) fn indented_less(line: &str, width: usize) -> &str {
 }
 
 /// A rule across the page: three or more of one mark, and nothing else.
-pub(crate) fn is_rule(line: &str) -> bool {
+pub(super) fn is_rule(line: &str) -> bool {
     let marks: Vec<char> = line.chars().filter(|char| !SPACES.contains(char)).collect();
     marks.len() > 2 && ['-', '*', '_'].contains(&marks[0]) && marks.iter().all(|mark| *mark == marks[0])
 }
 
-pub(crate) fn is_heading(line: &str) -> bool {
+pub(super) fn is_heading(line: &str) -> bool {
     let line = line.trim_start_matches(SPACES);
     let words = line.trim_start_matches('#');
     (1..=6).contains(&(line.len() - words.len())) && words.starts_with(SPACES) && !is_blank(words)
 }
 
-/// The line without the mark of its outermost quote. `>:(` and `>.<` are faces.
-pub(crate) fn unquoted(line: &str) -> Option<&str> {
+/// Whether a quote begins with the line: `>50%` and `>>> print(1)` are words.
+pub(super) fn begins_quote(line: &str) -> bool {
+    unquoted(line).is_some_and(|words| !is_blank(words))
+}
+
+/// A line of a quote without its outermost mark.
+pub(super) fn unquoted(line: &str) -> Option<&str> {
     let rest = line.trim_start_matches(SPACES).strip_prefix('>')?;
-    (!rest.starts_with([':', ';', '=', '.', '_', '<'])).then(|| rest.strip_prefix(' ').unwrap_or(rest))
+    rest.strip_prefix(' ').or(rest.is_empty().then_some(rest))
+}
+
+/// Whether a line begins with something other than words, or could.
+pub(super) fn begins_block(line: &str) -> bool {
+    let is_marked = begins_quote(line) || is_heading(line) || is_rule(line) || is_delimiter(line);
+    is_marked || Bullet::of(line).is_some() || task_of(line).is_some() || Fence::begun_by(line).is_some()
+}
+
+/// Whether the task that `words` begin with is done, and what follows its box.
+fn task_of(words: &str) -> Option<(bool, &str)> {
+    let task = ["[ ]", "[x]", "[X]"].iter().find_map(|task| Some((*task != "[ ]", words.strip_prefix(*task)?)));
+    task.filter(|(_, words)| words.starts_with(SPACES) && !is_blank(words))
 }
 
 /// Whether a line stands between the head and the rows of a table.
-pub(crate) fn is_delimiter(line: &str) -> bool {
+pub(super) fn is_delimiter(line: &str) -> bool {
     if !line.contains('|') || !line.contains('-') {
         return false;
     }
@@ -72,23 +89,22 @@ pub(crate) fn is_delimiter(line: &str) -> bool {
 }
 
 /// The mark of a list's item.
-pub(crate) struct Bullet<'a> {
-    pub(crate) is_number: bool,
-    pub(crate) indent: usize,
+pub(super) struct Bullet<'a> {
+    pub(super) is_number: bool,
+    pub(super) indent: usize,
     /// Up to its words.
-    pub(crate) width: usize,
+    pub(super) width: usize,
     /// Whether the task is done, if it is one.
-    pub(crate) is_checked: Option<bool>,
+    pub(super) is_checked: Option<bool>,
     /// What follows it, without the box of a task.
-    pub(crate) words: &'a str,
+    pub(super) words: &'a str,
 }
 
 impl<'a> Bullet<'a> {
-    pub(crate) fn of(line: &'a str) -> Option<Self> {
+    pub(super) fn of(line: &'a str) -> Option<Self> {
         let rest = Self::after(line)?;
         let mark = line.trim_start_matches(SPACES);
-        let task = ["[ ]", "[x]", "[X]"].iter().find_map(|task| Some((*task != "[ ]", rest.strip_prefix(*task)?)));
-        let task = task.filter(|(_, words)| words.starts_with(SPACES) && !is_blank(words));
+        let task = task_of(rest);
         Some(Self {
             is_number: mark.starts_with(|char: char| char.is_ascii_digit()),
             indent: indent_of(line),
@@ -108,20 +124,20 @@ impl<'a> Bullet<'a> {
     }
 
     /// The line without the bullets it begins with.
-    pub(crate) fn without(line: &str) -> &str {
+    pub(super) fn without(line: &str) -> &str {
         std::iter::successors(Some(line), |line| Self::after(line)).last().unwrap_or(line)
     }
 }
 
 /// An open fence.
 #[derive(Clone, Copy)]
-pub(crate) struct Fence {
+pub(super) struct Fence {
     mark: char,
     length: usize,
 }
 
 impl Fence {
-    pub(crate) fn begun_by(line: &str) -> Option<Self> {
+    pub(super) fn begun_by(line: &str) -> Option<Self> {
         let line = line.trim_start_matches(SPACES);
         let mark = line.chars().next().filter(|mark| ['`', '~'].contains(mark))?;
         let info = line.trim_start_matches(mark);
@@ -130,7 +146,7 @@ impl Fence {
         (length >= 3 && !(mark == '`' && info.contains('`'))).then_some(Self { mark, length })
     }
 
-    pub(crate) fn ends_with(&self, line: &str) -> bool {
+    pub(super) fn ends_with(&self, line: &str) -> bool {
         let line = line.trim_matches(SPACES);
         line.len() >= self.length && line.chars().all(|char| char == self.mark)
     }

@@ -2,8 +2,6 @@
 
 use std::collections::HashMap;
 
-use super::LEFT_OUT;
-
 /// A run of backticks.
 struct Run {
     at: usize,
@@ -14,11 +12,11 @@ struct Run {
 
 /// Where code stands in the words, with its backticks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Span {
-    pub(crate) from: usize,
-    pub(crate) to: usize,
+pub(super) struct Span {
+    pub(super) from: usize,
+    pub(super) to: usize,
     /// Backticks on either side.
-    pub(crate) marks: usize,
+    pub(super) marks: usize,
 }
 
 fn runs_of(words: &str) -> Vec<Run> {
@@ -35,7 +33,7 @@ fn runs_of(words: &str) -> Vec<Run> {
 }
 
 /// The spans of code in `words`, in order.
-pub(crate) fn spans_of(words: &str) -> Vec<Span> {
+pub(super) fn spans_of(words: &str) -> Vec<Span> {
     let runs = runs_of(words);
     let mut of_length: HashMap<usize, Vec<usize>> = HashMap::new();
     for (number, run) in runs.iter().enumerate() {
@@ -56,18 +54,41 @@ pub(crate) fn spans_of(words: &str) -> Vec<Span> {
     spans
 }
 
-/// Appends the words of `lines` to `shown`, and a line break, without their spans of code.
-pub(super) fn without_spans(lines: &[&str], shown: &mut String) {
-    if lines.is_empty() {
-        return;
+#[cfg(test)]
+mod tests {
+    use crate::text::Mentions;
+
+    /// In each text, `x` is code and `o` is none.
+    #[test]
+    fn code_is_what_commonmark_says() {
+        let texts = [
+            "o `x` o ``x ` x`` o",
+            "o `` o ` o",
+            "o `x\nx` o",
+            "o ` o\n\no ` o",
+            r"o \` o `x\` o",
+            r"o \`` o `` o",
+            r"o \\`x` o",
+            "o\n```\nx\n\nx `\n```\no",
+            "```rust\nx\n``\nx\n`````\no",
+            "~~~\nx\n```\nx\n~~~\no `x`",
+            "```\nx\nx",
+            "``` o ` o\no",
+            "> ```\n> x\no, as the quote is over",
+            "> o ` o\no ` o",
+            "- ```\n  x\n  ```\n- o ` o\n- o ` o",
+            "1. `x` o\n2) ```\nx\n```\no",
+            "# o ` o\no ` o\n---\no ` o",
+            "```\n> ```\nx\n```\no",
+            "- o\n  > ```\n  > x\n  o",
+            "o ` o | o\n--|--\no ` o\n\no | o\n--|--\no | `x|x`",
+            "",
+        ];
+        for text in texts {
+            for (at, letter) in text.match_indices(['x', 'o']) {
+                let mentioning = format!("{}<@0000000000001>{}", &text[..at], &text[at + 1..]);
+                assert_eq!(Mentions::of(&mentioning).users.is_empty(), letter == "x", "{mentioning:?}");
+            }
+        }
     }
-    let words = lines.join("\n");
-    let mut after = 0;
-    for span in spans_of(&words) {
-        shown.push_str(&words[after..span.from]);
-        shown.push(LEFT_OUT);
-        after = span.to;
-    }
-    shown.push_str(&words[after..]);
-    shown.push('\n');
 }

@@ -1,0 +1,136 @@
+/**
+ * Which backslashes vanish: those that keep a sign from formatting. Paths and regular expressions keep theirs.
+ *
+ * A sign behind an odd number of backslashes never formats. Whether it could have is known only once the whole run of
+ * words has been read. `protocol/src/markdown/escapes.rs` applies the same rules.
+ */
+
+import { beginsBlock } from "./blocks.ts";
+import { after, before, type Run, runOf } from "./emphasis.ts";
+import type { Piece } from "./inline.ts";
+import { angleLink } from "./links.ts";
+
+/** A run of backslashes. */
+export interface Escape {
+    /** What is shown of it: all, or every second one. */
+    words: string;
+    readonly slashes: number;
+}
+
+/** Equal marks that would be one run without the backslashes among them. */
+interface Group {
+    readonly char: string;
+    readonly end: number;
+    canOpen: boolean;
+    canClose: boolean;
+    /** Some mark of it formats nothing, so it could pair up with another such group. */
+    isFree: boolean;
+    /** Some mark of it formats. */
+    isPaired: boolean;
+    /** It stands between a pair of the same mark. */
+    readonly isEnclosed: boolean;
+    readonly escapes: Escape[];
+}
+
+const LINK_END = /\]\\*\((?:https?:\/\/|mailto:)/gi;
+/** Signs whose meaning depends on their neighbours alone: an emoji's name, a link's address. */
+const LOCAL = /(?<![\p{L}\p{N}\\])\\+:[\w+-]{1,64}:|(?<=\])\\+\((?:[Hh][Tt][Tt][Pp][Ss]?:\/\/|mailto:)/uy;
+
+function vanish(escaped: Escape): void {
+    escaped.words = "\\".repeat(escaped.slashes >> 1);
+}
+
+/** Shortens the escapes among the pieces that prevent formatting. `end` is the piece that ends a link. */
+export function settleEscapes(text: string, pieces: readonly Piece[], starts: readonly number[], end: Piece): void {
+    const ends = new Set(starts.filter((_, index) => pieces[index] === end));
+    const links = new Set(starts.filter((_, index) => "link" in (pieces[index] as Piece)));
+    // Brackets before this place could still become a link.
+    const lastEnd = [...text.matchAll(LINK_END)].findLast(({ index }) => !ends.has(index))?.index ?? -1;
+    const hasBackticks = text.indexOf("`") < text.lastIndexOf("`");
+    let [depth, lineEnd, markEnd] = [0, -1, 0];
+    pieces.forEach((piece, index) => {
+        depth += piece === end ? -1 : "link" in piece ? 1 : 0;
+        if (!("slashes" in piece)) return;
+        const at = starts[index] as number;
+        const sign = at + piece.slashes;
+        if (at > lineEnd) {
+            const begin = text.lastIndexOf("\n", at) + 1;
+            lineEnd = text.indexOf("\n", at) >>> 0;
+            const line = text.slice(begin, lineEnd);
+            const first = /^[ \t]*[^ \t]*/.exec(line)?.[0] ?? "";
+            markEnd = beginsBlock(first.replaceAll("\\", "") + line.slice(first.length)) ? begin + first.length : 0;
+        }
+        const char = text[sign] ?? "";
+        const isBracket =
+            char === "[" || char === "]" || (char === "!" && /^\\?\[/.test(text.slice(sign + 1, sign + 3)));
+        LOCAL.lastIndex = at;
+        if (
+            (sign < markEnd && /[!-/:-@[-`{-~]/.test(char)) ||
+            (isBracket && (depth || sign <= lastEnd || links.has(sign) || (char === "!" && links.has(sign + 1)))) ||
+            (char === "`" && hasBackticks) ||
+            (char === "<" && angleLink(text, sign)) ||
+            LOCAL.test(text)
+        ) {
+            vanish(piece);
+        }
+    });
+    settleMarks(groupsOf(text, pieces, starts));
+}
+
+function groupsOf(text: string, pieces: readonly Piece[], starts: readonly number[]): Group[] {
+    const groups: Group[] = [];
+    const depths: Record<string, number> = {};
+    pieces.forEach((piece, index) => {
+        const at = starts[index] as number;
+        const char = "slashes" in piece ? text[at + piece.slashes] : "opens" in piece && piece.char;
+        if (!char || !"*_~|".includes(char)) return;
+        if (at >= (groups.at(-1)?.end ?? 0)) groups.push(groupAt(text, at, char, !!depths[char]));
+        const group = groups.at(-1) as Group;
+        if ("slashes" in piece) {
+            group.escapes.push(piece);
+            group.isFree ||= piece.slashes % 2 === 1;
+            if (piece.slashes > 1 && piece.slashes % 2) {
+                // A backslash that is shown is a neighbour, and marks on both sides of it could enclose it.
+                group.canOpen = group.canClose = true;
+                group.isPaired ||= group.escapes.length > 1;
+            }
+            return;
+        }
+        const run = piece as Run;
+        depths[char] = (depths[char] ?? 0) + run.opens.length - run.closes;
+        group.isPaired ||= run.left < run.length;
+        // Marks that open a pair would rather close an earlier one if they could.
+        group.isFree ||= run.left > 0 || (run.canClose && run.opens.length > 0);
+        group.canOpen ||= run.canOpen;
+        group.canClose ||= run.canClose;
+    });
+    return groups;
+}
+
+function groupAt(text: string, at: number, char: string, isEnclosed: boolean): Group {
+    let [begin, end] = [at, at];
+    while (text[begin - 1] === char) begin--;
+    let marks = at - begin;
+    for (let next = at; text[next] === char || text[next] === "\\"; next++) {
+        if (text[next] === char) [end, marks] = [next + 1, marks + 1];
+    }
+    const { canOpen, canClose } = runOf(char, before(text, begin), after(text, end));
+    const isMark = marks > 1 || char === "*" || char === "_";
+    const can = { canOpen: isMark && canOpen, canClose: isMark && canClose };
+    return { char, end, ...can, isFree: false, isPaired: false, isEnclosed, escapes: [] };
+}
+
+function settleMarks(groups: readonly Group[]): void {
+    const firstOpener: Record<string, number> = {};
+    const lastCloser: Record<string, number> = {};
+    for (const { char, end, isFree, canOpen, canClose } of groups) {
+        if (isFree && canOpen) firstOpener[char] ??= end;
+        if (isFree && canClose) lastCloser[char] = end;
+    }
+    for (const { char, end, canOpen, canClose, isPaired, isEnclosed, escapes } of groups) {
+        const couldPair =
+            (canOpen && (isEnclosed || end < (lastCloser[char] ?? 0))) ||
+            (canClose && (isEnclosed || end > (firstOpener[char] ?? end)));
+        for (const escaped of escapes) if (isPaired || (couldPair && escaped.slashes % 2)) vanish(escaped);
+    }
+}
