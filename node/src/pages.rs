@@ -1,8 +1,8 @@
 //! Published rooms as pages of the web: small HTML without a script, made from the log when somebody asks for it.
 //!
 //! `address` says what is asked for; `cache` whether a page that was made before still holds; `source` reads what a page
-//! needs; `by_name` finds rooms by their names alone; `room`, `lists` and `feed` write it, with the help of `document`,
-//! `message` and `markup`.
+//! needs, with `paging`, `calendar`, `people` and `titles`; `by_name` finds rooms by their names alone; `room`, `lists` and
+//! `feed` write it, with the help of `document`, `message`, `shorten` and `markup`.
 //!
 //! # Invariants
 //!
@@ -13,6 +13,7 @@
 mod address;
 mod by_name;
 mod cache;
+mod calendar;
 mod day;
 mod document;
 mod facts;
@@ -21,8 +22,12 @@ mod html;
 mod lists;
 mod markup;
 mod message;
+mod paging;
+mod people;
 mod room;
+mod shorten;
 mod source;
+mod titles;
 mod trail;
 
 use std::{
@@ -116,7 +121,7 @@ impl Pages {
         if let Some(decision) = self.app.limits.page(client, self.app.now()) {
             decision.allowed()?;
         }
-        Source::new(&self.app, "").find_by_name(path).await
+        Source::new(&self.app, &self.cache.shared, "").find_by_name(path).await
     }
 }
 

@@ -14,7 +14,9 @@ use hubbub_storage::facts::{Community, Room};
 use super::day::Day;
 
 pub(super) const ROBOTS: &str = "/robots.txt";
-const SITEMAP: &str = "/sitemap.xml";
+pub(super) const SITEMAP: &str = "/sitemap.xml";
+/// At the root, since a sitemap may only name what is below its own folder.
+pub(super) const ROOMS_SITEMAP: &str = "/sitemap-rooms.xml";
 /// Characters of a name in an address.
 const NAME_CHARS_MAX: usize = 40;
 /// Digits of a seq; an id has more.
@@ -27,6 +29,8 @@ pub(super) enum Page {
     Communities,
     /// `/sitemap.xml`: where the published rooms have theirs.
     Sitemap,
+    /// `/sitemap-rooms.xml`: the first pages of communities and rooms.
+    RoomsSitemap,
     /// `/c/COMMUNITY`
     Community(CommunityId),
     /// `/c/COMMUNITY/ROOM` and below.
@@ -52,7 +56,7 @@ pub(super) enum Part {
 
 /// Whether a path is one of these, or could be.
 pub(super) fn is_of_pages(path: &str) -> bool {
-    path == ROBOTS || path == SITEMAP || path == "/c" || path.starts_with("/c/")
+    [ROBOTS, SITEMAP, ROOMS_SITEMAP, "/c"].contains(&path) || path.starts_with("/c/")
 }
 
 impl Page {
@@ -60,6 +64,9 @@ impl Page {
     pub(super) fn at(path: &str, query: &str) -> Option<Self> {
         if path == SITEMAP {
             return Some(Self::Sitemap);
+        }
+        if path == ROOMS_SITEMAP {
+            return Some(Self::RoomsSitemap);
         }
         let parts: Vec<&str> = path.strip_prefix("/c")?.split('/').filter(|part| !part.is_empty()).collect();
         let after = query.split('&').find_map(|pair| pair.strip_prefix("after=")).and_then(seq).unwrap_or_default();
@@ -115,8 +122,8 @@ pub(super) fn of_room(community: &Community, room: &Room) -> String {
 }
 
 /// The path of a thread's page, below that of its room.
-pub(super) fn of_thread(room: &str, thread: &Room) -> String {
-    format!("{room}/{}", named(&thread.name, thread.id))
+pub(super) fn of_thread(room: &str, title: &str, thread: RoomId) -> String {
+    format!("{room}/{}", named(title, thread))
 }
 
 /// A name in small letters of whatever script, with a dash for all that is no letter or digit, and the id.

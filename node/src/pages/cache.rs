@@ -25,7 +25,7 @@ use super::{
     address::Page,
     document,
     facts::Facts,
-    source::{Source, Written},
+    source::{Shared, Source, Written},
     trail::{Missed, Shown, Trails},
 };
 use crate::{state::App, store::store_unavailable, web::Asset};
@@ -67,6 +67,7 @@ pub(super) struct Made {
 #[derive(Debug)]
 pub(super) struct Cache {
     made: moka::sync::Cache<Key, Arc<Made>>,
+    pub(super) shared: Shared,
     trails: Trails,
     turns: Vec<Mutex<()>>,
     hasher: RandomState,
@@ -78,6 +79,7 @@ impl Default for Cache {
         let size = |_: &Key, made: &Arc<Made>| u32::try_from(made.asset.size()).unwrap_or(u32::MAX);
         Self {
             made: moka::sync::Cache::builder().weigher(size).max_capacity(BYTES_MAX).build(),
+            shared: Shared::default(),
             trails: Trails::default(),
             turns: (0..TURNS).map(|_| Mutex::default()).collect(),
             hasher: RandomState::new(),
@@ -108,7 +110,7 @@ impl Cache {
             return Ok(Some(made));
         }
         let _maker = self.makers.acquire().await.map_err(|_| store_unavailable())?;
-        let Some(made) = make(app, &key).await? else {
+        let Some(made) = make(app, &self.shared, &key).await? else {
             self.made.invalidate(&key);
             return Ok(None);
         };
@@ -150,9 +152,9 @@ impl Made {
     }
 }
 
-async fn make(app: &App, key: &Key) -> Result<Option<Made>, Refusal> {
+async fn make(app: &App, shared: &Shared, key: &Key) -> Result<Option<Made>, Refusal> {
     let (at, version) = (app.now(), app.hub.directory().version());
-    let mut source = Source::new(app, &key.origin);
+    let mut source = Source::new(app, shared, &key.origin);
     let Some(Written { path, kind, text, is_listed }) = source.write(key.page).await? else { return Ok(None) };
     let Source { facts, logs, .. } = source;
     let packed = tokio::task::spawn_blocking(move || {

@@ -1,6 +1,9 @@
 //! What leads to the rooms: open communities, the rooms of each, and the same for search engines.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use hubbub_actors::directory::is_published;
 use hubbub_protocol::{
@@ -10,7 +13,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Window, facts::Community};
 
 use super::{
-    address,
+    address::{self, ROOMS_SITEMAP},
     day::Day,
     document::{HTML, Head, document},
     html::Html,
@@ -23,8 +26,10 @@ const SITEMAP: &str =
 /// Rooms that are listed: a file for search engines may name 50,000.
 const ROOMS_MAX: usize = 10_000;
 const THREADS_MAX: usize = 1_000;
-/// Days that a room's list names; from each, links lead to earlier ones.
+/// Days of a room's log that its sitemap names; from each, links lead to earlier ones.
 const DAYS_MAX: usize = 30;
+/// Days that it names besides, of messages that were imported later.
+const IMPORTED_DAYS_MAX: usize = 5_000;
 
 impl Source<'_> {
     /// Every room that the web may read.
@@ -114,45 +119,54 @@ impl Source<'_> {
         let mut xml = Html::default();
         xml.markup("<?xml version='1.0' encoding='UTF-8'?>");
         xml.markup("<sitemapindex xmlns='http://www.sitemaps.org/schemas/sitemap/0.9'>");
+        xml.markup("<sitemap><loc>").text(self.origin).markup(ROOMS_SITEMAP).markup("</loc></sitemap>");
         for place in self.places().await? {
             xml.markup("<sitemap><loc>").text(self.origin).text(&place.path).markup("/sitemap.xml</loc></sitemap>");
         }
         xml.markup("</sitemapindex>");
-        Ok(Written { path: "/sitemap.xml".to_owned(), kind: XML, text: xml.into_string(), is_listed: false })
+        Ok(Written { path: address::SITEMAP.to_owned(), kind: XML, text: xml.into_string(), is_listed: false })
     }
 
-    /// For search engines: the room, its threads and its last days.
+    /// For search engines: the first pages of communities and rooms, which a room's own sitemap may not name.
+    pub(super) async fn rooms_sitemap(&mut self) -> Result<Written, Refusal> {
+        let mut paths = BTreeSet::from(["/c".to_owned()]);
+        for place in self.places().await? {
+            paths.extend([address::of_community(&place.community), place.path]);
+        }
+        Ok(self.urls(ROOMS_SITEMAP.to_owned(), paths))
+    }
+
+    /// For search engines: a room's threads and its last days.
     pub(super) async fn room_sitemap(&mut self, place: &Place) -> Result<Written, Refusal> {
+        let log = place.room.id;
+        let seen = self.head(log).await?;
+        // An import adds days anywhere.
+        self.depends_on(log, seen, &[Seq(0)]);
+        let threads = self.answered_threads(place, THREADS_MAX).await?.into_iter().map(|(link, _)| link.path);
+        let days = self.last_days(log, seen).await?.into_iter().rev().map(|day| format!("{}/{day}", place.path));
+        Ok(self.urls(format!("{}/sitemap.xml", place.path), threads.chain(days)))
+    }
+
+    /// The sitemap at `path` that names these pages.
+    fn urls(&self, path: String, pages: impl IntoIterator<Item = String>) -> Written {
         let mut xml = Html::default();
         xml.markup(SITEMAP);
-        let mut add = |path: &str| {
-            xml.markup("<url><loc>").text(self.origin).text(path).markup("</loc></url>");
-        };
-        add(&place.path);
-        let threads = read(self.app.store().threads_of(place.room.id, None, THREADS_MAX).await)?;
-        let ids: Vec<RoomId> = threads.iter().map(|thread| thread.id).collect();
-        for (thread, replies) in threads.iter().zip(self.replies(&ids).await?) {
-            if replies > 0 {
-                add(&address::of_thread(&place.path, thread));
-            }
-        }
-        for day in self.last_days(place.room.id).await? {
-            add(&format!("{}/{day}", place.path));
+        for page in pages {
+            xml.markup("<url><loc>").text(self.origin).text(&page).markup("</loc></url>");
         }
         xml.markup("</urlset>");
-        let path = format!("{}/sitemap.xml", place.path);
-        Ok(Written { path, kind: XML, text: xml.into_string(), is_listed: false })
+        Written { path, kind: XML, text: xml.into_string(), is_listed: false }
     }
 
-    /// The last days on which something was said, newest first.
-    async fn last_days(&self, log: RoomId) -> Result<Vec<Day>, Refusal> {
-        let mut days = Vec::new();
-        let mut before = Seq(self.head(log).await?.0 + 1);
-        while days.len() < DAYS_MAX {
-            let page = read(self.app.store().messages(log, Window::Before(before), 1).await)?;
-            let Some(day) = page.messages.first().map(|state| Day::of(state.ts)) else { break };
-            days.push(day);
-            before = self.last_before(log, day.begin()).await?.next();
+    /// The last days on which something was written.
+    async fn last_days(&self, log: RoomId, head: Seq) -> Result<BTreeSet<Day>, Refusal> {
+        let calendar = self.calendar(log, head).await?;
+        let mut days: BTreeSet<Day> = calendar.days().rev().take(IMPORTED_DAYS_MAX).collect();
+        let mut last = head;
+        for _ in 0..DAYS_MAX {
+            let Some(day) = self.logged_day(log, &calendar, Window::Before(last.next())).await? else { break };
+            days.insert(day);
+            last = self.last_before(log, day).await?;
         }
         Ok(days)
     }

@@ -4,10 +4,10 @@ use std::collections::HashMap;
 
 use hubbub_protocol::{
     ids::{RoomId, UserId},
-    markdown::{Align, Block, Inline, Mark},
+    markdown::{Align, Block, Inline, Mark, Named, SPOILER, emoji_named, plain_text_of},
 };
 
-use super::html::Html;
+use super::{html::Html, people::UNNAMED};
 
 /// How somebody is shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,61 +30,64 @@ pub(super) struct Names {
 
 impl Names {
     pub(super) fn of(&self, user: UserId) -> &str {
-        self.people.get(&user).map_or("a member", |person| &person.name)
+        self.people.get(&user).map_or(UNNAMED, |person| &person.name)
     }
 }
 
-/// Calls `see` with all that stands in the blocks.
-pub(super) fn visit(blocks: &[Block], see: &mut impl FnMut(&Inline)) {
-    fn words(children: &[Inline], see: &mut impl FnMut(&Inline)) {
-        for child in children {
-            see(child);
-            if let Inline::Marked(_, inner) | Inline::Link { children: inner, .. } = child {
-                words(inner, see);
-            }
-        }
-    }
-    for block in blocks {
-        match block {
-            Block::Paragraph(children) | Block::Heading { children, .. } => words(children, see),
-            Block::Quote(inner) => visit(inner, see),
-            Block::List { items, .. } => items.iter().for_each(|item| visit(&item.blocks, see)),
-            Block::Table { rows, .. } => rows.iter().flatten().for_each(|cell| words(cell, see)),
-            Block::Code { .. } | Block::Rule => {}
-        }
-    }
+/// Where a message is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Medium {
+    /// On a page, where the message's first heading has this rank.
+    Page { first_heading: usize },
+    /// In a feed reader, which has no style to cover spoilers: they are left out.
+    Feed,
 }
 
-/// Writes blocks.
-pub(super) fn write(html: &mut Html, blocks: &[Block], names: &Names) {
-    blocks.iter().for_each(|block| write_block(html, block, names));
+/// What writing a message needs beside its blocks.
+struct Context<'a> {
+    names: &'a Names,
+    medium: Medium,
+    /// The written levels of the headings above.
+    outline: Vec<usize>,
 }
 
-fn write_block(html: &mut Html, block: &Block, names: &Names) {
+/// Writes the blocks of one message.
+pub(super) fn write(html: &mut Html, blocks: &[Block], names: &Names, medium: Medium) {
+    write_blocks(html, blocks, &mut Context { names, medium, outline: Vec::new() });
+}
+
+fn write_blocks(html: &mut Html, blocks: &[Block], context: &mut Context<'_>) {
+    blocks.iter().for_each(|block| write_block(html, block, context));
+}
+
+/// The size is as written; the rank skips none, so that the page's outline stays whole.
+fn write_heading(html: &mut Html, level: usize, children: &[Inline], context: &mut Context<'_>) {
+    context.outline.retain(|above| *above < level);
+    let first = match context.medium {
+        Medium::Page { first_heading } => first_heading,
+        Medium::Feed => 3,
+    };
+    let rank = (first + context.outline.len()).min(6) as u64;
+    context.outline.push(level);
+    html.markup("<h").number(rank).markup(" dir='auto' class='size").number(level as u64).markup("'>");
+    write_words(html, children, context);
+    html.markup("</h").number(rank).markup(">");
+}
+
+fn write_block(html: &mut Html, block: &Block, context: &mut Context<'_>) {
     match block {
         Block::Paragraph(children) => {
             html.markup("<p>");
-            write_words(html, children, names);
+            write_words(html, children, context);
             html.markup("</p>");
         }
-        // The page's own headings come first.
-        Block::Heading { level, children } => {
-            let (begin, end) = match level {
-                1 => ("<h3 dir='auto'>", "</h3>"),
-                2 => ("<h4 dir='auto'>", "</h4>"),
-                3 => ("<h5 dir='auto'>", "</h5>"),
-                _ => ("<h6 dir='auto'>", "</h6>"),
-            };
-            html.markup(begin);
-            write_words(html, children, names);
-            html.markup(end);
-        }
+        Block::Heading { level, children } => write_heading(html, *level, children, context),
         Block::Code { text, .. } => {
             html.markup("<pre dir='ltr' tabindex='0'><code>").text(text).markup("</code></pre>");
         }
         Block::Quote(inner) => {
             html.markup("<blockquote>");
-            write(html, inner, names);
+            write_blocks(html, inner, context);
             html.markup("</blockquote>");
         }
         Block::List { start, items } => {
@@ -102,19 +105,19 @@ fn write_block(html: &mut Html, block: &Block, names: &Names) {
                         "<li dir='auto' class='task'><input type='checkbox' disabled aria-label='to do'>"
                     }
                 });
-                write(html, &item.blocks, names);
+                write_blocks(html, &item.blocks, context);
                 html.markup("</li>");
             }
             html.markup(if start.is_some() { "</ol>" } else { "</ul>" });
         }
-        Block::Table { align, rows } => write_table(html, align, rows, names),
+        Block::Table { align, rows } => write_table(html, align, rows, context),
         Block::Rule => {
             html.markup("<hr>");
         }
     }
 }
 
-fn write_table(html: &mut Html, align: &[Option<Align>], rows: &[Vec<Vec<Inline>>], names: &Names) {
+fn write_table(html: &mut Html, align: &[Option<Align>], rows: &[Vec<Vec<Inline>>], context: &Context<'_>) {
     html.markup("<div class='table' tabindex='0'><table>");
     for (number, row) in rows.iter().enumerate() {
         html.markup("<tr>");
@@ -125,7 +128,7 @@ fn write_table(html: &mut Html, align: &[Option<Align>], rows: &[Vec<Vec<Inline>
                 Some(Align::End) => " class='end'>",
                 Some(Align::Start) | None => ">",
             });
-            write_words(html, cell, names);
+            write_words(html, cell, context);
             html.markup(if number == 0 { "</th>" } else { "</td>" });
         }
         html.markup("</tr>");
@@ -133,27 +136,31 @@ fn write_table(html: &mut Html, align: &[Option<Align>], rows: &[Vec<Vec<Inline>
     html.markup("</table></div>");
 }
 
-fn write_words(html: &mut Html, children: &[Inline], names: &Names) {
+fn write_words(html: &mut Html, children: &[Inline], context: &Context<'_>) {
+    let names = context.names;
     for child in children {
         match child {
             Inline::Words(words) => {
                 html.text(words);
+            }
+            Inline::Marked(Mark::Spoiler, _) if context.medium == Medium::Feed => {
+                html.markup(SPOILER);
             }
             Inline::Marked(mark, inner) => {
                 let (begin, end) = match mark {
                     Mark::Strong => ("<strong>", "</strong>"),
                     Mark::Emphasis => ("<em>", "</em>"),
                     Mark::Strike => ("<del>", "</del>"),
-                    Mark::Spoiler => ("<span class='spoiler' tabindex='0'>", "</span>"),
+                    Mark::Spoiler => ("<span class='spoiler' tabindex='0' data-nosnippet>", "</span>"),
                 };
                 html.markup(begin);
-                write_words(html, inner, names);
+                write_words(html, inner, context);
                 html.markup(end);
             }
             Inline::Code(text) => {
                 html.markup("<code>").text(text).markup("</code>");
             }
-            Inline::Link { href, children: inner } => write_link(html, href, inner, names),
+            Inline::Link { href, children: inner } => write_link(html, href, inner, context),
             Inline::User(id) => {
                 html.markup("<bdi class='name'>@").text(names.of(*id)).markup("</bdi>");
             }
@@ -177,22 +184,17 @@ fn write_words(html: &mut Html, children: &[Inline], names: &Names) {
 }
 
 fn write_emoji(html: &mut Html, name: &str) {
-    match emoji(name) {
+    match emoji_named(name) {
         Some(emoji) => html.text(emoji),
         None => html.markup(":").text(name).markup(":"),
     };
 }
 
-fn emoji(name: &str) -> Option<&'static str> {
-    emojis::get_by_shortcode(&name.to_ascii_lowercase()).map(emojis::Emoji::as_str)
-}
-
-fn write_link(html: &mut Html, href: &str, children: &[Inline], names: &Names) {
+fn write_link(html: &mut Html, href: &str, children: &[Inline], context: &Context<'_>) {
     html.markup("<a href='").text(href).markup("' rel='nofollow ugc noopener'>");
-    write_words(html, children, names);
+    write_words(html, children, context);
     html.markup("</a>");
-    let mut words = String::new();
-    plain_words(&mut words, children, names);
+    let words = plain(&[Block::Paragraph(children.to_vec())], context.names, usize::MAX);
     // Words that read like another address do not hide where a link leads.
     let host = host_of(href);
     if host_in(&words).is_some_and(|shown| shown.trim_start_matches("www.") != host.trim_start_matches("www.")) {
@@ -221,48 +223,15 @@ fn host_in(words: &str) -> Option<String> {
 
 /// The words of blocks in one line, at most `chars_max` of them.
 pub(super) fn plain(blocks: &[Block], names: &Names, chars_max: usize) -> String {
-    let mut words = String::new();
-    plain_blocks(&mut words, blocks, names);
+    let words = plain_text_of(blocks, |named| match named {
+        Named::User(id) => Some(names.of(id).to_owned()),
+        Named::Room(id) => names.rooms.get(&id).map(|(name, _)| name.clone()),
+    });
     let line: Vec<&str> = words.split_whitespace().collect();
     let line = line.join(" ");
     match line.char_indices().nth(chars_max) {
         Some((end, _)) => format!("{}…", line[..end].trim_end()),
         None => line,
-    }
-}
-
-fn plain_blocks(out: &mut String, blocks: &[Block], names: &Names) {
-    for block in blocks {
-        out.push(' ');
-        match block {
-            Block::Paragraph(children) | Block::Heading { children, .. } => plain_words(out, children, names),
-            Block::Code { text, .. } => out.push_str(text),
-            Block::Quote(inner) => plain_blocks(out, inner, names),
-            Block::List { items, .. } => items.iter().for_each(|item| plain_blocks(out, &item.blocks, names)),
-            Block::Table { rows, .. } => rows.iter().flatten().for_each(|cell| {
-                plain_words(out, cell, names);
-                out.push(' ');
-            }),
-            Block::Rule => {}
-        }
-    }
-}
-
-fn plain_words(out: &mut String, children: &[Inline], names: &Names) {
-    for child in children {
-        match child {
-            Inline::Words(words) | Inline::Code(words) => out.push_str(words),
-            Inline::Marked(Mark::Spoiler, _) => out.push_str("(spoiler)"),
-            Inline::Marked(_, inner) | Inline::Link { children: inner, .. } => plain_words(out, inner, names),
-            Inline::User(id) => out.extend(["@", names.of(*id)]),
-            Inline::Role(_) => out.push_str("@role"),
-            Inline::Room(id) => out.extend(["#", names.rooms.get(id).map_or("room", |(name, _)| name)]),
-            Inline::Everyone(word) => out.push_str(word),
-            Inline::Emoji(name) => match emoji(name) {
-                Some(emoji) => out.push_str(emoji),
-                None => out.extend([":", name.as_str(), ":"]),
-            },
-        }
     }
 }
 

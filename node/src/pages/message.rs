@@ -1,20 +1,18 @@
 //! Messages as they stand on a page, below each other.
 
-use std::sync::Arc;
-
 use hubbub_protocol::{
     ids::{Seq, UserId},
     markdown::{Block, parse},
     message::MessageState,
     time::Timestamp,
 };
-use hubbub_storage::facts::Room;
 
 use super::{
-    address,
     day::Day,
     html::Html,
-    markup::{self, Names},
+    markup::{self, Medium, Names},
+    shorten::shorten,
+    titles::ThreadLink,
 };
 
 /// Messages of one author that are closer than this stand below one name, as in the client.
@@ -24,6 +22,7 @@ const GROUP_MS: u64 = 7 * 60_000;
 #[derive(Debug)]
 pub(super) struct Said {
     pub(super) seq: Seq,
+    /// When it was written: for a message of an archive, its time there.
     pub(super) ts: Timestamp,
     pub(super) edited_at: Option<Timestamp>,
     pub(super) by: UserId,
@@ -34,40 +33,57 @@ pub(super) struct Said {
     is_cut: bool,
     /// Its own page.
     pub(super) path: String,
-    /// The page of the message that it answers.
-    answers: Option<String>,
+    answers: Option<Answered>,
     reactions: Vec<(String, u64)>,
-    /// The thread that grew out of it, with its page and replies.
-    thread: Option<(String, String, u64)>,
+    /// The thread that grew out of it, with its number of replies.
+    thread: Option<(ThreadLink, u64)>,
+}
+
+/// The message that another one answers.
+#[derive(Debug)]
+enum Answered {
+    /// The path of its page.
+    At(String),
+    Gone,
 }
 
 impl Said {
     /// The message as it stands on a page that shows at most `length_max` bytes of each. `log` is the path of what it was
-    /// said in; `thread` what grew out of it, with the number of replies.
-    pub(super) fn new(state: MessageState, length_max: usize, log: &str, thread: Option<(Arc<Room>, u64)>) -> Self {
-        let end = state.text.floor_char_boundary(length_max);
-        let thread = thread.filter(|(_, replies)| *replies > 0);
+    /// said in; `thread` what grew out of it, with the number of replies; `gone` are messages that have no page.
+    pub(super) fn new(
+        state: MessageState,
+        length_max: usize,
+        log: &str,
+        thread: Option<(ThreadLink, u64)>,
+        gone: &[Seq],
+    ) -> Self {
+        let (mut blocks, is_cut) = (parse(&state.text), state.text.len() > length_max);
+        if is_cut {
+            shorten(&mut blocks, length_max);
+        }
+        let answered =
+            |seq| if gone.contains(&seq) { Answered::Gone } else { Answered::At(format!("{log}/{seq}")) };
         let count = |reacted: &hubbub_protocol::message::EmojiReactions| {
             (reacted.emoji.to_string(), reacted.users.len() as u64 + u64::from(reacted.unnamed))
         };
         Self {
             seq: state.seq,
-            ts: state.ts,
+            ts: state.written_at(),
             edited_at: state.edited_at,
             by: state.by,
-            blocks: parse(&state.text[..end]),
-            length: end,
-            is_cut: end < state.text.len(),
+            blocks,
+            length: state.text.len().min(length_max),
+            is_cut,
             path: format!("{log}/{}", state.seq),
-            answers: state.reply_to.map(|seq| format!("{log}/{seq}")),
+            answers: state.reply_to.map(answered),
             reactions: state.reactions.iter().map(count).collect(),
-            thread: thread.map(|(room, replies)| (room.name.clone(), address::of_thread(log, &room), replies)),
+            thread,
         }
     }
 
     /// Whether it goes on below `before`, without a name of its own.
     fn continues(&self, before: &Self) -> bool {
-        let is_near = self.ts.ms_since(before.ts) < GROUP_MS && Day::of(self.ts) == Day::of(before.ts);
+        let is_near = self.ts.0.abs_diff(before.ts.0) < GROUP_MS && Day::of(self.ts) == Day::of(before.ts);
         self.by == before.by && is_near && self.answers.is_none()
     }
 }
@@ -80,6 +96,7 @@ pub(super) fn is_shown(state: &MessageState) -> bool {
 
 /// Writes messages, with a heading for each day where `by_day` says so.
 pub(super) fn write(html: &mut Html, said: &[Said], names: &Names, by_day: bool) {
+    let medium = Medium::Page { first_heading: if by_day { 3 } else { 2 } };
     let mut before: Option<&Said> = None;
     for one in said {
         let is_new_day = before.is_none_or(|before| Day::of(before.ts) != Day::of(one.ts));
@@ -88,12 +105,12 @@ pub(super) fn write(html: &mut Html, said: &[Said], names: &Names, by_day: bool)
             html.markup("<h2><time datetime='").text(&day.to_string()).markup("'>").text(&day.words());
             html.markup("</time></h2>");
         }
-        write_one(html, one, before.is_some_and(|before| one.continues(before)), names);
+        write_one(html, one, before.is_some_and(|before| one.continues(before)), names, medium);
         before = Some(one);
     }
 }
 
-fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names) {
+fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names, medium: Medium) {
     if is_continued {
         html.markup("<article class='on'><a class='at' rel='nofollow' href='");
         write_time(html, said);
@@ -102,13 +119,19 @@ fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names) {
         write_face(html, said.by, names);
         html.markup("<header><b><bdi>").text(names.of(said.by)).markup("</bdi></b> <a rel='nofollow' href='");
         write_time(html, said);
-        if let Some(path) = &said.answers {
-            html.markup(" <small><a rel='nofollow' href='").text(path).markup("'>in reply</a></small>");
+        match &said.answers {
+            Some(Answered::At(path)) => {
+                html.markup(" <small><a rel='nofollow' href='").text(path).markup("'>in reply</a></small>");
+            }
+            Some(Answered::Gone) => {
+                html.markup(" <small>in reply to a deleted message</small>");
+            }
+            None => {}
         }
         html.markup("</header>");
     }
     html.markup("<div class='text'>");
-    markup::write(html, &said.blocks, names);
+    markup::write(html, &said.blocks, names, medium);
     html.markup("</div>");
     if said.is_cut || said.edited_at.is_some() || !said.reactions.is_empty() || said.thread.is_some() {
         html.markup("<p class='marks'>");
@@ -144,7 +167,7 @@ fn write_marks(html: &mut Html, said: &Said) {
     for (emoji, count) in &said.reactions {
         html.markup("<span>").text(emoji).markup(" ").number(*count).markup("</span>");
     }
-    if let Some((title, path, replies)) = &said.thread {
+    if let Some((ThreadLink { title, path }, replies)) = &said.thread {
         html.markup("<span><a href='").text(path).markup("'><bdi>").text(title).markup("</bdi></a>, ");
         write_replies(html, *replies);
         html.markup("</span>");

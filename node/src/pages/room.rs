@@ -1,31 +1,31 @@
 //! The pages of one room: what was said last, its days, its threads and single messages.
 
 use hubbub_protocol::{
-    error::Refusal,
+    error::{ErrorCode, Refusal},
     ids::{RoomId, Seq},
     message::MessageState,
-    room::THREAD_NAME,
 };
-use hubbub_storage::Window;
 
 use super::{
     address,
+    calendar::Calendar,
     day::Day,
     document::{HTML, Head, document},
     html::Html,
     markup::{Names, plain},
     message::{self, Said, write_replies},
-    source::{LONG_BYTES, MESSAGES_MAX, Place, Source, Written, fitting, read},
+    paging::{Following, MESSAGES_MAX, Span},
+    source::{LONG_BYTES, Place, Source, Written, read},
+    titles::ThreadLink,
 };
 
 /// Threads that are listed on a room's first page.
 const THREADS_MAX: usize = 8;
 /// Messages that follow one on its own page.
-const FOLLOWING_MAX: usize = 12;
+const FOLLOWING_MAX: usize = 11;
 /// Bytes of text from which on a page is worth finding.
 const WORTH_BYTES: usize = 200;
 const ABOUT_CHARS_MAX: usize = 160;
-const TITLE_CHARS_MAX: usize = 70;
 
 /// A day to go to, and what is said of it.
 type Step = (&'static str, Day);
@@ -33,15 +33,10 @@ type Step = (&'static str, Day);
 impl Source<'_> {
     /// What was said last, and the newest threads.
     pub(super) async fn newest(&mut self, place: &Place) -> Result<Written, Refusal> {
-        let log = place.room.id;
-        let seen = self.head(log).await?;
-        let mut page = read(self.app.store().messages(log, Window::Newest, MESSAGES_MAX).await)?;
-        let fits = fitting(page.messages.iter().rev());
-        let states = page.messages.split_off(page.messages.len() - fits);
-        let earliest = states.first().map(|state| Day::of(state.ts));
-        self.shows(log, seen, states.first().map_or(Seq(0), |state| state.seq), None);
+        let (states, has_more) = self.newest_shown(place.room.id).await?;
+        let earliest = states.first().map(|state| Day::of(state.written_at()));
         let said = self.said(states, LONG_BYTES, &place.path).await?;
-        let names = self.names(&said).await?;
+        let names = self.names(place, &said).await?;
 
         let mut html = Html::default();
         html.markup("<h1 dir='auto'>#").text(&place.room.name).markup("</h1>");
@@ -51,7 +46,11 @@ impl Source<'_> {
         self.write_threads(&mut html, place).await?;
         message::write(&mut html, &said, &names, true);
         if said.is_empty() {
-            html.markup("<p>Nothing has been said here yet.</p>");
+            html.markup(if has_more {
+                "<p>Nothing is left of what was said last.</p>"
+            } else {
+                "<p>Nothing has been said here yet.</p>"
+            });
         }
         if let Some(day) = earliest {
             write_steps(&mut html, &place.path, &[("All of ", day)]);
@@ -62,16 +61,30 @@ impl Source<'_> {
         Ok(self.page(place, &place.path, Head { title, about, is_listed, ..Head::default() }, &html))
     }
 
-    async fn write_threads(&mut self, html: &mut Html, place: &Place) -> Result<(), Refusal> {
-        let threads = read(self.app.store().threads_of(place.room.id, None, THREADS_MAX).await)?;
-        let ids: Vec<RoomId> = threads.iter().map(|thread| thread.id).collect();
+    /// Those of a room's newest `limit` threads that have replies, and how many.
+    pub(super) async fn answered_threads(
+        &mut self,
+        place: &Place,
+        limit: usize,
+    ) -> Result<Vec<(ThreadLink, u64)>, Refusal> {
+        let newest = read(self.app.store().threads_of(place.room.id, None, limit).await)?;
+        let ids: Vec<RoomId> = newest.iter().map(|thread| thread.id).collect();
+        let (mut threads, mut counts) = (Vec::new(), Vec::new());
         let replies = self.replies(&ids).await?;
-        let mut list = Html::default();
-        for (thread, replies) in ids.into_iter().zip(replies).filter(|(_, replies)| *replies > 0) {
+        for (id, replies) in ids.into_iter().zip(replies).filter(|(_, replies)| *replies > 0) {
             // As all nodes know it, so that the page is made anew when it gets another name.
-            let Some(thread) = self.thread_of(place, thread).await? else { continue };
-            list.markup("<li><a href='").text(&address::of_thread(&place.path, &thread)).markup("'><bdi>");
-            list.text(&thread.name).markup("</bdi></a> <small>");
+            if let Some(thread) = self.thread_of(place, id).await? {
+                threads.push(thread);
+                counts.push(replies);
+            }
+        }
+        Ok(self.thread_links(place, &threads).await?.into_iter().zip(counts).collect())
+    }
+
+    async fn write_threads(&mut self, html: &mut Html, place: &Place) -> Result<(), Refusal> {
+        let mut list = Html::default();
+        for (ThreadLink { title, path }, replies) in self.answered_threads(place, THREADS_MAX).await? {
+            list.markup("<li><a href='").text(&path).markup("'><bdi>").text(&title).markup("</bdi></a> <small>");
             write_replies(&mut list, replies);
             list.markup("</small></li>");
         }
@@ -85,21 +98,24 @@ impl Source<'_> {
     pub(super) async fn day(&mut self, place: &Place, day: Day, after: Seq) -> Result<Option<Written>, Refusal> {
         let log = place.room.id;
         let seen = self.head(log).await?;
-        let begin = self.last_before(log, day.begin()).await?;
-        let from = begin.max(after);
-        // One more than there is space for tells what comes next.
-        let mut page = read(self.app.store().messages(log, Window::After(from), MESSAGES_MAX + 1).await)?;
-        let of_day = page.messages.iter().take_while(|state| Day::of(state.ts) <= day).count();
-        if of_day == 0 {
-            return Ok(None);
-        }
-        let fits = fitting(page.messages[..of_day].iter());
-        let next = page.messages.get(fits).map(|state| Day::of(state.ts));
-        page.messages.truncate(fits);
-        let last = page.messages.last().map_or(from, |state| state.seq);
-        self.shows(log, seen, from.next(), next.map(|_| last));
-        let said = self.said(page.messages, LONG_BYTES, &place.path).await?;
-        let names = self.names(&said).await?;
+        let calendar = self.calendar(log, seen).await?;
+        let logged = Span {
+            first: self.last_before(log, day).await?.next(),
+            last: self.last_before(log, day.plus(1)).await?,
+        };
+        let mut spans = calendar.spans_of(day, logged);
+        let is_first_part = spans.first().is_none_or(|span| after < span.first);
+        spans.retain(|span| span.last > after);
+        spans.iter_mut().for_each(|span| span.first = span.first.max(after.next()));
+        let Following { states, more, has_any } = self.following(log, &spans, Some(day), MESSAGES_MAX).await?;
+        let Some((first, last)) = spans.first().zip(spans.last()).filter(|_| has_any || more.is_some()) else {
+            let unknown = Refusal::new(ErrorCode::Busy, "the days of this room are still being read");
+            return if calendar.is_complete(seen) { Ok(None) } else { Err(unknown) };
+        };
+        let next = if more.is_some() { None } else { self.day_after(log, &calendar, day, logged.last).await? };
+        self.shows(log, seen, first.first, more.or(next.map(|_| last.last)));
+        let said = self.said(states, LONG_BYTES, &place.path).await?;
+        let names = self.names(place, &said).await?;
 
         let mut html = Html::default();
         html.markup("<h1><time datetime='").text(&day.to_string()).markup("'>").text(&day.words());
@@ -110,26 +126,24 @@ impl Source<'_> {
             html.markup("<p>Nothing is left of what was said here.</p>");
         }
         let path = format!("{}/{day}", place.path);
-        if next == Some(day) {
+        if let Some(last) = more {
             write_more(&mut html, &path, last);
         }
-        let mut steps = self.earlier(log, day, begin).await?;
-        steps.extend(next.filter(|next| *next > day).map(|next| ("Next: ", next)));
+        let mut steps = self.earlier(log, &calendar, day).await?;
+        steps.extend(next.map(|next| ("Next: ", next)));
         write_steps(&mut html, &place.path, &steps);
 
         let title = format!("{}, {} · {}", place.room.name, day.words(), place.community.name);
-        let url = if from > begin { format!("{path}?after={from}") } else { path };
+        let url = if is_first_part { path } else { format!("{path}?after={after}") };
         let (about, is_listed) = (about(&said, &names), is_worth_finding(&said));
         Ok(Some(self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html)))
     }
 
     /// The day before that has messages, and those a month and a year before: so the first one is a few steps away.
-    async fn earlier(&self, log: RoomId, day: Day, begin: Seq) -> Result<Vec<Step>, Refusal> {
+    async fn earlier(&self, log: RoomId, calendar: &Calendar, day: Day) -> Result<Vec<Step>, Refusal> {
         let mut steps: Vec<Step> = Vec::new();
-        for (words, days) in [("Before: ", 0), ("A month before: ", 30), ("A year before: ", 365)] {
-            let before = if days == 0 { begin } else { self.last_before(log, day.plus(1 - days).begin()).await? };
-            let page = read(self.app.store().messages(log, Window::Before(before.next()), 1).await)?;
-            let Some(found) = page.messages.first().map(|state| Day::of(state.ts)) else { break };
+        for (words, days) in [("Before: ", 1), ("A month before: ", 30), ("A year before: ", 365)] {
+            let Some(found) = self.day_before(log, calendar, day.plus(1 - days)).await? else { break };
             if steps.iter().all(|(_, known)| *known != found) {
                 steps.push((words, found));
             }
@@ -145,40 +159,37 @@ impl Source<'_> {
         after: Seq,
     ) -> Result<Option<Written>, Refusal> {
         let Some(thread) = self.thread_of(place, thread).await? else { return Ok(None) };
-        let path = address::of_thread(&place.path, &thread);
+        let Some(ThreadLink { title, path }) = self.thread_links(place, std::slice::from_ref(&thread)).await?.pop()
+        else {
+            return Ok(None);
+        };
         let seen = self.head(thread.id).await?;
-        let mut page = read(self.app.store().messages(thread.id, Window::After(after), MESSAGES_MAX + 1).await)?;
-        let fits = fitting(page.messages.iter());
-        let is_more = page.messages.len() > fits;
-        page.messages.truncate(fits);
-        let last = page.messages.last().map_or(after, |state| state.seq);
-        self.shows(thread.id, seen, after.next(), is_more.then_some(last));
+        let Following { states, more, .. } =
+            self.following(thread.id, &[Span::after(after)], None, MESSAGES_MAX).await?;
+        self.shows(thread.id, seen, after.next(), more);
         let mut said = match thread.parent {
             Some(parent) if after == Seq(0) => self.first_of(place, parent.seq).await?,
             _ => Vec::new(),
         };
-        let replies = self.said(page.messages, LONG_BYTES, &path).await?;
+        let replies = self.said(states, LONG_BYTES, &path).await?;
         let is_answered = !replies.is_empty();
         said.extend(replies);
-        let names = self.names(&said).await?;
+        let names = self.names(place, &said).await?;
 
         let mut html = Html::default();
-        let title = title_of(&thread.name, &said, &names);
         html.markup("<h1 dir='auto'>").text(&title).markup("</h1><p>a thread in <a href='").text(&place.path);
         html.markup("'>#").text(&place.room.name).markup("</a></p>");
         message::write(&mut html, &said, &names, true);
-        if !is_answered {
+        if !is_answered && more.is_none() {
             html.markup("<p>There are no replies.</p>");
         }
-        if is_more {
+        if let Some(last) = more {
             write_more(&mut html, &path, last);
         }
         let title = format!("{title} · {}", place.community.name);
         let url = if after > Seq(0) { format!("{path}?after={after}") } else { path };
         let (about, is_listed) = (about(&said, &names), is_answered && is_worth_finding(&said));
-        let mut page = self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html);
-        page.path = address::of_thread(&place.path, &thread);
-        Ok(Some(page))
+        Ok(Some(self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html)))
     }
 
     /// The message of a room that a thread grew out of; none when it is deleted.
@@ -199,28 +210,23 @@ impl Source<'_> {
         seq: Seq,
     ) -> Result<Option<Written>, Refusal> {
         let (log, path) = match thread {
-            Some(thread) => match self.thread_of(place, thread).await? {
-                Some(thread) => (thread.id, address::of_thread(&place.path, &thread)),
-                None => return Ok(None),
-            },
+            Some(id) => {
+                let threads = Vec::from_iter(self.thread_of(place, id).await?);
+                let Some(link) = self.thread_links(place, &threads).await?.pop() else { return Ok(None) };
+                (id, link.path)
+            }
             None => (place.room.id, place.path.clone()),
         };
         let seen = self.head(log).await?;
-        let window = Window::After(Seq(seq.0.saturating_sub(1)));
-        let mut page = read(self.app.store().messages(log, window, FOLLOWING_MAX).await)?;
-        let is_there = page.messages.first().is_some_and(|state| state.seq == seq && message::is_shown(state));
-        if !is_there {
+        let Some(state) = read(self.app.store().message(log, seq).await)?.filter(message::is_shown) else {
             return Ok(None);
-        }
-        let day = Day::of(page.messages[0].ts);
-        let is_end = page.messages.len() < FOLLOWING_MAX;
-        let mut following = page.messages.split_off(1);
-        following.truncate(fitting(following.iter()));
-        let last = following.last().map_or(seq, |state| state.seq);
-        self.shows(log, seen, seq, (!is_end).then_some(last));
-        let mut said = self.said(page.messages, usize::MAX, &path).await?;
-        said.extend(self.said(following, LONG_BYTES, &path).await?);
-        let names = self.names(&said).await?;
+        };
+        let day = Day::of(state.written_at());
+        let Following { states, more, .. } = self.following(log, &[Span::after(seq)], None, FOLLOWING_MAX).await?;
+        self.shows(log, seen, seq, more);
+        let mut said = self.said(vec![state], usize::MAX, &path).await?;
+        said.extend(self.said(states, LONG_BYTES, &path).await?);
+        let names = self.names(place, &said).await?;
 
         let mut html = Html::default();
         let author = said.first().map_or("", |first| names.of(first.by));
@@ -281,13 +287,6 @@ fn about(said: &[Said], names: &Names) -> String {
         words.push_str(&plain(&one.blocks, names, ABOUT_CHARS_MAX));
     }
     words
-}
-
-/// What a thread is called; the beginning of its first message when it has no name.
-fn title_of(name: &str, said: &[Said], names: &Names) -> String {
-    let first = said.first().filter(|_| name == THREAD_NAME);
-    let words = first.map(|first| plain(&first.blocks, names, TITLE_CHARS_MAX)).filter(|words| !words.is_empty());
-    words.unwrap_or_else(|| name.to_owned())
 }
 
 fn write_more(html: &mut Html, path: &str, last: Seq) {

@@ -1,5 +1,8 @@
 //! What the web is shown of rooms, and what it is not.
 
+mod reading;
+mod taken_back;
+
 use std::{io::Read as _, sync::atomic::Ordering, time::Duration};
 
 use axum::{
@@ -89,6 +92,26 @@ impl Sea {
         let path = format!("/v1/rooms/{room}/messages");
         let answer = self.world.request("POST", &path).by(who).json(&json!({"text": text})).await;
         answer.body["seq"].as_u64().unwrap_or_else(|| panic!("{:?}", answer.body))
+    }
+
+    /// Starts a thread with one reply, and gives its id.
+    async fn thread(&self, seq: u64, wanted: &Value) -> String {
+        let path = format!("/v1/rooms/{}/messages/{seq}/thread", self.room);
+        let thread = self.world.request("POST", &path).by(&self.ada).json(wanted).await.text("room").to_owned();
+        self.say(&self.ada, &thread, "a reply").await;
+        thread
+    }
+
+    async fn delete(&self, room: &str, seq: u64) {
+        let path = format!("/v1/rooms/{room}/messages/{seq}");
+        assert!(self.world.request("DELETE", &path).by(&self.ada).send().await.status.is_success());
+    }
+
+    /// The text of a page below the room's.
+    async fn below(&self, part: &str) -> String {
+        let shown = self.page(&format!("{}/{part}", self.path())).await;
+        assert_eq!(shown.status, 200, "{part}");
+        shown.text
     }
 
     async fn member(&self, name: &str) -> Value {

@@ -50,6 +50,8 @@ pub(super) struct Shown {
     pub(super) first: Seq,
     /// The last message; the largest seq there is where a new one would follow.
     pub(super) last: Seq,
+    /// Whether new messages and reactions there are on the page, or only edits and deletions matter.
+    pub(super) shows_news: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -69,6 +71,10 @@ fn touch(event: &StoredEvent) -> Option<Touch> {
         return about(Seq(0), Seq(u64::MAX), Missed::Changes);
     };
     match body {
+        // It may belong to any day.
+        EventBody::MessageCreated(created) if created.imported.is_some() => {
+            about(Seq(0), Seq(u64::MAX), Missed::Changes)
+        }
         EventBody::MessageCreated(_) => about(at, at, Missed::News),
         EventBody::MessageEdited { target, .. } | EventBody::MessageDeleted { target, .. } => {
             about(target, target, Missed::Changes)
@@ -114,7 +120,8 @@ impl Trail {
         }
         let since = self.touches.iter().rev().take_while(|touch| touch.at > seen);
         let here = since.filter(|touch| touch.first <= page.last && touch.last >= page.first);
-        let missed = here.map(|touch| touch.what).max().unwrap_or(Missed::Nothing);
+        let missed = here.map(|touch| touch.what).max();
+        let missed = missed.filter(|missed| page.shows_news || *missed != Missed::News).unwrap_or(Missed::Nothing);
         if missed == Missed::Nothing {
             page.seen.fetch_max(self.upto.0, Ordering::Relaxed);
         }
@@ -178,7 +185,7 @@ mod tests {
     }
 
     fn page(seen: u64, first: u64, last: u64) -> Shown {
-        Shown { log: RoomId::from_raw(1), seen: seen.into(), first: Seq(first), last: Seq(last) }
+        Shown { log: RoomId::from_raw(1), seen: seen.into(), first: Seq(first), last: Seq(last), shows_news: true }
     }
 
     #[test]

@@ -13,7 +13,7 @@ fn names() -> Names {
 
 fn shown(text: &str) -> String {
     let mut html = Html::default();
-    write(&mut html, &parse(text), &names());
+    write(&mut html, &parse(text), &names(), Medium::Page { first_heading: 3 });
     html.into_string()
 }
 
@@ -21,7 +21,7 @@ fn shown(text: &str) -> String {
 fn markdown_is_written_as_html() {
     let cases = [
         ("**a** *b* ~~c~~ `d<e`", "<p><strong>a</strong> <em>b</em> <del>c</del> <code>d&lt;e</code></p>"),
-        ("# One", "<h3 dir='auto'>One</h3>"),
+        ("# One", "<h3 dir='auto' class='size1'>One</h3>"),
         (":wave: :no_such:", "<p>👋 :no_such:</p>"),
         (
             "<@0000000000001> <@0000000000003>",
@@ -91,7 +91,7 @@ const KNOWN_WITH_ATTRIBUTES: [&str; 17] = [
     "a href=' rel='",
     "a class=' href='",
     "span class='",
-    "span class=' tabindex='",
+    "span class=' tabindex=' data-nosnippet",
     "bdi class='",
     "ol start='",
     "li dir='",
@@ -104,7 +104,7 @@ const KNOWN_WITH_ATTRIBUTES: [&str; 17] = [
     "td dir='",
     "th dir=' class='",
     "td dir=' class='",
-    "h3 dir='",
+    "h3 dir=' class='",
 ];
 
 /// Texts that try to be markup.
@@ -160,7 +160,7 @@ proptest! {
     fn nobodys_words_become_markup(text in hostile()) {
         for tag in tags(&shown(&text)) {
             let is_known = KNOWN.split(' ').any(|known| known == tag) || KNOWN_WITH_ATTRIBUTES.contains(&&*tag)
-                || ["h4 dir='", "h5 dir='", "h6 dir='"].contains(&&*tag);
+                || ["h4 dir=' class='", "h5 dir=' class='", "h6 dir=' class='"].contains(&&*tag);
             prop_assert!(is_known, "<{}> in {:?}", tag, text);
         }
     }
