@@ -1,8 +1,8 @@
 //! Which members should be Raft voters, and which standbys (learners): pure functions of the members and their health.
 //!
-//! One voter up to two members, since two are worse than one: both must live. Three up to six. Five from seven
-//! members, or from five in three zones. Seven only when the operator says so. Up to two of the others are standbys: they
-//! follow the log without a vote, so that one of them can replace a lost voter at once.
+//! One voter up to two members, since two are worse than one: both must live. Three from three members and five from
+//! five, so that these survive the loss of one and of two. Seven only when configured. Up to two of the others are
+//! standbys: they follow the log without a vote, so that one of them can replace a lost voter at once.
 //!
 //! # Invariants
 //!
@@ -79,21 +79,24 @@ pub enum Change {
     },
 }
 
+/// How many of `healthy` members that may vote are given a vote, with the default limit of five.
+#[must_use]
+pub const fn voters_for(healthy: usize) -> usize {
+    match healthy {
+        0..=2 => 1,
+        3 | 4 => 3,
+        _ => 5,
+    }
+}
+
 /// How many should vote among `candidates`, of which at most `max` may.
 #[must_use]
 pub fn wanted_count(candidates: &[Candidate], max: usize) -> usize {
-    let usable: Vec<_> = candidates.iter().filter(|candidate| candidate.stable).collect();
-    let zones = usable.iter().map(|candidate| &candidate.zone).collect::<BTreeSet<_>>().len();
-    let wanted = match usable.len() {
-        0..=2 => 1,
-        3 | 4 => 3,
-        5 | 6 if zones < 3 => 3,
-        _ => 5,
-    };
+    let healthy = candidates.iter().filter(|candidate| candidate.stable).count();
     let max = max.clamp(1, VOTERS_MAX);
-    match usable.len() {
+    match healthy {
         7.. if max == VOTERS_MAX => VOTERS_MAX,
-        _ => wanted.min(max - 1 + max % 2),
+        _ => voters_for(healthy).min(max - 1 + max % 2),
     }
 }
 

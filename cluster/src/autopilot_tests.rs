@@ -24,9 +24,9 @@ fn group(size: u64, zones: u64) -> Vec<Candidate> {
 }
 
 #[test]
-fn the_number_of_voters_follows_the_number_of_members_and_zones() {
+fn the_number_of_voters_follows_the_number_of_members() {
     let counts = [1, 2, 3, 4, 5, 6, 7, 9].map(|size| wanted_count(&group(size, 1), 5));
-    assert_eq!(counts, [1, 1, 3, 3, 3, 3, 5, 5]);
+    assert_eq!(counts, [1, 1, 3, 3, 5, 5, 5, 5]);
     assert_eq!(wanted_count(&group(5, 3), 5), 5);
     assert_eq!(wanted_count(&group(9, 3), 7), 7);
     assert_eq!(wanted_count(&group(9, 3), 4), 3);
@@ -73,25 +73,36 @@ fn voters_stand_in_different_zones() {
 fn two_others_stand_by_once_the_voters_are_chosen_and_take_a_lost_ones_place() {
     let (mut members, voters, mut learners) = (group(6, 1), nodes(&[1, 2, 3]), nodes(&[]));
     for wanted in [4, 5] {
-        let change = next_change(&members, &voters, &learners, 5, true);
+        let change = next_change(&members, &voters, &learners, 3, true);
         assert!(matches!(change, Some(Change::AddLearner { node: NodeId(n), .. }) if n == wanted), "{change:?}");
         assert!(learners.insert(NodeId(wanted)));
     }
-    assert_eq!(next_change(&members, &voters, &learners, 5, true), None, "node 6 only hears of the map");
-    assert_eq!(next_change(&members, &voters, &nodes(&[4]), 5, false), None, "one change, then a rest");
+    assert_eq!(next_change(&members, &voters, &learners, 3, true), None, "node 6 only hears of the map");
+    assert_eq!(next_change(&members, &voters, &nodes(&[4]), 3, false), None, "one change, then a rest");
     // Node 6 may have as good a place; who stands by goes on.
-    assert_eq!(next_change(&members, &voters, &nodes(&[5, 6]), 5, true), None);
+    assert_eq!(next_change(&members, &voters, &nodes(&[5, 6]), 3, true), None);
 
     members[4].stable = false;
-    let change = next_change(&members, &voters, &learners, 5, true);
+    let change = next_change(&members, &voters, &learners, 3, true);
     assert_eq!(change, Some(Change::RemoveLearner { node: NodeId(5) }), "one that is gone does not stand by");
     members[1].stable = false;
-    let change = next_change(&members, &voters, &learners, 5, true);
+    let change = next_change(&members, &voters, &learners, 3, true);
     assert_eq!(
         change,
         Some(Change::SetVoters { voters: nodes(&[1, 3, 4]) }),
         "a voter is replaced first, and at once"
     );
+}
+
+#[test]
+fn five_members_with_three_voters_get_five_and_keep_them_while_two_are_away() {
+    let (mut members, all) = (group(5, 1), nodes(&[1, 2, 3, 4, 5]));
+    let change = next_change(&members, &nodes(&[1, 2, 3]), &nodes(&[4, 5]), 5, true);
+    assert_eq!(change, Some(Change::SetVoters { voters: all.clone() }));
+    for lost in 0..2 {
+        members[lost].stable = false;
+        assert_eq!(next_change(&members, &all, &nodes(&[]), 5, true), None);
+    }
 }
 
 #[test]

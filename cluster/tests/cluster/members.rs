@@ -210,7 +210,7 @@ impl World {
         for number in 2..=size {
             world.join(number, Role::Voter).await;
         }
-        world.settled(if size < 3 { 1 } else { 3 }).await;
+        world.settled(hubbub_cluster::autopilot::voters_for(size.into())).await;
         world
     }
 

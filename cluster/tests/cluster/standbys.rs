@@ -1,10 +1,38 @@
-//! Who stands by follows the log, and takes a lost voter's place.
+//! Which members vote, and how a standby replaces a lost voter.
 
-use crate::members::{World, until};
+use hubbub_cluster::{control::Role, runtime::RuntimeTiming};
+
+use crate::members::{RAFT, World, until};
+
+async fn five_members(timing: RuntimeTiming) -> World {
+    let mut world = World::of_one_with(timing, RAFT).await;
+    for number in 2..=5 {
+        world.join(number, Role::Voter).await;
+    }
+    world
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_of_five_stand_by_and_one_of_them_takes_a_dead_voters_place() {
-    let mut world = World::of(5).await;
+async fn five_members_survive_the_loss_of_their_leader_and_another_voter() {
+    let mut world = five_members(RuntimeTiming::for_tests()).await;
+    world.settled(5).await;
+    let leader = world.leader().await;
+    let other = world.ids().into_iter().find(|node| *node != leader).unwrap();
+    world.kill(leader).await;
+    world.kill(other).await;
+    let survivor = world.node(world.ids()[0]);
+    until("the three others own all shards", async || {
+        let map = survivor.map();
+        (map.shards_of(leader) + map.shards_of(other) == 0).then_some(())
+    })
+    .await;
+    world.end().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_others_stand_by_and_one_of_them_takes_a_dead_voters_place() {
+    let mut world = five_members(RuntimeTiming { voters_max: 3, ..RuntimeTiming::for_tests() }).await;
+    world.settled(3).await;
     let leader = world.leader().await;
     let before = until("two stand by", async || {
         let status = world.node(leader).status();
