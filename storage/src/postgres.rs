@@ -31,6 +31,7 @@ mod facts;
 mod failure;
 mod history;
 mod info;
+mod nodes;
 mod open;
 mod pool;
 mod rows;
@@ -40,6 +41,7 @@ mod space;
 pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
+mod upgrade;
 mod url;
 mod watch;
 

@@ -19,6 +19,7 @@ mod fast_append;
 mod history;
 mod info;
 mod open;
+mod stopped;
 #[cfg(test)]
 mod tests;
 

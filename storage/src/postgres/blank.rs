@@ -3,31 +3,35 @@
 use sqlx::{Connection as _, Row};
 
 use super::{
-    PostgresConfig, PostgresStore, PostgresUrl,
-    failure::sentence,
-    open::{MIGRATIONS, migrate},
+    PostgresStore, PostgresUrl,
+    open::{MIGRATIONS, migrate, open_failed, version},
     session::Session,
 };
-use crate::{error::StoreError, log::LogStore as _};
+use crate::error::StoreError;
 
-/// Makes the tables in the database at `url`; `false` when there are later ones already.
+/// Whether a node has ever run over the store: its first start creates keys.
+const IS_USED: &str = "SELECT EXISTS (SELECT 1 FROM secret) OR EXISTS (SELECT 1 FROM user_account)";
+
+/// Makes the tables in the database at `url`. Returns `false`, and changes nothing, if it has later tables already, or
+/// earlier ones that are in use.
 pub(crate) async fn blank(url: &PostgresUrl, schema: usize) -> Result<bool, StoreError> {
-    if schema >= MIGRATIONS.len() {
-        PostgresStore::open(url, PostgresConfig::default()).await?.close().await;
-        return Ok(true);
-    }
-    let failed = |error: sqlx::Error| StoreError::Open(sentence(url, &error));
+    let failed = |error: sqlx::Error| open_failed(url, &error);
+    let steps = MIGRATIONS.get(..schema).unwrap_or(MIGRATIONS);
     let mut session = Session::connect(&url.options, "restoring").await.map_err(failed)?;
     let link = &mut session.connection;
-    let known = sqlx::query("SELECT to_regclass('schema_version') IS NOT NULL");
-    if known.fetch_one(&mut *link).await.map_err(failed)?.get(0) {
-        let version = sqlx::query("SELECT coalesce(max(version), 0) FROM schema_version");
-        let version: i64 = version.fetch_one(&mut *link).await.map_err(failed)?.get(0);
-        if usize::try_from(version).is_ok_and(|version| version > schema) {
-            return Ok(false);
-        }
+    let found = version(link, url, MIGRATIONS.len()).await?;
+    let is_older = (1..steps.len()).contains(&found);
+    if found > steps.len()
+        || (is_older && sqlx::query(IS_USED).fetch_one(&mut *link).await.map_err(failed)?.get::<bool, _>(0))
+    {
+        return Ok(false);
     }
-    migrate(link, url, MIGRATIONS.get(..schema).unwrap_or(MIGRATIONS)).await?;
+    if steps.len() == MIGRATIONS.len() {
+        // This also checks that the server is fit.
+        PostgresStore::upgrade(url).await?;
+    } else {
+        Box::pin(migrate(link, url, steps)).await?;
+    }
     // Only closed; an error changes nothing.
     let _ = session.connection.close().await;
     Ok(true)

@@ -17,6 +17,8 @@ const KEEPALIVE: [&str; 3] = ["30", "10", "3"];
 const STATEMENTS_MAX: usize = 200;
 /// Longest that making a connection may take: who asks is answered within five seconds, whatever the server does.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
+/// First key of the shared advisory lock by which a session shows which schema it uses: "hubb" in ASCII.
+pub(super) const STORE_LOCK: i32 = 0x6875_6262;
 
 /// A connection, and the name the server knows it by.
 #[derive(Debug)]
@@ -35,7 +37,8 @@ const SET_UP: &str = "SELECT set_config('application_name', $1, false), \
      THEN 'on' ELSE current_setting('synchronous_commit') END, false), \
      set_config('statement_timeout', $2, false), set_config('lock_timeout', $3, false), \
      set_config('idle_in_transaction_session_timeout', $4, false), set_config('tcp_keepalives_idle', $5, false), \
-     set_config('tcp_keepalives_interval', $6, false), set_config('tcp_keepalives_count', $7, false)";
+     set_config('tcp_keepalives_interval', $6, false), set_config('tcp_keepalives_count', $7, false), \
+     pg_try_advisory_lock_shared($8, hashtext(current_schema()))";
 
 /// Terminates sessions of lost connections that only wait for a lock or for us, and lists the others. A session that is
 /// terminated while it commits stops waiting for the synchronous standby, and its writes become visible before the
@@ -59,7 +62,7 @@ impl Session {
                 .bind(LOCK_TIMEOUT)
                 .bind(IDLE_IN_TRANSACTION_TIMEOUT);
             let set_up = KEEPALIVE.into_iter().fold(set_up, sqlx::query::Query::bind);
-            set_up.execute(&mut connection).await?;
+            set_up.bind(STORE_LOCK).execute(&mut connection).await?;
             Ok::<_, sqlx::Error>(connection)
         };
         let connection = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await.map_err(|_| no_answer())??;

@@ -6,6 +6,7 @@ mod plans;
 mod rush;
 mod standby;
 mod tls;
+mod upgrade;
 mod way;
 
 use std::sync::Arc;
