@@ -46,7 +46,7 @@ use crate::{
     membership::Membership,
     node::Node,
     startup::Startup,
-    store::EMBEDDED,
+    store::{EMBEDDED, location, upgrade::Schemas, upgraded_copy},
     textfile,
 };
 
@@ -86,7 +86,7 @@ pub enum Command {
     /// Make this node, which is stopped, a member of a cluster.
     #[command(after_help = examples::JOIN)]
     Join(join::Join),
-    /// Show how the cluster is, as a running member knows it.
+    /// Show the state of a running node, and of its cluster.
     #[command(after_help = examples::STATUS)]
     Status(cluster::Status),
     /// Watch the cluster at work: nodes, shards, rates, queues, and the rooms that cost most.
@@ -120,7 +120,7 @@ pub enum Command {
     /// Back up a node's whole store, running or stopped, and restore it.
     #[command(subcommand, after_help = backup::EXAMPLES)]
     Backup(backup::BackupCommand),
-    /// Move the data of a stopped node to another store.
+    /// Move the data of a stopped node to another store, or upgrade the store's format.
     #[command(subcommand, after_help = examples::STORE)]
     Store(store::StoreCommand),
     /// Write a community out as an archive, of a running or a stopped node.
@@ -201,13 +201,8 @@ impl Cli {
             Command::Token(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Import(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Backup(command) => Box::pin(command.run(&self.data_dir, &loaded().finish()?)).await,
-            Command::Store(command) => command.run(&self.data_dir).await,
-            Command::Export(command) => {
-                let (config, export::ExportCommand::Jsonl(options)) = (loaded().finish()?, &command);
-                let here = options.reach.url.is_none();
-                let folder = if here { temporary_folder(&self.data_dir, &config)? } else { None };
-                command.run(folder.as_ref().map_or(&self.data_dir, TempDir::path), &config).await
-            }
+            Command::Store(command) => command.run(&self.data_dir, loaded).await,
+            Command::Export(command) => command.run(&self.data_dir, &loaded().finish()?).await,
         }
     }
 }
@@ -218,47 +213,59 @@ pub struct NodeLink {
     /// The link.
     pub link: AdminLink,
     local_node: Option<Node>,
+    /// The upgraded copy that the local node runs over, and the lock of the directory that holds it.
+    _copy: Option<(TempDir, DataDir)>,
     /// Temporary data directory of a node whose store is elsewhere.
     _folder: Option<TempDir>,
+}
+
+/// What a command does with the store of a stopped node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Access {
+    /// It only reads, so a copy will do where the store has an older format.
+    Read,
+    /// It changes what is there.
+    Change,
+    /// It may be the first to write, and makes the data directory then.
+    Create,
 }
 
 impl NodeLink {
     /// A link to a remote node.
     #[must_use]
     pub const fn remote(link: AdminLink) -> Self {
-        Self { link, local_node: None, _folder: None }
+        Self { link, local_node: None, _copy: None, _folder: None }
     }
 
     /// Connects to the node that runs over `data_dir`; if none runs, starts its parts in this process.
     ///
     /// # Errors
     /// A sentence with the remedy.
-    pub async fn open(data_dir: &Path, config: &NodeConfig) -> Result<Self, Failure> {
+    pub async fn open(data_dir: &Path, config: &NodeConfig, access: Access) -> Result<Self, Failure> {
         if let Some(link) = AdminLink::to_running(&admin_socket(data_dir)).await? {
             return Ok(Self::remote(link));
         }
-        let data = DataDir::lock(data_dir)?;
+        let folder = if access == Access::Create { None } else { temporary_folder(data_dir, config)? };
+        let data = DataDir::lock(folder.as_ref().map_or(data_dir, TempDir::path))?;
         if Membership::load(&data)?.is_some() {
             let message = "this node is a member of a cluster and does not run: start it, or use another member";
             return Err(Failure::NotRunning(message.to_owned()));
         }
-        let node = Node::start(&Startup::of(data.path(), config), data, Levels::none()).await?;
+        location::check(data.path(), &config.store).await?;
+        let (node, copy) = if access == Access::Read && Schemas::of(data.path(), &config.store).await?.is_older() {
+            output::to_stderr(
+                "(the store has the format of an earlier version: reading a temporary, upgraded copy)",
+            );
+            let copy = Box::pin(upgraded_copy::make(&data, config)).await?;
+            let mut config = config.clone();
+            EMBEDDED.clone_into(&mut config.store.url);
+            config.redis.url.clear();
+            (start_local(DataDir::lock(copy.path())?, &config).await?, Some((copy, data)))
+        } else {
+            (start_local(data, config).await?, None)
+        };
         let link = AdminLink::Local(Box::new(http::over_socket(&node.app)));
-        Ok(Self { link, local_node: Some(node), _folder: None })
-    }
-
-    /// The same for a command that creates nothing: it makes no data directory.
-    ///
-    /// # Errors
-    /// Those of [`temporary_folder`] and [`NodeLink::open`].
-    pub async fn open_existing(data_dir: &Path, config: &NodeConfig) -> Result<Self, Failure> {
-        // To who may not look into it, the directory of another user seems empty.
-        if let Err(refused @ Failure::Refused(_)) = AdminLink::to_running(&admin_socket(data_dir)).await {
-            return Err(refused);
-        }
-        let folder = temporary_folder(data_dir, config)?;
-        let linked = Self::open(folder.as_ref().map_or(data_dir, TempDir::path), config).await?;
-        Ok(Self { _folder: folder, ..linked })
+        Ok(Self { link, local_node: Some(node), _copy: copy, _folder: folder })
     }
 
     /// Stops the local node if there is one, and returns `done`.
@@ -271,6 +278,10 @@ impl NodeLink {
         }
         done
     }
+}
+
+async fn start_local(data: DataDir, config: &NodeConfig) -> Result<Node, Failure> {
+    Box::pin(Node::start(&Startup::of(data.path(), config), data, Levels::none())).await
 }
 
 /// A temporary data directory for a command that creates nothing, where no node has run yet: everything is in a
@@ -291,7 +302,7 @@ fn temporary_folder(data_dir: &Path, config: &NodeConfig) -> Result<Option<TempD
         )));
     }
     let unmade = |error| Failure::Failed(format!("cannot make a temporary directory: {error}"));
-    tempfile::tempdir().map(Some).map_err(unmade)
+    tempfile::tempdir_in(crate::scratch::folder(&[])).map(Some).map_err(unmade)
 }
 
 #[cfg(test)]

@@ -42,7 +42,7 @@ use crate::{
     config::{ClusterSettings, StoreConfig, keys::variable},
     datadir::DataDir,
     failure::Failure,
-    store::EMBEDDED,
+    store::{EMBEDDED, location},
 };
 
 /// The formats between nodes that this program speaks.
@@ -265,9 +265,10 @@ pub fn needs_database(data: &Path, config: &StoreConfig, what: &str) -> Result<(
     if config.url != EMBEDDED {
         return Ok(());
     }
-    let url = "postgres://USER:PASSWORD@HOST:PORT/DATABASE";
+    let moved_to = location::database(data);
+    let url = moved_to.as_deref().unwrap_or("postgres://USER:PASSWORD@HOST:PORT/DATABASE");
     let is_member = directory(data).join(NODE).exists();
-    let remedy = if !is_member && data.join("hubbub.sqlite").exists() {
+    let remedy = if !is_member && moved_to.is_none() && data.join("hubbub.sqlite").exists() {
         let migrate = format!("hubbub --data-dir {} store migrate --from sqlite --to {url}", data.display());
         format!("move the data with `{migrate}`, then set `store.url` to that")
     } else {

@@ -10,7 +10,15 @@ use std::{path::Path, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
 use self::{background::Background, listeners::Listeners, signals::Signals};
-use crate::{config::NodeConfig, datadir::DataDir, edge::shared::Edge, failure::Failure, logs::Levels, node::Node};
+use crate::{
+    config::NodeConfig,
+    datadir::DataDir,
+    edge::shared::Edge,
+    failure::Failure,
+    logs::Levels,
+    node::Node,
+    store::{location, upgrade},
+};
 
 /// How long a stopping node waits for its connections to end.
 const CONNECTIONS_END_WITHIN: Duration = Duration::from_secs(20);
@@ -30,14 +38,19 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     // They answer at once, with what the node waits for, until they are opened below.
     let listeners = Listeners::start(data_dir, config, &stopping)?;
     let startup = listeners.startup();
+    let start = async {
+        upgrade::before_serving(&data, &startup.config.store).await?;
+        Node::start(&startup, data, levels).await
+    };
     let started = tokio::select! {
-        node = Box::pin(Node::start(&startup, data, levels)) => Some(node?),
+        node = Box::pin(start) => Some(node?),
         () = signals.stop() => None,
     };
     let Some(node) = started else {
         tracing::info!("stopped before it served");
         return Ok(());
     };
+    location::record_use(data_dir, &startup.config.store.url);
     let edge = Edge::start(&node.app, &startup.config, &stopping);
     let background = Background::start(&node.app, &edge, &startup);
     node.serve_cluster(&stopping);

@@ -75,7 +75,9 @@ impl Startup {
     /// What it waits for.
     #[must_use]
     pub fn waits_for(&self) -> String {
-        let Some(member) = self.member() else { return "the node is starting: it opens its store".to_owned() };
+        let Some(member) = self.member() else {
+            return "the node is starting: it opens its store, or upgrades it, as its log says".to_owned();
+        };
         match problem(&member.cluster.status()) {
             Some(problem) => format!("the node is starting, and waits for its cluster: {problem}"),
             None => "the node is starting: its cluster takes it in".to_owned(),

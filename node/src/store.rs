@@ -1,7 +1,11 @@
 //! Opens the store that the configuration names, and says what its failures mean for clients.
 
+pub mod location;
+pub mod upgrade;
+pub mod upgraded_copy;
+
 use std::{
-    path::Path,
+    path::{Path, PathBuf},
     str::FromStr,
     sync::Arc,
     time::{Duration, Instant},
@@ -9,12 +13,13 @@ use std::{
 
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use hubbub_storage::{
-    Aftermath, ErrorChain, PostgresConfig, PostgresStore, PostgresUrl, SqliteStore, Store, StoreError,
-    transfer::backup::unfinished,
+    Aftermath, ErrorChain, LogStore as _, PostgresConfig, PostgresStore, PostgresUrl, SqliteStore, Store,
+    StoreError, transfer::backup::unfinished,
 };
 
 use parking_lot::Mutex;
 
+use self::upgrade::Schemas;
 use crate::{config::StoreConfig, datadir::DataDir, failure::Failure};
 
 /// The name of the embedded store.
@@ -43,17 +48,41 @@ pub fn check_restored(file: &Path) -> Result<(), Failure> {
     )))
 }
 
-/// Opens it: the file in `data`, or the database that the URL names.
+/// The file of the embedded store in `data_dir`.
+#[must_use]
+pub fn embedded_file(data_dir: &Path) -> PathBuf {
+    data_dir.join("hubbub.sqlite")
+}
+
+/// The database that `config` names.
 ///
 /// # Errors
-/// A sentence with the remedy.
+/// [`Failure::Usage`] when it names none.
+pub fn database_url(config: &StoreConfig) -> Result<PostgresUrl, Failure> {
+    PostgresUrl::from_str(&config.url).map_err(Failure::Usage)
+}
+
+/// Opens the file in `data`, or the database that the URL names, and creates the store if there is none.
+///
+/// # Errors
+/// A sentence with the remedy. A store of an earlier release is refused, see [`upgrade`]; so is one that the node has
+/// moved away from, see [`location`].
 pub async fn open(data: &DataDir, config: &StoreConfig) -> Result<Arc<dyn Store>, Failure> {
+    location::check(data.path(), config).await?;
     if config.url == EMBEDDED {
-        check_restored(&data.store())?;
-        return Ok(Arc::new(SqliteStore::open(&data.store()).await?));
+        let file = data.store();
+        check_restored(&file)?;
+        Schemas::of(data.path(), config).await?.ensure_not_older(&file.display().to_string())?;
+        return Ok(Arc::new(SqliteStore::open(&file).await?));
     }
-    let url = PostgresUrl::from_str(&config.url).map_err(Failure::Usage)?;
-    Ok(Arc::new(PostgresStore::open(&url, connections(config)).await?))
+    let url = database_url(config)?;
+    let store = PostgresStore::open_without_upgrade(&url, connections(config)).await?;
+    let info = store.info().await?;
+    if let Err(older) = (Schemas { from: info.schema, to: info.schema_known }).ensure_not_older(&url.to_string()) {
+        store.close().await;
+        return Err(older);
+    }
+    Ok(Arc::new(store))
 }
 
 /// The store as an operator may see it: without a password.

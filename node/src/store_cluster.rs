@@ -3,27 +3,110 @@
 //! The cluster's number is kept in the store itself. `init` writes it once; `join` only joins that cluster, and every
 //! `serve` checks it first. Two clusters over one database would take rooms from each other for ever, and a member
 //! over an empty database would serve rooms that nobody else has.
+//!
 //! # Invariants
 //!
 //! * The number is written once: of two clusters that are founded over one store at once, one is refused.
 //! * A store changes its cluster only by [`claim`] with the old cluster's id, which an operator types who knows that
 //!   it is gone.
+//! * No cluster is founded over a store while a node is connected to it.
 //!
 //! # Failure
 //!
 //! One sentence, with the remedy; the store is as it was.
 
+use std::time::Duration;
+
 use hubbub_cluster::{identity::ClusterId, join::cluster_id};
 use hubbub_protocol::ids::NodeId;
-use hubbub_storage::Store;
+use hubbub_storage::{LogStore as _, PostgresConfig, PostgresStore, Store};
 use sha2::{Digest as _, Sha256};
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
 
-use crate::{failure::Failure, membership::Membership, store};
+use crate::{config::StoreConfig, failure::Failure, membership::Membership, state::App, store};
 
 /// Under which name the number is kept.
 pub const NAME: &str = "cluster";
 /// Begins what a cluster's number is the hash of.
 const CONTEXT: &[u8] = b"hubbub cluster 1";
+/// How long the server may go on listing the sessions of a node that has just stopped.
+const DISCONNECTED_WITHIN: Duration = Duration::from_secs(2);
+const POLL_EVERY: Duration = Duration::from_millis(100);
+/// How soon an idle node is connected again after a restart of its database.
+const RECONNECT_EVERY: Duration = Duration::from_secs(2);
+
+/// Opens the configured database for this module's functions, which work on any schema and so upgrade none.
+///
+/// # Errors
+/// A sentence with the remedy.
+pub async fn open_database(config: &StoreConfig) -> Result<PostgresStore, Failure> {
+    let connections = PostgresConfig { lanes: 1, readers: 1, writers: 1 };
+    Ok(PostgresStore::open_without_upgrade(&store::database_url(config)?, connections).await?)
+}
+
+/// [`check`], over a connection of its own.
+///
+/// # Errors
+/// As [`open_database`] and [`check`].
+pub async fn check_database(config: &StoreConfig, membership: Option<&Membership>) -> Result<(), Failure> {
+    let store = open_database(config).await?;
+    let checked = check(&store, &config.url, membership).await;
+    store.close().await;
+    checked
+}
+
+/// Refuses to found a cluster over a database that a node uses: that node could not start again, being no member.
+/// A database of another cluster than `instead_of` is left to [`claim`], whose refusal says more.
+///
+/// # Errors
+/// [`Failure::Conflict`], or the database cannot be read.
+pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>) -> Result<(), Failure> {
+    let url = store::database_url(config)?;
+    let mut nodes = PostgresStore::connected_nodes(&url).await?;
+    if nodes.is_empty() {
+        return Ok(());
+    }
+    let store = open_database(config).await?;
+    let cluster = of(&store).await;
+    store.close().await;
+    if cluster?.is_some_and(|cluster| Some(&cluster_id(cluster)) != instead_of) {
+        return Ok(());
+    }
+    let deadline = Instant::now() + DISCONNECTED_WITHIN;
+    while !nodes.is_empty() {
+        if Instant::now() >= deadline {
+            let remedy = match instead_of {
+                Some(cluster) => format!("stop every node of {cluster} first"),
+                None => {
+                    "stop it first, then run `hubbub init` as its user, with its --data-dir and --config".to_owned()
+                }
+            };
+            return Err(Failure::Conflict(format!(
+                "{url} is in use by a running node (connected from {}): {remedy}",
+                nodes.join(", ")
+            )));
+        }
+        tokio::time::sleep(POLL_EVERY).await;
+        nodes = PostgresStore::connected_nodes(&url).await?;
+    }
+    Ok(())
+}
+
+/// Keeps a single node connected to its database while it is idle, so that [`ensure_unused`] finds it.
+pub async fn stay_connected(app: App, stopping: CancellationToken) {
+    if app.member.get().is_some() || app.settings.store == store::EMBEDDED {
+        return;
+    }
+    let read_now_and_then = async {
+        loop {
+            tokio::time::sleep(RECONNECT_EVERY).await;
+            // Requests and `/readyz` report a store that is away.
+            let _ = of(app.store()).await;
+        }
+    };
+    stopping.run_until_cancelled(read_now_and_then).await;
+}
 
 /// The number of the cluster that is founded in the data directory `data_dir`. The same each time, so that an `init`
 /// that was cut off can be repeated there.

@@ -37,7 +37,7 @@ pub struct Chat {
     /// Which node, as whom.
     #[command(flatten)]
     pub reach: NodeTarget,
-    /// Print JSON, a value a line.
+    /// Print JSON: `messages` and `live` print one value on each line, the others one indented value.
     #[arg(long, global = true)]
     pub json: bool,
     /// What to do.
@@ -165,7 +165,12 @@ impl Chat {
             return output::line(&json!(message).to_string());
         }
         let text = if message.deleted { "(deleted)".to_owned() } else { printable(&message.text) };
-        output::line(&format!("{} {} {}: {text}", message.seq, message.ts, names.of(rest, message.by).await));
+        output::line(&format!(
+            "{} {} {}: {text}",
+            message.seq,
+            message.written_at(),
+            names.of(rest, message.by).await
+        ));
     }
 
     /// Follows the room until the input ends, or the reader is gone.
@@ -236,7 +241,10 @@ async fn connect(rest: &Rest, url: &str, token: &str) -> Result<(Client, Updates
 fn describe(event: &Event, by: &str) -> String {
     let (seq, ts) = (event.seq, event.ts);
     match &event.body {
-        EventBody::MessageCreated(created) => format!("{seq} {ts} {by}: {}", printable(&created.text)),
+        EventBody::MessageCreated(created) => {
+            let ts = created.imported.as_ref().and_then(|imported| imported.time()).unwrap_or(ts);
+            format!("{seq} {ts} {by}: {}", printable(&created.text))
+        }
         EventBody::MessageEdited { target, text, .. } => {
             format!("{seq} {ts} {by} edited {target}: {}", printable(text))
         }

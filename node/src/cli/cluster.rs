@@ -2,6 +2,7 @@
 
 mod at;
 mod named;
+mod status;
 
 use std::{path::Path, time::Duration};
 
@@ -10,9 +11,8 @@ use hubbub_protocol::{ids::NodeId, rest::Page};
 use serde::{Serialize, de::DeserializeOwned};
 use tokio::time::Instant;
 
-use super::{admin_link::AdminLink, failure::Failure, output, target::NodeTarget};
+use super::{admin_link::AdminLink, failure::Failure, output};
 use crate::{
-    backup::status::BackupStatus,
     config::units,
     http::{
         admin::{Place, Shard},
@@ -22,6 +22,7 @@ use crate::{
 };
 
 pub use at::At;
+pub use status::Status;
 
 /// What to do when no node runs.
 const START: &str = "start a member with `hubbub serve`";
@@ -29,17 +30,6 @@ const START: &str = "start a member with `hubbub serve`";
 /// For people or for programs.
 #[derive(Debug, Clone, Copy, Args)]
 pub struct Form {
-    /// Print JSON.
-    #[arg(long)]
-    pub json: bool,
-}
-
-/// Options of `status`.
-#[derive(Debug, Args)]
-pub struct Status {
-    /// Which member is asked.
-    #[command(flatten)]
-    pub reach: NodeTarget,
     /// Print JSON.
     #[arg(long)]
     pub json: bool,
@@ -225,46 +215,6 @@ const HEADS: [&str; 8] = ["NODE", "NAME", "STATE", "PART", "SHARDS", "ZONE", "AD
 fn table(view: &ClusterView) -> String {
     let rows: Vec<_> = view.members.iter().map(|member| row(member, view.leader)).collect();
     output::table(&HEADS, &rows)
-}
-
-fn pluralize(number: usize, one: &str, more: &str) -> String {
-    format!("{number} {}", if number == 1 { one } else { more })
-}
-
-impl Status {
-    /// `hubbub status`.
-    ///
-    /// # Errors
-    /// The documented failures.
-    pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
-        let link = self.reach.running(data_dir, START).await?.0;
-        let (view, backups) = tokio::join!(view(&link), link.get::<BackupStatus>("/v1/admin/backups"));
-        if self.json {
-            return output::json(&view?);
-        }
-        // Nodes of earlier releases, and those that do not serve yet, have no backups to report.
-        if let Ok(backups) = backups {
-            output::line(&backups.to_string());
-        }
-        let view = view?;
-        let leader = view.leader.map_or_else(|| "nobody leads".to_owned(), |leader| format!("node {leader} leads"));
-        output::line(&format!(
-            "cluster {}: {}, {}, {leader}; {} shards, {} on their way; format {}",
-            view.cluster,
-            pluralize(view.members.len(), "node", "nodes"),
-            pluralize(view.voters.len(), "votes", "vote"),
-            view.shards,
-            view.moving,
-            view.version
-        ));
-        if view.superseded {
-            output::line("this node was removed, or another process runs under its number: stop one of them");
-        } else if let Some(waits_for) = &view.waits_for {
-            output::line(&format!("nothing is decided at the moment: {waits_for}"));
-        }
-        output::line(&table(&view));
-        Ok(())
-    }
 }
 
 impl At<NodeCommand> {

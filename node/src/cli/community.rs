@@ -5,7 +5,7 @@ use std::path::Path;
 use clap::{Args, Subcommand};
 use hubbub_protocol::{ids::CommunityId, names::folded, rest::Page};
 
-use super::{admin_link::AdminLink, failure::Failure, output, target::NodeTarget, user::find};
+use super::{Access, admin_link::AdminLink, failure::Failure, output, target::NodeTarget, user::find};
 use crate::{
     config::NodeConfig,
     http::admin_communities::{NextOwner, OwnedCommunity},
@@ -61,7 +61,8 @@ impl Community {
     /// # Errors
     /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-        let link = self.reach.link_to_read(data_dir, config).await?;
+        let access = if matches!(self.command, CommunityCommand::List(_)) { Access::Read } else { Access::Change };
+        let link = self.reach.link_for(access, data_dir, config).await?;
         let done = self.command.run(&link.link).await;
         link.close(done).await
     }

@@ -63,8 +63,10 @@ Example:
   hubbub export jsonl --community Lab -o lab.jsonl";
 
 pub(super) const STORE: &str = "\
-Example:
-  hubbub store migrate --from sqlite --to postgres://chat@db.internal/chat";
+Examples:
+  hubbub store migrate --from sqlite --to postgres://chat@db.internal/chat
+  hubbub store upgrade                          after an update of the program, without serving
+  hubbub store reuse                            go back to the store that a move left behind";
 
 pub(super) const CONFIG: &str = "\
 Examples:

@@ -13,7 +13,7 @@ use futures_util::StreamExt;
 use tokio::io::{AsyncWrite, AsyncWriteExt};
 
 use self::outfile::OutFile;
-use super::{failure::Failure, interrupted::interrupted, target::NodeTarget};
+use super::{Access, failure::Failure, interrupted::interrupted, target::NodeTarget};
 use crate::config::NodeConfig;
 
 /// Forms of archives.
@@ -48,7 +48,7 @@ impl ExportCommand {
     /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let Self::Jsonl(options) = self;
-        let link = options.reach.link(data_dir, config).await?;
+        let link = options.reach.link_for(Access::Read, data_dir, config).await?;
         let private = if options.private { "true" } else { "false" };
         let query = [("community", options.community.as_str()), ("private", private)];
         let path = format!("/v1/admin/export?{}", serde_urlencoded::to_string(query).unwrap_or_default());

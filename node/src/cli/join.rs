@@ -14,7 +14,7 @@ use hubbub_cluster::{
     join::{Admission, Applicant, JoinError, JoinRefusal, JoinToken, SealingKey, Welcome, cluster_id, join},
 };
 use hubbub_protocol::ports::Clock as _;
-use hubbub_storage::PostgresUrl;
+use hubbub_storage::{LogStore as _, PostgresUrl};
 use serde_json::json;
 use time::OffsetDateTime;
 
@@ -29,7 +29,8 @@ use crate::{
     config::NodeConfig,
     datadir::DataDir,
     membership::{self, DirectoryId, FirstToken, FoundingFile, Membership, NewMembership, address::host_port},
-    store, store_cluster,
+    store::location,
+    store_cluster,
 };
 
 /// How long the first token is good for: the first nodes are set up on the day the cluster is.
@@ -80,17 +81,22 @@ impl Init {
     pub async fn run(self, paths: NodePaths<'_>, config: &NodeConfig) -> Result<(), Failure> {
         let data_dir = paths.data_dir;
         membership::needs_database(data_dir, &config.store, "found a cluster")?;
-        let data = DataDir::lock(data_dir)?;
-        membership::ensure_not_member(&data)?;
+        // A refused command leaves no new data directory behind.
+        if DataDir::has_data(data_dir) {
+            membership::ensure_not_member(&DataDir::lock(data_dir)?)?;
+        }
+        location::check(data_dir, &config.store).await?;
         // All options are checked before anything is created.
         let others: Vec<String> =
             PostgresUrl::from_str(&config.store.url).iter().filter_map(PostgresUrl::address).collect();
         let about = self.appearance.clone().of(&config.cluster, Role::Voter, &others).await?;
-        let store = store::open(&data, &config.store).await?;
+        store_cluster::ensure_unused(&config.store, self.instead_of.as_ref()).await?;
+        let data = DataDir::lock(data_dir)?;
+        let store = store_cluster::open_database(&config.store).await?;
         let (key, place) = membership::begin(&data)?;
         let about = NewMember { key_sha256: key.sha256(), data_dir: place.data_dir, ..about };
         let number = store_cluster::number(place.data_dir);
-        let taken = store_cluster::claim(&*store, &config.store.url, number, self.instead_of.as_ref()).await;
+        let taken = store_cluster::claim(&store, &config.store.url, number, self.instead_of.as_ref()).await;
         store.close().await;
         taken?;
         let failed = |error: &dyn std::fmt::Display| Failure::Failed(error.to_string());
@@ -287,8 +293,9 @@ impl Join {
 
 /// The cluster whose database this node has.
 async fn cluster_of_database(data: &DataDir, config: &NodeConfig) -> Result<ClusterId, Failure> {
-    let store = store::open(data, &config.store).await?;
-    let cluster = store_cluster::to_join(&*store, &config.store.url).await;
+    location::check(data.path(), &config.store).await?;
+    let store = store_cluster::open_database(&config.store).await?;
+    let cluster = store_cluster::to_join(&store, &config.store.url).await;
     store.close().await;
     cluster
 }

@@ -20,7 +20,7 @@ use std::{
 use clap::Args;
 use serde::Deserialize;
 
-use super::{DATA_DIR, NodeLink, admin_link::AdminLink, failure::Failure, output};
+use super::{Access, DATA_DIR, NodeLink, admin_link::AdminLink, failure::Failure, output};
 use crate::{
     config::{NodeConfig, PartialConfig},
     datadir::{DataDir, admin_socket},
@@ -126,25 +126,27 @@ impl NodeTarget {
         Ok(url)
     }
 
-    /// A link to the node's operator interface.
+    /// A link to the node's operator interface, for a command that may be the first to write to its store.
     ///
     /// # Errors
     /// A sentence with the remedy.
     pub async fn link(&self, data_dir: &Path, config: &NodeConfig) -> Result<NodeLink, Failure> {
-        match self.remote_link()? {
-            Some(link) => Ok(link),
-            None => NodeLink::open(data_dir, config).await,
-        }
+        self.link_for(Access::Create, data_dir, config).await
     }
 
-    /// The same for a command that creates nothing, see [`NodeLink::open_existing`].
+    /// The same for a command that needs `access`.
     ///
     /// # Errors
     /// A sentence with the remedy.
-    pub async fn link_to_read(&self, data_dir: &Path, config: &NodeConfig) -> Result<NodeLink, Failure> {
+    pub async fn link_for(
+        &self,
+        access: Access,
+        data_dir: &Path,
+        config: &NodeConfig,
+    ) -> Result<NodeLink, Failure> {
         match self.remote_link()? {
             Some(link) => Ok(link),
-            None => NodeLink::open_existing(data_dir, config).await,
+            None => NodeLink::open(data_dir, config, access).await,
         }
     }
 

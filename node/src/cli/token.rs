@@ -21,7 +21,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{admin_link::AdminLink, failure::Failure, output, target::NodeTarget, user::find};
+use super::{Access, admin_link::AdminLink, failure::Failure, output, target::NodeTarget, user::find};
 use crate::{
     config::{NodeConfig, units},
     http::{
@@ -127,7 +127,8 @@ impl TokenCommand {
             let (link, _) = reach.running(data_dir, "start a member with `hubbub serve`").await?;
             return command.run(&link).await;
         }
-        let link = reach.link_to_read(data_dir, config).await?;
+        let access = if matches!(command, Some(TokensCommand::List(_))) { Access::Read } else { Access::Change };
+        let link = reach.link_for(access, data_dir, config).await?;
         let done = match (command, account) {
             (Some(command), _) => command.run(&link.link).await,
             (None, Some(account)) => account.begin(&link.link).await,

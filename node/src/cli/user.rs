@@ -11,7 +11,7 @@ use clap::{Args, Subcommand};
 use hubbub_protocol::rest::Page;
 
 use self::changes::{AccountName, Reset, WithSuccessor};
-use super::{admin_link::AdminLink, failure::Failure, output, target::NodeTarget, token::AccountToken};
+use super::{Access, admin_link::AdminLink, failure::Failure, output, target::NodeTarget, token::AccountToken};
 use crate::{
     config::NodeConfig,
     http::admin_users::{Account, CreateUser},
@@ -40,11 +40,13 @@ impl User {
     /// # Errors
     /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-        let link = match self.command {
+        let access = match self.command {
             // It is how the first account can be made before the first start.
-            UserCommand::Create(_) => self.reach.link(data_dir, config).await?,
-            _ => self.reach.link_to_read(data_dir, config).await?,
+            UserCommand::Create(_) => Access::Create,
+            UserCommand::List(_) => Access::Read,
+            _ => Access::Change,
         };
+        let link = self.reach.link_for(access, data_dir, config).await?;
         let done = self.command.run(&link.link).await;
         link.close(done).await
     }

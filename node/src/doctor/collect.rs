@@ -13,9 +13,7 @@ use std::{
 
 use hubbub_cluster::{identity::validity, transport::limits::SOCKET_BUFFER_BYTES};
 use hubbub_protocol::{ids::RoomId, ports::Clock, time::Timestamp};
-use hubbub_storage::{
-    ErrorChain, HintCache, LogStore as _, PostgresConfig, PostgresStore, PostgresUrl, SqliteStore, Store,
-};
+use hubbub_storage::{ErrorChain, HintCache, PostgresStore, PostgresUrl, SqliteStore, Store};
 use rustix::process::{Resource, getrlimit};
 use rustls::pki_types::CertificateDer;
 
@@ -33,11 +31,12 @@ use crate::{
     config::NodeConfig,
     datadir::DataDir,
     disk::free_bytes,
+    failure::Failure,
     membership::{self, Membership},
     net::Connections,
     startup::Startup,
     state::AppState,
-    store::{EMBEDDED, check_restored},
+    store::{EMBEDDED, check_restored, location},
     store_cluster,
 };
 
@@ -90,8 +89,16 @@ pub async fn running(app: &AppState) -> Facts {
             None => None,
         }
     };
-    let (store, cache, mut cluster) =
-        tokio::join!(probe_store(app.store(), &*app.clock), probe_cache(&here.redis, &**app.hub.cache()), cluster);
+    // An earlier release may have founded a cluster over the store of this single node, whose next start would fail.
+    let data_fault = conflict(async {
+        if member.is_none() { store_cluster::check(app.store(), &app.settings.store, None).await } else { Ok(()) }
+    });
+    let (store, cache, mut cluster, data_fault) = tokio::join!(
+        probe_store(app.store(), &*app.clock),
+        probe_cache(&here.redis, &**app.hub.cache()),
+        cluster,
+        data_fault
+    );
     if let Some(cluster) = &mut cluster {
         // Asked first and alone, so that nothing else delays the answers.
         let clocks = clocks::of_members(&app.hub, &*app.clock).await;
@@ -103,7 +110,7 @@ pub async fn running(app: &AppState) -> Facts {
         running: true,
         waits_for: None,
         data_dir: here.data_dir.display().to_string(),
-        data_fault: None,
+        data_fault,
         now: app.now(),
         disk: here.disk(),
         files: here.files(),
@@ -148,7 +155,7 @@ pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
     let here = DoctorSettings::of(data_dir, config);
     let store = inspect_store(data_dir, config).await;
     let (member, data_fault) = match membership(data_dir, config) {
-        Ok(member) => (member.is_some(), other_cluster(config, &store, member.as_ref()).await),
+        Ok(member) => (member.is_some(), wrong_store(data_dir, config, &store, member.as_ref()).await),
         Err(fault) => (false, Some(fault)),
     };
     Facts {
@@ -190,21 +197,30 @@ fn membership(data_dir: &Path, config: &NodeConfig) -> Result<Option<Membership>
     Ok(member)
 }
 
-/// Why this node may not serve over its database, if that is another cluster's. One with an older schema is left
-/// alone: opening it would bring it up to date.
-async fn other_cluster(config: &NodeConfig, store: &StoreFacts, member: Option<&Membership>) -> Option<String> {
-    let StoreFacts::Reached(reached) = store else { return None };
-    if config.store.url == EMBEDDED || reached.info.schema != reached.info.schema_known {
-        return None;
+/// Why the node may not serve over its store: it has moved away from it, or that is another cluster's.
+async fn wrong_store(
+    data_dir: &Path,
+    config: &NodeConfig,
+    store: &StoreFacts,
+    member: Option<&Membership>,
+) -> Option<String> {
+    let has_tables = matches!(store, StoreFacts::Reached(reached) if reached.info.schema > 0);
+    conflict(async {
+        location::check(data_dir, &config.store).await?;
+        if config.store.url != EMBEDDED && has_tables {
+            store_cluster::check_database(&config.store, member).await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+/// The conflict that `check` finds. A store that cannot be read is reported by another check.
+async fn conflict(check: impl Future<Output = Result<(), Failure>>) -> Option<String> {
+    match tokio::time::timeout(STORE_WITHIN, Box::pin(check)).await {
+        Ok(Err(Failure::Conflict(sentence))) => Some(sentence),
+        _ => None,
     }
-    let checked = async {
-        let url = PostgresUrl::from_str(&config.store.url).ok()?;
-        let store = PostgresStore::open(&url, PostgresConfig { lanes: 1, readers: 1, writers: 1 }).await.ok()?;
-        let checked = store_cluster::check(&store, &config.store.url, member).await;
-        store.close().await;
-        checked.err().map(|failure| failure.to_string())
-    };
-    tokio::time::timeout(STORE_WITHIN, checked).await.ok().flatten()
 }
 
 fn sockets() -> Option<SocketFacts> {

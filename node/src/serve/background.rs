@@ -6,12 +6,12 @@ use tokio::task::JoinHandle;
 
 use crate::{
     backup::schedule, disk::Disk, edge::shared::Edge, http::limits::shared, node_status, search, startup::Startup,
-    state::App,
+    state::App, store_cluster,
 };
 
 /// The tasks.
 #[derive(Debug)]
-pub(super) struct Background([JoinHandle<()>; 4]);
+pub(super) struct Background([JoinHandle<()>; 5]);
 
 impl Background {
     /// Starts them. They end when `edge` stops.
@@ -23,6 +23,7 @@ impl Background {
             tokio::spawn(shared::share_counts(app.clone(), stopping.clone())),
             tokio::spawn(schedule::make_backups(app.clone(), stopping.clone())),
             tokio::spawn(search::follow(app.search.clone(), startup.data_dir.join("search"), stopping.clone())),
+            tokio::spawn(store_cluster::stay_connected(app.clone(), stopping.clone())),
         ])
     }
 

@@ -1,6 +1,8 @@
 //! The product on PostgreSQL: a node that rides out a restart of its server, the move from the embedded
 //! store, and one clear sentence for what does not fit.
 
+mod moving;
+
 use std::{
     collections::BTreeMap,
     path::Path,

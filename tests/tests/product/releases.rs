@@ -9,6 +9,7 @@ mod interface;
 mod names;
 mod play;
 mod stores;
+mod upgrading;
 
 use std::{
     fs,

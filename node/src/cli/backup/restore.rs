@@ -167,6 +167,7 @@ impl Restore {
             let url = PostgresUrl::from_str(&config.store.url).map_err(Failure::Usage)?;
             fill(&self.file, backup, RestoreTarget::Database(&url), cluster).await?
         };
+        store::location::record_move(data_dir, &config.store.url);
         let settings_file = data_dir.join(SETTINGS);
         let written = disk::replace(&settings_file, settings.as_bytes());
         report(

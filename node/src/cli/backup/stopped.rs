@@ -21,7 +21,7 @@ use crate::{
     config::NodeConfig,
     datadir::DataDir,
     membership::{self, Membership},
-    store::EMBEDDED,
+    store::{EMBEDDED, location},
 };
 
 /// A snapshot of the store.
@@ -56,6 +56,7 @@ impl StoppedStore {
         let (snapshot, place) = if config.store.url == EMBEDDED {
             let file = data_dir.join("hubbub.sqlite");
             if !file.is_file() {
+                location::check(data_dir, &config.store).await?;
                 return Err(Failure::NotFound(format!(
                     "there is no store in {}: name the node's directory with --data-dir",
                     data_dir.display()
@@ -66,9 +67,11 @@ impl StoppedStore {
                 // The file is from before it was one: its backup would have nothing of what came later.
                 membership::needs_database(data_dir, &config.store, "be a member of a cluster")?;
             }
+            location::check(data_dir, &config.store).await?;
             let is_current = is_current(&SqliteStore::inspect(&file).await?, &file.display().to_string())?;
             (Snapshot::of_file(&file).await?, Place { location: Location::Embedded(data), is_current })
         } else {
+            location::check(data_dir, &config.store).await?;
             let url = PostgresUrl::from_str(&config.store.url).map_err(Failure::Usage)?;
             let is_current = is_current(&PostgresStore::inspect(&url).await?, &url.to_string())?;
             (Snapshot::of_database(&url).await?, Place { location: Location::Database(Box::new(url)), is_current })
@@ -103,7 +106,7 @@ impl Place {
                 let data = DataDir::has_data(data_dir).then(|| DataDir::lock(data_dir).ok()).flatten();
                 let member = data.and_then(|data| Membership::load(&data).ok().flatten());
                 let connections = PostgresConfig { lanes: 1, readers: 1, writers: 1 };
-                (Box::new(PostgresStore::open(url, connections).await?), member)
+                (Box::new(PostgresStore::open_without_upgrade(url, connections).await?), member)
             }
         };
         // A node on its own is node 1.

@@ -1,6 +1,6 @@
 //! The cluster: this node's membership, the leader, voters, links, members' stores, versions, shards.
 
-use hubbub_cluster::control::MemberState;
+use hubbub_cluster::{autopilot::voters_for, control::MemberState};
 use hubbub_protocol::ids::NodeId;
 
 use super::{
@@ -152,7 +152,8 @@ fn voters(cluster: &ClusterFacts) -> Finding {
         return Finding::fault(
             "voters",
             format!("{found}: members and places of rooms cannot change; missing: {}", named(missing, name)),
-            "start those nodes, or mend the network to them; docs/operating.md tells of a majority that is lost for good",
+            "start those nodes, or mend the network to them; if they are lost for good, stop all nodes and found a new \
+             cluster over the same database with `hubbub init --instead-of CLUSTER` in an empty --data-dir",
         );
     }
     let may_fail = reachable - majority;
@@ -168,19 +169,19 @@ fn voters(cluster: &ClusterFacts) -> Finding {
         let remedy = "look again in a few seconds: it is over when the new voters have caught up";
         return Finding::warning("voters", format!("{found}; they are being replaced"), remedy);
     }
-    let next: Vec<&MemberFacts> = cluster
-        .members
-        .iter()
-        .filter(|member| member.may_vote && !member.votes && cluster.reaches(member))
-        .collect();
-    if all < 3 && !next.is_empty() {
+    let is_eligible =
+        |member: &&MemberFacts| member.may_vote && member.state == MemberState::Up && cluster.reaches(member);
+    let eligible: Vec<&MemberFacts> = cluster.members.iter().filter(is_eligible).collect();
+    if all < voters_for(eligible.len()) {
+        let next = eligible.iter().copied().filter(|member| !member.votes);
         let found = format!("{found}; next to vote: {}", named(next, name));
-        let remedy = "look again in half a minute: a node is given its vote when it has been well for 10 s";
+        let remedy =
+            "look again in a minute: nodes that have been healthy for 10 s get their votes, one step every 10 s";
         return Finding::warning("voters", found, remedy);
     }
     if all < 3 || all.is_multiple_of(2) {
-        let remedy =
-            "join nodes that may vote (`hubbub token create --role voter`) until there are 3, 5 or 7 voters";
+        let remedy = "have three or five nodes up that may vote (`hubbub token create --role voter`, then `hubbub join`): \
+                      of two nodes only one votes";
         return Finding::warning("voters", found, remedy);
     }
     Finding::ok("voters", found)

@@ -147,7 +147,7 @@ fn schema(info: &StoreInfo) -> Finding {
         _ if schema < schema_known => Finding::warning(
             "schema",
             format!("the store has schema {schema}, and this program's next start brings it to {schema_known}"),
-            "make a backup before: an older version cannot read it afterwards",
+            "make a backup first, with `hubbub backup create`: earlier versions cannot open the store afterwards",
         ),
         _ => Finding::ok("schema", format!("the store has schema {schema}, which this program writes")),
     }

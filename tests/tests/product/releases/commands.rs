@@ -12,9 +12,10 @@ use tempfile::TempDir;
 use super::{lines, names::Names, recorded, releases, write_lines};
 
 /// Codes that were wrong and have been corrected: a part of the line, and what is right.
-const CORRECTED: [(&str, &str); 2] = [
+const CORRECTED: [(&str, &str); 3] = [
     (r#""--password-file","<missing>""#, "a file that is not there is 5, as documented"),
     (r#""import","jsonl","<missing>""#, "the same"),
+    (r#"["status","--data-dir","<data>"]"#, "a node that runs in no cluster is no conflict"),
 ];
 
 fn ended(arguments: &[&str]) -> Output {

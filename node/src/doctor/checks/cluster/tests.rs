@@ -76,6 +76,7 @@ fn it_is_told_how_many_voters_may_fail() {
     });
     let said = only(&lost, "voters", State::Fault);
     assert!(said.contains("1 of 3 voters") && said.contains("2 are needed"), "{said}");
+    assert!(said.contains("--instead-of") && !said.contains("docs/"), "packages have no docs: {said}");
 }
 
 #[test]
@@ -99,6 +100,22 @@ fn too_few_an_even_number_changing_and_unknown_voters_are_warnings() {
     assert!(only(&voters(4), "voters", State::Warning).contains("1 may fail"));
     only(&voters(0), "voters", State::Warning);
     only(&with(|facts| facts.voters_changing = true), "voters", State::Warning);
+}
+
+#[test]
+fn a_vote_is_promised_only_to_nodes_that_will_get_one() {
+    let two = with(|facts| {
+        facts.members.truncate(2);
+        facts.members[1].votes = false;
+    });
+    let said = only(&two, "voters", State::Warning);
+    assert!(said.contains("only one votes") && !said.contains("look again"), "{said}");
+    only(&with(|facts| facts.members[3].may_vote = true), "voters", State::Ok);
+    let five = with(|facts| {
+        facts.members[3].may_vote = true;
+        facts.members.push(MemberFacts { node: NodeId(5), ..facts.members[3].clone() });
+    });
+    assert!(only(&five, "voters", State::Warning).contains("next to vote: node 4"));
 }
 
 #[test]

@@ -1,0 +1,146 @@
+//! A node that changes its store, or becomes a cluster: no step leaves it on the wrong data unnoticed.
+
+use std::{
+    fs,
+    path::Path,
+    process::Command,
+    thread::sleep,
+    time::{Duration, Instant},
+};
+
+use hubbub_tests::{
+    Node, free_port,
+    postgres::{fresh_database, sql},
+    program,
+};
+use serde_json::Value;
+use tempfile::TempDir;
+
+use super::node_on;
+
+const SERVE: [&str; 5] = ["serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"];
+
+/// Runs a command over `data` and the store at `url`; it must end with `code`. Returns all that it printed.
+fn run(code: i32, data: &Path, url: &str, arguments: &[&str]) -> String {
+    // `timeout` ends a node that serves where it should have refused.
+    let mut command = Command::new("timeout");
+    command.arg("60").arg(program()).args(arguments).arg("--data-dir").arg(data).env("HUBBUB__STORE__URL", url);
+    let done = command.output().expect("the program starts");
+    let said = format!("{}{}", String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
+    assert_eq!(done.status.code(), Some(code), "{arguments:?}: {said}");
+    said
+}
+
+/// A data directory with the account `ada`, moved to a database.
+fn moved() -> (TempDir, String) {
+    let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
+    run(0, folder.path(), "sqlite", &["user", "create", "ada"]);
+    run(0, folder.path(), &url, &["store", "migrate", "--from", "sqlite"]);
+    (folder, url)
+}
+
+fn assert_names_without_password(said: &str, url: &str) {
+    let (account, place) = url.split_once('@').expect("a user");
+    let password = account.rsplit(':').next().expect("a password");
+    assert!(said.contains(place) && !said.contains(password), "{said}");
+}
+
+#[test]
+fn a_store_that_was_moved_says_where_it_went() {
+    let (folder, url) = moved();
+    let data = folder.path();
+    let commands: [(i32, &[&str]); 8] = [
+        (6, &["user", "list"]),
+        (6, &SERVE),
+        (6, &["user", "create", "bob"]),
+        (6, &["export", "jsonl", "--community", "Lab"]),
+        (6, &["backup", "create"]),
+        (6, &["store", "upgrade"]),
+        (4, &["init"]),
+        (8, &["doctor"]),
+    ];
+    for (code, command) in commands {
+        assert_names_without_password(&run(code, data, "sqlite", command), &url);
+    }
+    // The file tells by itself, and so does the directory without it.
+    let elsewhere = TempDir::new().expect("a temporary folder");
+    fs::rename(data.join("hubbub.sqlite"), elsewhere.path().join("hubbub.sqlite")).expect("our own folders");
+    for data in [elsewhere.path(), data] {
+        assert_names_without_password(&run(6, data, "sqlite", &SERVE), &url);
+    }
+    assert!(run(0, data, &url, &["user", "list"]).contains("ada"));
+}
+
+#[test]
+fn going_back_to_the_embedded_store_deserts_the_database() {
+    let (folder, url) = moved();
+    let data = folder.path();
+    run(0, data, &url, &["user", "create", "bob"]);
+    run(0, data, "sqlite", &["store", "reuse"]);
+    let listed = run(0, data, "sqlite", &["user", "list"]);
+    assert!(listed.contains("ada") && !listed.contains("bob"), "{listed}");
+    assert_names_without_password(&run(6, data, &url, &SERVE), &url);
+    run(8, data, &url, &["doctor"]);
+
+    // The other way back, which keeps what was written to the database.
+    run(0, data, &url, &["store", "reuse"]);
+    assert_eq!(sql(&url, "SELECT count(*) FROM secret WHERE name = 'restored-at'"), "1", "clients are told");
+    let backups = data.join("way-back");
+    run(0, data, &url, &["backup", "create", &backups.display().to_string()]);
+    let backup = fs::read_dir(backups).expect("a folder").next().expect("a backup").expect("an entry").path();
+    fs::remove_file(data.join("hubbub.sqlite")).expect("our own folder");
+    run(0, data, "sqlite", &["backup", "restore", &backup.display().to_string()]);
+    assert!(run(0, data, "sqlite", &["user", "list"]).contains("bob"));
+    run(6, data, &url, &["user", "list"]);
+}
+
+#[test]
+fn a_node_that_changes_its_store_without_a_move_says_so() {
+    let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
+    run(0, folder.path(), "sqlite", &["user", "create", "ada"]);
+    let mut node = node_on(&url, folder.path());
+    assert!(node.said().iter().any(|line| line.contains("hubbub store migrate")), "{:#?}", node.said());
+    assert_eq!(node.stop(), Some(0));
+    assert_names_without_password(&run(6, folder.path(), "sqlite", &SERVE), &url);
+}
+
+#[test]
+fn init_is_refused_while_a_node_runs_over_the_database() {
+    let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
+    let (service, shell) = (folder.path().join("service"), folder.path().join("shell"));
+    let init = ["init", "--advertise", &format!("127.0.0.1:{}", free_port())];
+    let mut node = node_on(&url, &service);
+    assert!(run(6, &shell, &url, &init).contains("in use by a running node"));
+    assert!(!shell.exists(), "a refused command leaves nothing behind");
+    assert!(run(6, &service, &url, &init).contains("in use by process"));
+    // As after a restart of the server, which an idle node has to notice by itself.
+    let end_sessions = "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity \
+                        WHERE datname = current_database() AND pid <> pg_backend_pid()";
+    sql(&url, end_sessions);
+    let begun = Instant::now();
+    let sessions = "SELECT count(*) FROM pg_stat_activity \
+                    WHERE datname = current_database() AND application_name LIKE 'hubbub readers %'";
+    while sql(&url, sessions) == "0" {
+        assert!(begun.elapsed() < Duration::from_secs(60), "the node does not connect again");
+        sleep(Duration::from_millis(100));
+    }
+    run(6, &shell, &url, &init);
+
+    // What `init` of an earlier release did beside a running node.
+    sql(&url, "INSERT INTO secret VALUES ('cluster', '0123456789abcdef')");
+    assert!(run(8, &service, &url, &["doctor"]).contains("no member of it"));
+    sql(&url, "DELETE FROM secret WHERE name = 'cluster'");
+
+    assert_eq!(node.stop(), Some(0));
+    run(0, &service, &url, &init);
+}
+
+#[test]
+fn status_describes_a_node_that_is_in_no_cluster() {
+    let node = Node::fresh(&[]);
+    let said = run(0, node.folder(), "sqlite", &["status"]);
+    assert!(said.contains("on its own") && said.contains(&node.port().to_string()), "{said}");
+    let status: Value =
+        serde_json::from_str(&run(0, node.folder(), "sqlite", &["status", "--json"])).expect("JSON");
+    assert!(status["cluster"].is_null() && status["store"] == "sqlite", "{status}");
+}
