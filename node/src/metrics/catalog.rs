@@ -168,7 +168,7 @@ catalog! {
     }
     "Redis" {
         REDIS_CONFIGURED: Gauge "hubbub_redis_configured", "1 when hints are shared by Redis (`redis.url`), 0 when there is none";
-        REDIS_LEFT_ALONE: Gauge "hubbub_redis_left_alone", "1 while Redis is left alone because it does not answer; see [Redis](redis.md)";
+        REDIS_LEFT_ALONE: Gauge "hubbub_redis_left_alone", "1 while Redis is left alone because it does not answer; see [Redis](cluster.md#redis)";
         REDIS_HITS: Counter "hubbub_redis_hits_total", "hints that were there: tails of rooms, and what sessions followed";
         REDIS_MISSES: Counter "hubbub_redis_misses_total", "hints that were not there";
         REDIS_UNFIT: Counter "hubbub_redis_unfit_total", "hints of another making or version; somebody else writes our keys when it rises all the time";

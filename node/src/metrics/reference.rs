@@ -10,7 +10,6 @@ const HEAD: &str = "\
 `GET /metrics` on the admin listener, in Prometheus' text form.
 Names are nouns, with the unit at the end; counters begin with the process, and end in `_total`.
 No metric has a label for a room or a user, or for anything else that a client may choose.
-Written by `hubbub metrics reference`; a test compares the two.
 ";
 
 const TAIL: &str = "
@@ -19,7 +18,7 @@ const TAIL: &str = "
 Histograms, `hubbub_ops_total`, `hubbub_op_errors_total` and `hubbub_http_requests_total` are counted while `metrics.enabled` is on, as it is by default.
 A row shows once there is something to count: an op or a route that nobody has asked for has none.
 
-[deploy/prometheus/alerts.yml](../deploy/prometheus/alerts.yml) has alerts to begin with, [deploy/grafana/hubbub.json](../deploy/grafana/hubbub.json) a dashboard.
+[Monitoring](monitoring.md) shows how to scrape them, with alerts and a dashboard.
 
 ## Health
 
