@@ -8,6 +8,8 @@ import { keepLook } from "./keep-look.ts";
 import { followOtherTabs } from "./other-tabs.ts";
 import { showRefusedChanges } from "./refused-changes.ts";
 
+const KEEP_AFTER_MS = 2_000;
+
 followOtherTabs();
 keepLook();
 showRefusedChanges();
@@ -17,6 +19,9 @@ if (session.get() !== "signed-in") void settleSignOut();
 async function keepPage(): Promise<void> {
     if (import.meta.env.PROD) await navigator.serviceWorker?.register("/sw.js");
 }
-keepPage().catch(() => {
-    // Forbidden here: then the page needs its server.
-});
+// Storing all parts takes as much processor time as showing the page, so it waits until that is done.
+setTimeout(() => {
+    keepPage().catch(() => {
+        // Forbidden here: then the page needs its server.
+    });
+}, KEEP_AFTER_MS);

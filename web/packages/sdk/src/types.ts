@@ -88,7 +88,7 @@ export type PasswordReset = server.Account & Partial<Omit<server.PasswordReset, 
 
 // ── The WebSocket ────────────────────────────────────────────────────────────────────────────────
 
-export type Hello = Extract<server.Push, { ev: "hello" }> & { restored_at?: Timestamp };
+export type Hello = Extract<server.Push, { ev: "hello" }>;
 export type Limits = Hello["limits"];
 
 /** The answer to `identify`. */

@@ -9,7 +9,18 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 // @ts-expect-error plain JavaScript, shared with the journeys
 import { PASSWORD, startNode, until } from "../../../e2e/node.mjs";
-import { Client, createCommunity, joinCommunity, listMembers, readDoctor, readNodes } from "../src/index.ts";
+import {
+    Client,
+    createCommunity,
+    joinCommunity,
+    listMembers,
+    newKey,
+    type Page,
+    type RoomEvent,
+    readDoctor,
+    readNodes,
+    type Socket,
+} from "../src/index.ts";
 
 const binary = process.env.HUBBUB_BIN;
 if (!binary) throw new Error("set HUBBUB_BIN to the program of a node, such as ../target/debug/hubbub");
@@ -76,6 +87,67 @@ describe("against a node", () => {
         ada.read(room, ada.timelines.get(room).applied);
         expect(ada.state.rooms.get().get(room)?.mentions).toBe(0);
     });
+
+    test("a mention in a thread is known live, in a new session and after a resume", async () => {
+        const me = ada.state.me.get()?.id ?? "";
+        const { seq } = await bob.request<{ seq: number }>("send", { room, key: newKey(Date.now()), text: "Tides" });
+        const { room: thread } = await bob.thread(room, seq, "High water");
+        const mention = () => bob.request("send", { room: thread, key: newKey(Date.now()), text: `<@${me}> boots` });
+        const entry = (client: Client) => client.state.rooms.get().get(thread);
+        let line: WebSocket | undefined;
+        const makeSocket = (url: string) => {
+            line = new WebSocket(url, "hubbub.v1.json");
+            return line as unknown as Socket;
+        };
+        // No timer rings, so it stays away until it is woken.
+        const away = new Client({ url: node.url, makeSocket, timers: { set: () => 0, clear() {} } });
+        const fresh = new Client({ url: node.url });
+        try {
+            await away.signIn({ name: "ada", password: PASSWORD });
+            await away.ready();
+            line?.close(4900);
+            await until(() => away.state.connection.get().phase === "waiting");
+            await mention();
+            await fresh.signIn({ name: "ada", password: PASSWORD });
+            away.wake();
+            for (const client of [ada, fresh, away]) {
+                await until(() => entry(client)?.mentions === 1);
+                expect(entry(client)).toMatchObject({ kind: "thread", name: "High water", parent: { room, seq } });
+            }
+            await mention();
+            for (const client of [ada, fresh, away]) await until(() => entry(client)?.mentions === 2);
+            ada.read(thread, entry(ada)?.head ?? 0);
+            for (const client of [ada, fresh, away]) await until(() => entry(client)?.mentions === 0);
+        } finally {
+            away.stop();
+            fresh.stop();
+        }
+    }, 60_000);
+
+    test("an edit whose answer is lost with the line is made once", async () => {
+        const { seq } = await ada.request<{ seq: number }>("send", { room, key: newKey(Date.now()), text: "tpyo" });
+        const makeSocket = (url: string) => {
+            const line = new WebSocket(url, "hubbub.v1.json");
+            const send = line.send.bind(line);
+            line.send = (frame) => {
+                send(frame);
+                if (!String(frame).includes('"op":"edit"')) return;
+                line.onmessage = null;
+                void until(() => texts(bob).includes("typo")).then(() => line.close(4900));
+            };
+            return line as unknown as Socket;
+        };
+        const unlucky = new Client({ url: node.url, makeSocket });
+        try {
+            await unlucky.signIn({ name: "ada", password: PASSWORD });
+            await unlucky.ready();
+            await unlucky.edit(room, seq, "typo");
+            const { items } = await ada.api.call<Page<RoomEvent>>("GET", `/v1/rooms/${room}/events?after=${seq}`);
+            expect(items.map(({ type }) => type)).toEqual(["message.edited"]);
+        } finally {
+            unlucky.stop();
+        }
+    }, 60_000);
 
     test("what is written while the node is dead arrives once and in order when it is back", async () => {
         await node.kill();
