@@ -12,6 +12,7 @@ mod counted_cache;
 mod forgetting;
 mod heads;
 mod memberships;
+mod names;
 mod newest;
 mod of_user;
 mod rights;

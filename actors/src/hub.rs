@@ -2,6 +2,7 @@
 
 mod all_nodes;
 mod observing;
+mod old_titles;
 mod parts;
 mod placing;
 
@@ -23,7 +24,7 @@ use self::parts::Parts;
 use crate::{
     communities::Communities,
     directory::Directory,
-    env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut},
+    env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
     meter::Meters,
     peers::{Fact, HubInbox},
     people::{PeopleActor, PeopleState},
@@ -109,7 +110,7 @@ impl Hub {
             tokio::spawn(put_hints(parts.clone())),
             tokio::spawn(parts.member_lists.clone().run()),
         ];
-        let keepers: Vec<_> = keepers.into_iter().chain(more).collect();
+        let keepers: Vec<_> = keepers.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
         let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
         Ok(Self { parts, sessions, communities, keepers: Arc::new(Mutex::new(keepers)) })
     }
@@ -209,6 +210,11 @@ impl Hub {
     /// Tells `hear` of rooms whose settings change from now on, through whichever node. The first call counts.
     pub fn on_room_changed(&self, hear: RoomChanged) {
         self.parts.callbacks.set_room_changed(hear);
+    }
+
+    /// Tells `hear` of accounts that change from now on, through whichever node. The first call counts.
+    pub fn on_user_changed(&self, hear: UserChanged) {
+        self.parts.callbacks.set_user_changed(hear);
     }
 
     /// What is measured of the actors.

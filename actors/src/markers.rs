@@ -5,14 +5,16 @@
 //! between makes a room look unread again, and loses nothing. A person's own send moves the marker
 //! only when it stood at the event before, so that reading is never assumed.
 //!
-//! What one device has read is told to the nodes that have others of the user's, and to the user's home: a node to which
-//! the user comes a moment later asks there ([`crate::peers`]).
+//! A `read` is answered once the user's home and the nodes with the user's other sessions have the marker; a node to which
+//! the user comes a moment later asks the home ([`crate::peers`]).
 //!
 //! [`HubConfig::write_behind_every`]: crate::env::HubConfig::write_behind_every
 
 mod everyone;
+mod loading;
 mod recent;
 mod unread;
+mod withdrawn;
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -25,7 +27,13 @@ use hubbub_protocol::ids::{RoomId, Seq, UserId};
 use hubbub_storage::{BatchLoadError, BatchLoader, Effect, NewestMessage, Store, StoreError};
 use parking_lot::Mutex;
 
-use self::{everyone::EveryoneMentions, recent::Recent, unread::Unread};
+use self::{
+    everyone::EveryoneMentions,
+    loading::{ReaderKey, Stored},
+    recent::Recent,
+    unread::Unread,
+    withdrawn::Withdrawn,
+};
 use crate::room::mentions::MentionChange;
 
 /// Most markers written in one transaction.
@@ -69,23 +77,9 @@ impl Marker {
 #[derive(Debug, Default)]
 struct Reader {
     sessions: usize,
+    /// Whether the store has been read, and no link was broken since.
+    is_current: bool,
     rooms: HashMap<RoomId, Marker>,
-}
-
-/// A user whose markers are to be read, the rooms whose mentions are to be counted, and markers that the store may not have
-/// yet.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
-struct ReaderKey {
-    user: UserId,
-    rooms: Arc<[RoomId]>,
-    moved: Arc<[(RoomId, Seq)]>,
-}
-
-/// What the store keeps of a user.
-#[derive(Debug, Default)]
-struct Stored {
-    read: Vec<(RoomId, Seq)>,
-    mentions: HashMap<RoomId, u64>,
 }
 
 /// Read markers of the users who are here.
@@ -96,6 +90,8 @@ pub struct Markers {
     dirty: Mutex<BTreeMap<(UserId, RoomId), Seq>>,
     recent: Mutex<Recent>,
     everyone: Mutex<EveryoneMentions>,
+    /// Locked after `readers` and before `everyone`.
+    withdrawn: Mutex<Withdrawn>,
 }
 
 impl Markers {
@@ -103,57 +99,80 @@ impl Markers {
     #[must_use]
     pub fn new(store: Arc<dyn Store>) -> Self {
         Self {
-            stored: BatchLoader::new(move |keys| read(store.clone(), keys).boxed()),
+            stored: BatchLoader::new(move |keys| loading::read(store.clone(), keys).boxed()),
             readers: Mutex::default(),
             dirty: Mutex::default(),
             recent: Mutex::default(),
             everyone: Mutex::default(),
+            withdrawn: Mutex::default(),
         }
     }
 
-    /// Holds a user's markers in memory for one more session, if they are there already.
-    pub fn acquire_if_loaded(&self, user: UserId) -> bool {
-        let mut readers = self.readers.lock();
-        let Some(reader) = readers.get_mut(&user) else { return false };
-        reader.sessions += 1;
-        true
+    /// Holds a user's markers in memory for one more session, until [`Markers::release`]. Changes are noted from now on;
+    /// what came before is added by [`Markers::load`].
+    pub fn acquire(&self, user: UserId) {
+        self.readers.lock().entry(user).or_default().sessions += 1;
     }
 
-    /// Holds a user's markers in memory until [`Markers::release`]; reads them when nobody holds them
-    /// yet. `heads` are the rooms the user may see, with their newest seqs.
+    /// Reads the markers and mentions of a user who is held. `heads` are the rooms that the user may see, with newest seqs
+    /// that were read before this call; threads with mentions are found here.
     ///
     /// # Errors
     /// When they cannot be read.
-    pub async fn acquire(&self, user: UserId, heads: &[(RoomId, Seq)]) -> Result<(), BatchLoadError> {
-        if self.acquire_if_loaded(user) {
-            return Ok(());
-        }
-        let rooms = heads.iter().map(|(room, _)| *room).collect();
-        let key = ReaderKey { user, rooms, moved: self.recently_moved(user).into() };
+    pub async fn load(&self, user: UserId, heads: &[(RoomId, Seq)]) -> Result<(), BatchLoadError> {
+        let key = ReaderKey { user, rooms: heads.iter().map(|(room, _)| *room).collect() };
         let stored = self.stored.get(key).await?.unwrap_or_default();
         let mut readers = self.readers.lock();
-        let reader = readers.entry(user).or_default();
-        reader.sessions += 1;
-        for (room, head) in heads {
-            if let Some(count) = stored.mentions.get(room) {
-                let unread = &mut reader.rooms.entry(*room).or_default().unread;
-                unread.get_or_insert_with(|| Box::new(Unread::counted(*count, *head)));
-            }
-        }
-        for (room, seq) in &stored.read {
-            let marker = reader.rooms.entry(*room).or_default();
-            // Its mentions were counted from here on.
-            marker.read = marker.read.max(*seq);
-        }
-        for (room, seq) in self.recent.lock().of(user) {
-            reader.rooms.entry(room).or_default().read(seq);
-        }
+        let Some(reader) = readers.get_mut(&user) else { return Ok(()) };
+        reader.is_current = true;
         let dirty = self.dirty.lock();
-        for ((_, room), seq) in dirty.range((user, RoomId::from_raw(0))..=(user, RoomId::from_raw(u64::MAX))) {
+        let all = (user, RoomId::from_raw(0))..=(user, RoomId::from_raw(u64::MAX));
+        let mut moved: Vec<(RoomId, Seq)> = dirty.range(all).map(|((_, room), seq)| (*room, *seq)).collect();
+        drop(dirty);
+        moved.extend(self.recently_moved(user));
+        for (room, seq) in stored.read.iter().chain(&moved) {
             reader.rooms.entry(*room).or_default().read(*seq);
         }
-        drop(dirty);
+        // Up to the heads the store knows better.
+        for (room, head) in heads {
+            if let Some(unread) = reader.rooms.get_mut(room).and_then(|marker| marker.unread.as_mut()) {
+                unread.forget_up_to(*head);
+            }
+        }
+        let withdrawn = self.withdrawn.lock();
+        for (room, seqs) in &stored.mentions {
+            let marker = reader.rooms.entry(*room).or_default();
+            seqs.iter().filter(|seq| !withdrawn.has(Some(user), *room, **seq)).for_each(|seq| marker.mention(*seq));
+        }
+        drop(withdrawn);
+        drop(readers);
         Ok(())
+    }
+
+    /// Whether a user's markers are in memory and no change can have been missed.
+    pub(crate) fn is_current(&self, user: UserId) -> bool {
+        self.readers.lock().get(&user).is_some_and(|reader| reader.is_current)
+    }
+
+    /// Changes on another node may have been missed.
+    pub(crate) fn distrust(&self) {
+        self.readers.lock().values_mut().for_each(|reader| reader.is_current = false);
+    }
+
+    /// The rooms in which a user who is here has unread mentions, among those that were loaded or [noted](Self::note_room).
+    pub(crate) fn rooms_with_mentions(&self, user: UserId) -> Vec<RoomId> {
+        let rooms: Option<Vec<RoomId>> =
+            self.readers.lock().get(&user).map(|reader| reader.rooms.keys().copied().collect());
+        let rooms = rooms.unwrap_or_default();
+        let markers = self.of_all(user, rooms.iter().copied());
+        rooms.into_iter().zip(markers).filter(|(_, (_, mentions))| *mentions > 0).map(|(room, _)| room).collect()
+    }
+
+    /// Notes a room that a user who is here may never have opened.
+    pub(crate) fn note_room(&self, user: UserId, room: RoomId) {
+        if let Some(reader) = self.readers.lock().get_mut(&user) {
+            reader.rooms.entry(room).or_default();
+        }
     }
 
     /// Releases a user's markers for one session; what is not written yet stays until it is.
@@ -242,19 +261,26 @@ impl Markers {
 
     /// Counts a mention for a user who is here.
     pub fn mentioned(&self, user: UserId, room: RoomId, seq: Seq) {
-        if let Some(reader) = self.readers.lock().get_mut(&user) {
+        if let Some(reader) = self.readers.lock().get_mut(&user)
+            && !self.withdrawn.lock().has(Some(user), room, seq)
+        {
             reader.rooms.entry(room).or_default().mention(seq);
         }
     }
 
     /// Counts a message that mentions everyone.
     pub(crate) fn everyone_mentioned(&self, room: RoomId, seq: Seq, by: UserId) {
-        self.everyone.lock().add(room, seq, by);
+        let withdrawn = self.withdrawn.lock();
+        if !withdrawn.has(None, room, seq) {
+            self.everyone.lock().add(room, seq, by);
+        }
+        drop(withdrawn);
     }
 
     /// Counts what has changed of the mentions of a message.
     pub(crate) fn mentions_changed(&self, mention_change: &MentionChange) {
         let (room, mut readers) = (mention_change.room, self.readers.lock());
+        self.withdrawn.lock().note(mention_change);
         let change = |user: UserId, reader: &mut Reader| {
             let [before, after] = mention_change.of_user(user);
             if let Some(marker) = reader.rooms.get_mut(&room) {
@@ -302,6 +328,7 @@ impl Markers {
             };
             if moved.is_empty() {
                 self.recent.lock().written();
+                self.withdrawn.lock().age();
                 return Ok(());
             }
             if let Err(error) = store.apply(&moved.iter().map(put_marker).collect::<Vec<_>>()).await {
@@ -318,36 +345,6 @@ impl Markers {
 
 const fn put_marker(((user, room), seq): &((UserId, RoomId), Seq)) -> Effect {
     Effect::PutMarker { user: *user, room: *room, seq: *seq }
-}
-
-/// Reads what the store keeps of users.
-async fn read(store: Arc<dyn Store>, keys: Vec<ReaderKey>) -> Result<Vec<(ReaderKey, Arc<Stored>)>, StoreError> {
-    let users: Vec<UserId> = keys.iter().map(|key| key.user).collect();
-    let pairs = keys.iter().flat_map(|key| key.rooms.iter().map(|room| (key.user, *room)));
-    let pairs: Vec<(UserId, RoomId)> = pairs.collect();
-    let (markers, mut mentions) = (store.markers_of(&users).await?, store.mentions_of(&pairs).await?);
-    // Mentions are counted from the stored marker on: where it is behind, it is stored first.
-    let moved = keys.iter().flat_map(|key| key.moved.iter().map(|(room, seq)| ((key.user, *room), *seq)));
-    let is_behind = |(of, seq): &((UserId, RoomId), Seq)| {
-        mentions.contains_key(of) && markers.get(of).is_none_or(|stored| stored < seq)
-    };
-    let behind: Vec<((UserId, RoomId), Seq)> = moved.filter(is_behind).collect();
-    if !behind.is_empty() && store.apply(&behind.iter().map(put_marker).collect::<Vec<_>>()).await.is_ok() {
-        let pairs: Vec<(UserId, RoomId)> = behind.iter().map(|(of, _)| *of).collect();
-        mentions.retain(|of, _| !pairs.contains(of));
-        mentions.extend(store.mentions_of(&pairs).await?);
-    }
-    let mut stored: HashMap<UserId, Stored> = HashMap::new();
-    for ((user, room), seq) in markers {
-        stored.entry(user).or_default().read.push((room, seq));
-    }
-    for ((user, room), count) in mentions {
-        stored.entry(user).or_default().mentions.insert(room, count);
-    }
-    let stored: HashMap<UserId, Arc<Stored>> =
-        stored.into_iter().map(|(user, stored)| (user, Arc::new(stored))).collect();
-    let of = |key: ReaderKey| stored.get(&key.user).map(|stored| (key, stored.clone()));
-    Ok(keys.into_iter().filter_map(of).collect())
 }
 
 /// How far somebody is told to have read, whose marker stands at `read`: to the end of the room when nothing after the

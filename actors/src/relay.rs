@@ -23,6 +23,7 @@ mod following;
 mod message;
 mod people;
 mod ring;
+mod unread;
 
 use std::{
     collections::{BTreeSet, HashMap, VecDeque},
@@ -34,9 +35,9 @@ use hubbub_protocol::{
     ids::{RoomId, Seq, SessionId, UserId},
     time::Timestamp,
 };
-use hubbub_storage::NewestMessage;
 use ractor::{Actor, ActorProcessingErr, ActorRef, ActorRuntime};
 
+use self::unread::{News, UnreadFollower};
 pub use self::{
     delivery::Delivery,
     message::{Follower, RelayMessage, RelayStatus, Reply, Subscription},
@@ -151,15 +152,6 @@ struct PendingFollower {
     reply: Reply,
 }
 
-/// A follower that is sent how much is unread instead of events.
-struct UnreadFollower {
-    follower: Box<Follower>,
-    /// The newest seq that it was told.
-    head_told: Seq,
-    /// The number of mentions that it was told.
-    mentions: u64,
-}
-
 /// The state of a relay.
 pub struct RelayState {
     deps: Arc<Dependencies>,
@@ -188,8 +180,7 @@ pub struct RelayState {
     /// How many sessions follow here, as counted last.
     followed: u64,
     unread: HashMap<SessionId, UnreadFollower>,
-    /// The newest messages since the relay began.
-    newest: NewestMessage,
+    news: News,
     unread_timer: bool,
     unread_sent_at: Timestamp,
     /// Followers before the owner has answered.
@@ -238,7 +229,7 @@ impl Actor for RelayActor {
             followed: 0,
             counted_meanwhile: false,
             unread: HashMap::new(),
-            newest: NewestMessage::default(),
+            news: News::default(),
             unread_timer: false,
             unread_sent_at: Timestamp(0),
             waiting: Vec::new(),
@@ -277,6 +268,7 @@ impl Actor for RelayActor {
             RelayMessage::FlushTyping => state.flush_typing(),
             RelayMessage::FlushUnread => state.flush_unread(),
             RelayMessage::MentionsChanged { seq } => state.mentions_changed(seq),
+            RelayMessage::NewestRead(read) => state.newest_read(read),
             RelayMessage::ReportCost => state.cost.timer_fired(),
             RelayMessage::EmptyCheck => state.empty_check(&me),
             RelayMessage::CheckFollowers { then } => state.check_followers(then),

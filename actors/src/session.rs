@@ -8,6 +8,7 @@
 //! * [`snapshots`] what is written behind, so that a session can go on after its node has died.
 
 mod answering;
+mod arrival;
 pub mod buffering;
 pub(crate) mod hints;
 mod identified;
@@ -22,6 +23,7 @@ pub mod sessions;
 pub mod snapshot;
 pub mod snapshots;
 pub mod state;
+mod threads;
 mod watching;
 
 use std::sync::Arc;

@@ -21,4 +21,5 @@ pub mod room;
 pub mod secret;
 pub mod shard;
 pub mod text;
+pub mod thread_title;
 pub mod time;

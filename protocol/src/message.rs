@@ -9,8 +9,8 @@ use crate::{
     emoji::Emoji,
     event::{Event, EventBody, Imported, MessageContent, redaction::clear_words},
     ids::{MessageKey, RoomId, Seq, UserId},
-    names,
     text::Mentions,
+    thread_title::{contains_words, is_beginning_of},
     time::Timestamp,
 };
 
@@ -129,7 +129,14 @@ impl MessageState {
     /// Whether the title of its thread is words of the text, or was when the thread began.
     #[must_use]
     pub fn has_named_thread(&self) -> bool {
-        self.named_thread || self.thread.as_ref().is_some_and(|(_, title)| contains_words(&self.text, title))
+        let is_taken = |title: &str| contains_words(&self.text, title) || is_beginning_of(title, &self.text);
+        self.named_thread || self.thread.as_ref().is_some_and(|(_, title)| is_taken(title))
+    }
+
+    /// When it was written: the date in its archive if it was imported, else `ts`.
+    #[must_use]
+    pub fn written_at(&self) -> Timestamp {
+        self.imported.as_ref().and_then(Imported::time).unwrap_or(self.ts)
     }
 
     /// The form in which an emoji stands on this message.
@@ -257,6 +264,14 @@ pub struct Message {
     pub imported: Option<Imported>,
 }
 
+impl Message {
+    /// When it was written: the date in its archive if it was imported, else `ts`.
+    #[must_use]
+    pub fn written_at(&self) -> Timestamp {
+        self.imported.as_ref().and_then(Imported::time).unwrap_or(self.ts)
+    }
+}
+
 impl MessageState {
     /// The form for `me`, with what is known of the thread.
     #[must_use]
@@ -283,16 +298,6 @@ impl MessageState {
             pinned: self.pinned,
             imported: self.imported,
         }
-    }
-}
-
-/// Whether a title is part of a text, as far as letters and digits go, or else as it is written.
-fn contains_words(text: &str, title: &str) -> bool {
-    let letters =
-        |text: &str| names::folded(text).chars().filter(|char| char.is_alphanumeric()).collect::<String>();
-    match letters(title) {
-        nothing if nothing.is_empty() => !title.is_empty() && text.contains(title),
-        words => letters(text).contains(&words),
     }
 }
 

@@ -9,7 +9,7 @@ use crate::{
     emoji::Emoji,
     ids::{CommunityId, RoomId, Seq, UserId},
     limits::{FRAME_BYTES_MAX, IN_FLIGHT_MAX, SUBSCRIPTIONS_MAX, TEXT_CHARS_MAX},
-    room::RoomKind,
+    room::{Parent, RoomKind},
     time::Timestamp,
 };
 
@@ -170,6 +170,19 @@ pub struct RoomState {
     pub mentions: u64,
     /// How the user follows it: `live` or `unread`.
     pub mode: String,
+    /// For a thread, the message it grew out of.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub parent: Option<Parent>,
+}
+
+/// How far the user has read a room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ReadMarker {
+    /// The newest seq the user has read.
+    pub read: Seq,
+    /// Unread mentions of the user.
+    pub mentions: u64,
 }
 
 /// What became of one room of a `resume`.
@@ -193,6 +206,12 @@ pub struct Resumed {
     pub session: String,
     /// By room.
     pub rooms: BTreeMap<RoomId, ResumedRoom>,
+    /// How far each of these rooms is read; other devices may have read meanwhile.
+    #[serde(default)]
+    pub markers: BTreeMap<RoomId, ReadMarker>,
+    /// Threads with unread mentions of the user, newest first.
+    #[serde(default)]
+    pub threads: Vec<RoomState>,
 }
 
 /// The answer to `subscribe`.
@@ -202,6 +221,9 @@ pub struct Subscribed {
     pub head: Seq,
     /// The newest seq the user has read.
     pub read: Seq,
+    /// Unread mentions of the user.
+    #[serde(default)]
+    pub mentions: u64,
     /// What the user may do there.
     #[schema(value_type = String)]
     pub permissions: crate::permissions::Permissions,

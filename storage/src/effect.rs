@@ -4,7 +4,10 @@
 //! Every effect is idempotent: applying it twice leaves what applying it once leaves. Nodes send effects
 //! to a room's owner as JSON, so a field is only ever added with a default.
 
-use hubbub_protocol::ids::{CommunityId, RoomId, Seq, UserId};
+use hubbub_protocol::{
+    ids::{CommunityId, RoomId, Seq, UserId},
+    room::Parent,
+};
 
 use serde::{Deserialize, Serialize};
 
@@ -56,6 +59,18 @@ pub enum Effect {
         room: RoomId,
         /// The name.
         name: String,
+    },
+    /// Replaces a thread's title that was taken from its message: in the thread's room and in the `thread.created` event,
+    /// in each only if it is still `from`.
+    RetitleThread {
+        /// The thread's room.
+        thread: RoomId,
+        /// Its message.
+        parent: Parent,
+        /// The old title.
+        from: String,
+        /// The new title.
+        to: String,
     },
     /// Notes that a message mentions `user`; `None` stands for everyone, but for whom [`but_for`] is noted beside.
     AddMention {
@@ -109,7 +124,7 @@ pub enum Effect {
     },
 }
 
-/// What kind of thing an archive's name names.
+/// What kind of thing an archive's name names. The SQL stores use the number 5 for `sql/imported_spans.rs`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[repr(u8)]
 pub enum ImportKind {

@@ -1,7 +1,7 @@
 //! The facts around the log, as rows: what a store keeps and gives back.
 
 use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, RoomId, SessionId, UserId},
+    ids::{CommunityId, DeviceId, RoomId, Seq, SessionId, UserId},
     permissions::Permissions,
     room::{Parent, RoomKind},
     time::Timestamp,
@@ -163,4 +163,17 @@ pub struct ResumeState {
     pub state: Vec<u8>,
     /// When it was written.
     pub saved_at: Timestamp,
+}
+
+/// A thread in which a user was mentioned after the stored read marker.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct MentionedThread {
+    /// The user.
+    pub user: UserId,
+    /// The thread's room.
+    pub thread: RoomId,
+    /// The room that it grew out of.
+    pub parent: RoomId,
+    /// The newest mention.
+    pub seq: Seq,
 }

@@ -14,8 +14,11 @@ use hubbub_protocol::{
 use crate::{
     effect::{Effect, ImportKind},
     error::StoreError,
-    facts::{Community, Invite, Member, ResumeState, Room, Session, User},
+    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
 };
+
+/// The events that mention a user in a room after the read marker.
+pub type UnreadMentions = HashMap<(UserId, RoomId), Vec<Seq>>;
 
 /// Accounts, communities and all that is not in a log. Reads fail with [`StoreError::Read`], writes
 /// with [`StoreError::Write`]; what else a method may answer it says itself.
@@ -172,7 +175,14 @@ pub trait MetaStore: Send + Sync + Debug {
         Ok(self.mentions_of(&asked).await?.into_iter().map(|((_, room), count)| (room, count)).collect())
     }
     /// The same of several users, each in rooms of their own.
-    async fn mentions_of(&self, asked: &[(UserId, RoomId)]) -> Result<HashMap<(UserId, RoomId), u64>, StoreError>;
+    async fn mentions_of(&self, asked: &[(UserId, RoomId)]) -> Result<HashMap<(UserId, RoomId), u64>, StoreError> {
+        Ok(self.unread_mentions(asked).await?.into_iter().map(|(of, seqs)| (of, seqs.len() as u64)).collect())
+    }
+    /// The events that make those mentions, in order.
+    async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError>;
+    /// Threads that mention one of `users` by name, or everyone in a community of that user, after the user's stored read
+    /// marker; each once, in order. Whether the user may see the thread, or wrote the mention, is not checked.
+    async fn mentioned_threads(&self, users: &[UserId]) -> Result<Vec<MentionedThread>, StoreError>;
 
     /// Keeps what sessions need to resume, each in place of what was kept for it before.
     async fn put_resume_states(&self, states: &[ResumeState]) -> Result<(), StoreError>;

@@ -17,7 +17,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     push::Push,
     rest,
-    room::{Room, RoomKind},
+    room::{Room, RoomKind, THREAD_NAME},
     text::optional_line,
 };
 use hubbub_storage::{Effect, facts};
@@ -365,7 +365,16 @@ impl Communities {
                 saw_it.push(user);
             }
         }
-        let body = EventBody::RoomDeleted { room, name: facts.name.clone() };
+        // Words of a message must not outlive its edit or deletion in the community's log.
+        let message = match facts.parent {
+            Some(parent) => self.deps.env.store.message(parent.room, parent.seq).await.or_unavailable()?,
+            None => None,
+        };
+        let is_quotation = message.is_some_and(|message| {
+            message.has_named_thread() && message.thread.is_some_and(|(_, title)| title == facts.name)
+        });
+        let name = if is_quotation { THREAD_NAME.to_owned() } else { facts.name.clone() };
+        let body = EventBody::RoomDeleted { room, name };
         let effects = rooms.iter().map(|room| Effect::DeleteRoom(*room)).collect();
         self.deps.rooms.record(community.log(), caller.user, body, effects).await?;
         let gone = rooms.iter().map(|room| Fact::Room { room: *room, community: Some(community) });

@@ -16,11 +16,6 @@ pub(super) struct Unread {
 }
 
 impl Unread {
-    /// As many as the store has, up to `counted_to`.
-    pub(super) const fn counted(counted: u64, counted_to: Seq) -> Self {
-        Self { counted, counted_to, known: Vec::new() }
-    }
-
     /// How many there are, with those `of_everyone`.
     pub(super) fn count(&self, of_everyone: impl Iterator<Item = Seq>) -> u64 {
         let of_everyone =
@@ -50,6 +45,12 @@ impl Unread {
         }
     }
 
+    /// Forgets all up to `seq`, and the older ones of which only the number is known, to count them anew.
+    pub(super) fn forget_up_to(&mut self, seq: Seq) {
+        (self.counted, self.counted_to) = (0, Seq(0));
+        self.known.retain(|mention| *mention > seq);
+    }
+
     /// All up to `seq` are read.
     pub(super) fn read(&mut self, seq: Seq) {
         if seq >= self.counted_to {
@@ -65,7 +66,7 @@ mod tests {
 
     #[test]
     fn each_mention_counts_once_until_it_is_read_or_taken_back() {
-        let mut unread = Unread::counted(2, Seq(10));
+        let mut unread = Unread { counted: 2, counted_to: Seq(10), known: Vec::new() };
         for seq in [7, 12, 11, 12] {
             unread.add(Seq(seq));
         }
@@ -76,7 +77,7 @@ mod tests {
         unread.read(Seq(10));
         assert_eq!(unread.count(std::iter::empty()), 1);
         unread.read(Seq(11));
-        assert_eq!(unread, Unread::counted(0, Seq(10)));
+        assert_eq!(unread, Unread { counted_to: Seq(10), ..Unread::default() });
     }
 
     #[test]

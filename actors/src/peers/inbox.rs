@@ -145,6 +145,17 @@ impl HubInbox {
                 let GetMovedMarkers { user } = envelope.open()?;
                 ready(self.packed(&MovedMarkers { user, markers: self.deps.notifier.markers.recently_moved(user) }))
             }
+            ViaHome::KIND => {
+                let via_home: ViaHome = envelope.open()?;
+                Box::pin(async move {
+                    inbox.deps.notifier.take_and_share(from, &via_home).await;
+                    inbox.packed(&Ack {})
+                })
+            }
+            PushToUsers::KIND => {
+                self.take_message(from, envelope)?;
+                ready(self.packed(&Ack {}))
+            }
             GetNodeStatus::KIND => ready(self.packed(&NodeStatus { json: self.deps.callbacks.node_status() })),
             UserReports::KIND => {
                 let (deps, reports) = (&self.deps, envelope.open()?);
@@ -238,6 +249,7 @@ impl PeerInbox for HubInbox {
             }
             LinkState::Up => {
                 deps.invalidator.node_found(node);
+                deps.notifier.markers.distrust();
                 deps.rooms.node_found(node);
                 deps.users.node_found(node);
             }

@@ -98,7 +98,10 @@ impl Invalidator {
                     self.callbacks.room_changed(*room);
                 }
                 Fact::Community(community) => directory.forget_community(*community),
-                Fact::User(user) => directory.forget_user(*user),
+                Fact::User(user) => {
+                    directory.forget_user(*user);
+                    self.callbacks.user_changed(*user);
+                }
                 Fact::Member { community, user } => directory.forget_member(*community, *user),
                 Fact::RoomMember { room, user } => directory.forget_room_member(*room, *user),
                 Fact::RoomsOfMember { rooms, user } => directory.forget_rooms_of_member(rooms, *user),
@@ -143,7 +146,9 @@ impl Invalidator {
             });
             if community.is_some() {
                 // Whoever is not here is watched by nobody here.
-                let _ = self.users.send(*user, UserMessage::RecheckWatchers);
+                let (done, wait) = oneshot::channel();
+                let _ = self.users.send(*user, UserMessage::RecheckWatchers { done });
+                waits.push(wait);
             }
         }
         for wait in waits {

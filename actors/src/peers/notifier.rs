@@ -4,6 +4,7 @@
 //!
 //! * [`events`] who is notified of an event that is on disk.
 //! * [`markers`] how far users have read, told between nodes.
+//! * [`threads`] mentions in threads that their users do not follow.
 //!
 //! # Failure
 //!
@@ -11,6 +12,7 @@
 
 mod events;
 mod markers;
+mod threads;
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -70,8 +72,9 @@ impl Notifier {
     }
 
     /// Counts what the event `seq` has changed of the mentions of a message, for those who are here or elsewhere.
-    fn mentions_changed(&self, mention_change: &MentionChange, seq: Seq) {
+    fn mentions_changed(self: &Arc<Self>, mention_change: &MentionChange, seq: Seq) {
         self.markers.mentions_changed(mention_change);
+        self.announce_in_thread(mention_change);
         if mention_change.before.is_empty() {
             let mention = || UserUpdate::Mention { room: mention_change.room, seq };
             self.send_elsewhere(&mention_change.newly_named(), mention);
@@ -153,8 +156,9 @@ impl Notifier {
     }
 
     /// Counts what another node tells of the mentions of a message.
-    pub(super) fn take_mention_change(&self, mention_change: &MentionChange) {
+    pub(super) fn take_mention_change(self: &Arc<Self>, mention_change: &MentionChange) {
         self.markers.mentions_changed(mention_change);
+        self.announce_in_thread(mention_change);
         let seq = mention_change
             .before
             .iter()

@@ -121,7 +121,8 @@ messages! {
         /// By number.
         users: Vec<u64>,
     }
-    /// To a node that has devices of these users: a push for them. Usually from the users' home.
+    /// To a node that has devices of these users: a push for them. Usually from the users' home. As a request it is
+    /// answered by [`Ack`].
     112 PushToUsers {
         /// The users.
         users: Vec<UserId>,
@@ -173,7 +174,8 @@ messages! {
         /// Users whose home the answering node is not: what was reported to it of them is not taken.
         not_home: Vec<UserId>,
     }
-    /// To the home of users: send this on to the nodes that have them, except the sender.
+    /// To the home of users: send this on to the nodes that have them, except the sender. As a request it is answered by
+    /// [`Ack`] once they have it.
     120 ViaHome {
         /// The users.
         users: Vec<UserId>,

@@ -3,7 +3,7 @@
 use std::{collections::VecDeque, sync::Arc};
 
 use hubbub_protocol::{
-    event::{Event, EventBody, EventClass, Head, redaction},
+    event::{Event, EventBody, EventClass, EventKind, Head, redaction},
     frame::Frame,
     ids::{Seq, UserId},
 };
@@ -50,6 +50,15 @@ impl Delivery {
         Self { seq: event.seq, class: event.kind.class(), head, frame, calls_everyone: None, former_member: None }
     }
 
+    pub(super) fn is(&self, kind: EventKind) -> bool {
+        self.head.is_some_and(|head| head.kind == kind)
+    }
+
+    /// The message that it changes.
+    pub(super) fn target(&self) -> Option<Seq> {
+        Event::decode(self.frame.payload()).ok()?.target()
+    }
+
     /// Whether it deletes messages.
     pub(super) fn deletes(&self) -> bool {
         self.head.is_some_and(|head| head.kind.deletes())
@@ -67,5 +76,24 @@ pub(super) fn redact_deleted<'a>(past: &mut VecDeque<Delivery>, deletions: impl 
         if let Some(left) = redaction::redact(delivery.frame.payload(), &deletions) {
             delivery.frame = Arc::new(Frame::new(&left));
         }
+    }
+}
+
+/// Drops the start of `past`, up to the last `thread.created` whose message a later event among `edits` has changed. Its
+/// title may have changed too, and only the store has the new one.
+pub(super) fn drop_outdated_titles<'a>(past: &mut VecDeque<Delivery>, edits: impl Iterator<Item = &'a Delivery>) {
+    if !past.iter().any(|delivery| delivery.is(EventKind::ThreadCreated)) {
+        return;
+    }
+    let edits = edits.filter(|delivery| delivery.is(EventKind::MessageEdited));
+    let edits: Vec<(Seq, Option<Seq>)> = edits.map(|edit| (edit.seq, edit.target())).collect();
+    let is_outdated = |delivery: &Delivery| {
+        delivery.is(EventKind::ThreadCreated) && {
+            let message = delivery.target();
+            edits.iter().any(|(seq, target)| *seq > delivery.seq && *target == message)
+        }
+    };
+    if let Some(last) = past.iter().rposition(is_outdated) {
+        past.drain(..=last);
     }
 }

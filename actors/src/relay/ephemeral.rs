@@ -1,16 +1,10 @@
-//! What is told beside events: who types, and how much is unread.
+//! Tells followers who is typing.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
-use hubbub_protocol::{
-    frame::Frame,
-    ids::{Seq, UserId},
-    limits::TYPING_EVERY_MS,
-    op::Intents,
-    push::Push,
-};
+use hubbub_protocol::{frame::Frame, ids::UserId, limits::TYPING_EVERY_MS, op::Intents, push::Push};
 
-use super::{RelayMessage, RelayState, TYPING_FOLLOWERS_MAX, TYPING_FOR_MS, TYPING_PUSH_EVERY, UNREAD_EVERY};
+use super::{RelayMessage, RelayState, TYPING_FOLLOWERS_MAX, TYPING_FOR_MS, TYPING_PUSH_EVERY};
 
 impl RelayState {
     pub(super) fn typing(&mut self, user: UserId) {
@@ -79,49 +73,5 @@ impl RelayState {
         let more = users.len().saturating_sub(3) as u64;
         users.truncate(3);
         Arc::new(Frame::of(&Push::Typing { room: self.room, users, more }))
-    }
-
-    pub(super) fn unread_soon(&mut self) {
-        if self.unread_timer {
-            return;
-        }
-        let since_ms = self.deps.env.now().ms_since(self.unread_sent_at);
-        let wait = UNREAD_EVERY.saturating_sub(Duration::from_millis(since_ms));
-        if wait.is_zero() {
-            self.flush_unread();
-        } else {
-            self.unread_timer = true;
-            self.me.send_after(wait, || RelayMessage::FlushUnread);
-        }
-    }
-
-    /// Mentions were counted late: whoever was told of their events without them is told anew.
-    pub(super) fn mentions_changed(&mut self, seq: Seq) {
-        if self.head.is_some_and(|head| seq <= head) && !self.unread.is_empty() {
-            self.unread_soon();
-        }
-    }
-
-    /// Tells those who have news: a message of somebody else's, or another number of mentions.
-    pub(super) fn flush_unread(&mut self) {
-        self.unread_timer = false;
-        self.unread_sent_at = self.deps.env.now();
-        let Some(head) = self.head else { return };
-        for unread in self.unread.values_mut() {
-            let follower = &unread.follower;
-            let (read, mentions) = self.deps.markers.of(follower.user, self.room);
-            let is_said = self.newest.for_reader(follower.user) > unread.head_told.max(read);
-            // Mentions that are gone because they were read are no news.
-            let has_other_mentions = mentions != unread.mentions && (mentions > 0 || unread.head_told > read);
-            unread.mentions = mentions;
-            if !is_said && !has_other_mentions {
-                continue;
-            }
-            unread.head_told = head;
-            if follower.intents.has(Intents::UNREAD) {
-                let push = Push::Unread { room: self.room, head, mentions };
-                follower.connection.ephemeral(&Arc::new(Frame::of(&push)));
-            }
-        }
     }
 }

@@ -1,15 +1,16 @@
 //! From the room's owner to the followers: events in order, without a hole.
 
 use hubbub_protocol::{
-    event::{EventKind, Head},
+    event::{EventKind, Head, Imported},
     frame::Format,
-    ids::Seq,
 };
-use hubbub_storage::{ErrorChain, NewestMessage, StoreError, StoredEvent};
+use hubbub_storage::{ErrorChain, StoreError, StoredEvent};
 use std::time::{Duration, Instant};
 
 use super::{
-    Delivery, FAN_OUT_SLICE, HEAL_EVENTS, RING_MAX, RelayMessage, RelayState, delivery::redact_deleted, wants,
+    Delivery, FAN_OUT_SLICE, HEAL_EVENTS, RING_MAX, RelayMessage, RelayState,
+    delivery::{drop_outdated_titles, redact_deleted},
+    wants,
 };
 use crate::{env::Counters, meter::Stamp};
 
@@ -110,11 +111,19 @@ impl RelayState {
             self.remove_user(user);
         }
         if let Some(Head { kind: EventKind::MessageCreated, seq, by }) = delivery.head {
-            self.newest = self.newest.merge(NewestMessage { seq, by, by_others: Seq(0) });
-            self.sent_by(by);
+            if Imported::is_in(delivery.frame.payload()) {
+                self.news.discount(seq);
+            } else {
+                self.news.add(seq, by);
+                self.sent_by(by);
+            }
         }
         if delivery.deletes() {
             redact_deleted(&mut self.ring, std::iter::once(&delivery));
+            self.message_deleted(delivery.target().unwrap_or(delivery.seq));
+        }
+        if delivery.is(EventKind::MessageEdited) {
+            drop_outdated_titles(&mut self.ring, std::iter::once(&delivery));
         }
         self.ring.push_back(delivery);
         if self.ring.len() > RING_MAX {

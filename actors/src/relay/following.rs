@@ -13,7 +13,9 @@ use tokio::sync::oneshot;
 
 use super::{
     Delivery, EMPTY_FOR, Follower, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription,
-    UnreadFollower, delivery::redact_deleted, wants,
+    UnreadFollower,
+    delivery::{drop_outdated_titles, redact_deleted},
+    wants,
 };
 
 impl RelayState {
@@ -139,6 +141,7 @@ impl RelayState {
             // Some may have been deleted after they were read.
             let mut past = VecDeque::from(past);
             redact_deleted(&mut past, self.ring.iter());
+            drop_outdated_titles(&mut past, self.ring.iter());
             past.append(&mut self.ring);
             self.ring = past;
         }
@@ -168,7 +171,8 @@ impl RelayState {
             }
             Mode::Unread => {
                 let (_, mentions) = self.deps.markers.of(follower.user, self.room);
-                self.unread.insert(follower.session, UnreadFollower { follower, head_told: head, mentions });
+                let unread = UnreadFollower { follower, head_told: head, read_told: Seq(0), mentions };
+                self.unread.insert(unread.follower.session, unread);
             }
         }
     }

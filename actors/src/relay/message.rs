@@ -9,7 +9,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     push::Subscribed,
 };
-use hubbub_storage::{StoreError, StoredEvent};
+use hubbub_storage::{NewestMessage, StoreError, StoredEvent};
 use ractor::RpcReplyPort;
 use tokio::sync::oneshot;
 
@@ -52,8 +52,8 @@ pub struct Subscription {
 impl Subscription {
     /// The answer to `subscribe`.
     #[must_use]
-    pub const fn answer(self, read: Seq, permissions: Permissions, members: u64) -> Subscribed {
-        Subscribed { head: self.head, read, permissions, members, online: self.online, gap: self.gap }
+    pub const fn answer(self, (read, mentions): (Seq, u64), permissions: Permissions, members: u64) -> Subscribed {
+        Subscribed { head: self.head, read, mentions, permissions, members, online: self.online, gap: self.gap }
     }
 }
 
@@ -91,6 +91,8 @@ pub enum RelayMessage {
     FlushUnread,
     /// Mentions that events up to `seq` made or took back were counted after those events had come.
     MentionsChanged { seq: Seq },
+    /// The room's newest messages were read, or could not be.
+    NewestRead(Option<NewestMessage>),
     /// Tell what the room cost.
     ReportCost,
     /// Whether to end.

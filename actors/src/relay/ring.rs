@@ -8,7 +8,7 @@ use std::{collections::VecDeque, time::Duration};
 use bytes::Bytes;
 use hubbub_protocol::{event::Event, ids::Seq};
 
-use super::{Delivery, RING_MAX, RelayMessage, RelayState};
+use super::{Delivery, RING_MAX, RelayMessage, RelayState, delivery::drop_outdated_titles};
 use crate::tails;
 
 /// How long followers wait for the ring: the cache answers within 50 ms, and the store in a few more.
@@ -60,5 +60,7 @@ fn ring_of(events: &[(Seq, Bytes)], head: Seq) -> Option<VecDeque<Delivery>> {
         return None;
     }
     ring.drain(..ring.len().saturating_sub(RING_MAX));
+    let all = ring.clone();
+    drop_outdated_titles(&mut ring, all.iter());
     Some(ring)
 }

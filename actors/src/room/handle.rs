@@ -15,12 +15,11 @@ use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
     event::EventBody,
-    ids::{RoomId, Seq, SessionId, UserId},
-    names,
+    ids::{RoomId, Seq, UserId},
     permissions::Permissions,
-    push::Push,
     rest::{Changed, Sent, Thread},
-    room::{Parent, RoomKind, THREAD_NAME},
+    room::{Parent, RoomKind},
+    thread_title,
 };
 use hubbub_storage::{Effect, Store, facts};
 use parking_lot::Mutex;
@@ -30,7 +29,7 @@ use super::{
     Dependencies, RoomMessage,
     json::Json,
     message::PendingRequest,
-    request::{ArchiveBuilder, Archived, Change, NewPost, Record, RoomReply, RoomRequest},
+    request::{ArchiveBuilder, Archived, Change, NewPost, NewThread, Record, RoomReply, RoomRequest},
 };
 use crate::{
     answer::{Answer, OrUnavailable as _, unavailable},
@@ -144,6 +143,7 @@ impl Rooms {
         match self.access(caller, room).await {
             Ok(access) => {
                 let request = RoomRequest::Change { caller, seq, change };
+                self.read_names_for(&request).await;
                 self.request(room, PendingRequest { request, access: Some(access), answer });
             }
             Err(refusal) => answer.give(Err(refusal)),
@@ -161,7 +161,16 @@ impl Rooms {
 
     async fn change(&self, caller: Caller, room: RoomId, seq: Seq, change: Change) -> Result<Changed, Refusal> {
         let access = self.access(caller, room).await?;
-        self.ask(room, RoomRequest::Change { caller, seq, change }, Some(access)).await?.changed()
+        let request = RoomRequest::Change { caller, seq, change };
+        self.read_names_for(&request).await;
+        self.ask(room, request, Some(access)).await?.changed()
+    }
+
+    /// An edit may change the title of a thread, and the room's actor cannot wait for the names in it.
+    async fn read_names_for(&self, request: &RoomRequest) {
+        if let RoomRequest::Change { change: Change::Edit(text), .. } = request {
+            self.directory().read_names(text).await;
+        }
     }
 
     /// Changes the text of one's message.
@@ -245,8 +254,13 @@ impl Rooms {
         if !access.permissions.has(Permissions::CREATE_THREAD) {
             return Err(Refusal::forbidden("begin threads here"));
         }
-        let beginning = || names::beginning_of(&message.text, THREAD_NAME);
+        let is_untitled = title.is_none();
+        if is_untitled {
+            self.directory().read_names(&message.text).await;
+        }
+        let beginning = || thread_title::title_of(&message.text, |named| self.directory().cached_name(room, named));
         let thread = self.new_thread(&access.room, seq, title.unwrap_or_else(beginning));
+        let thread = NewThread { room: thread, is_untitled };
         let request = RoomRequest::Thread { by: caller.user, seq, thread: Json::Value(Box::new(thread)) };
         self.ask(room, request, Some(access)).await?.thread()
     }
@@ -276,22 +290,17 @@ impl Rooms {
     /// # Errors
     /// The refusals of any request to a room.
     pub async fn read(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<(), Refusal> {
-        self.read_from(caller, room, seq, None).await
-    }
-
-    pub(crate) async fn read_from(
-        &self,
-        caller: Caller,
-        room: RoomId,
-        seq: Seq,
-        from: Option<SessionId>,
-    ) -> Result<(), Refusal> {
-        self.access(caller, room).await?;
-        let seq = seq.min(self.head(room).await?);
-        if self.0.markers.read(caller.user, room, seq) {
-            self.0.deps.notifier.push(&[caller.user], &Push::Read { room, seq }, from);
+        if let Some(seq) = self.move_marker(caller, room, seq).await? {
+            self.0.deps.notifier.share_marker(caller.user, room, seq, None).await;
         }
         Ok(())
+    }
+
+    /// Moves the caller's read marker on this node; gives where it stands if it moved.
+    pub(crate) async fn move_marker(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Option<Seq>, Refusal> {
+        self.access(caller, room).await?;
+        let seq = seq.min(self.head(room).await?);
+        Ok(self.0.markers.read(caller.user, room, seq).then_some(seq))
     }
 
     /// The newest seq of a room, whoever asks.

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use hubbub_protocol::error::{ErrorCode, Refusal};
-use hubbub_storage::{Effect, facts};
+use hubbub_storage::Effect;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// A value that is JSON between nodes. It is read only where it is needed, so that a request which this release cannot
@@ -83,4 +83,4 @@ macro_rules! by_serde {
     };
 }
 
-by_serde!(Box<facts::Room>, Vec<Effect>, Refusal);
+by_serde!(Vec<Effect>, Refusal);

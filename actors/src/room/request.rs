@@ -32,7 +32,7 @@ pub enum RoomRequest {
     /// Change a message.
     Change { caller: Caller, seq: Seq, change: Change },
     /// Begin a thread at a message, or find it.
-    Thread { by: UserId, seq: Seq, thread: Json<Box<facts::Room>> },
+    Thread { by: UserId, seq: Seq, thread: Json<Box<NewThread>> },
     /// Store an event that somebody else has judged, with facts.
     Record { record: Json<Record>, effects: Json<Vec<Effect>> },
     /// Store events of an archive from the seq `first` on, or refuse as `busy`; with no events, only tell the next seq.
@@ -70,6 +70,27 @@ pub struct NewPost {
     pub files: Vec<String>,
     /// Whether the client says that it sent this before.
     pub retry: bool,
+}
+
+/// A thread on its way to the room of its message. Sent as the JSON of its room, which earlier releases can read.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct NewThread {
+    /// Its facts.
+    #[serde(flatten)]
+    pub room: facts::Room,
+    /// Whether its name was taken from the message, which may be edited before the thread arrives.
+    #[serde(default)]
+    pub is_untitled: bool,
+}
+
+impl AsJson for Box<NewThread> {
+    fn into_json(self) -> Bytes {
+        Bytes::from(serde_json::to_vec(&self).expect("facts have string keys and no failing parts"))
+    }
+
+    fn from_json(json: &[u8]) -> Option<Self> {
+        serde_json::from_slice(json).ok()
+    }
 }
 
 /// A change of one message.

@@ -3,7 +3,10 @@
 use hubbub_protocol::{
     event::{Event, EventBody},
     ids::{RoomId, UserId},
+    markdown::Named,
     message::MessageState,
+    room::{Parent, THREAD_NAME},
+    thread_title,
 };
 use hubbub_storage::Effect;
 
@@ -14,35 +17,68 @@ use super::mentions::MentionChange;
 pub struct SideEffects {
     /// How mentions change.
     pub mention_change: Option<MentionChange>,
-    /// The thread that loses its name: words of a message that is deleted.
-    pub unnamed_thread: Option<(RoomId, String)>,
+    /// The thread whose title changes with its message.
+    pub renamed_thread: Option<RenamedThread>,
     /// Who begins to read here.
     pub joined: Option<UserId>,
 }
 
+/// A thread whose title came from a message that is edited or deleted.
+#[derive(Debug)]
+pub struct RenamedThread {
+    /// The thread's room.
+    pub thread: RoomId,
+    /// Its title from now on.
+    pub title: String,
+    effects: Vec<Effect>,
+}
+
 impl SideEffects {
-    /// What follows from `event`; `message` is the one it is about, as it stood before.
+    /// What follows from `event`; `message` is the one it is about, as it stood before, and `name` gives names for a
+    /// title.
     #[must_use]
-    pub fn of(event: &Event, message: Option<&MessageState>) -> Self {
-        let named = message.filter(|message| event.body.kind().deletes() && message.has_named_thread());
+    pub fn of(event: &Event, message: Option<&MessageState>, name: impl Fn(Named) -> Option<String>) -> Self {
         let joined = if let EventBody::MemberJoined { user } = event.body { Some(user) } else { None };
         Self {
             mention_change: MentionChange::of(event, message),
-            unnamed_thread: named.and_then(|message| message.thread.clone()),
+            renamed_thread: message.and_then(|message| RenamedThread::of(event, message, &name)),
             joined,
         }
     }
 
     /// The facts that are stored with the event.
     pub fn to_store(&self) -> impl Iterator<Item = Effect> {
-        let unnamed =
-            self.unnamed_thread.iter().map(|(room, name)| Effect::ForgetName { room: *room, name: name.clone() });
-        self.mention_change.iter().flat_map(MentionChange::effects).chain(unnamed)
+        let renamed = self.renamed_thread.iter().flat_map(|renamed| renamed.effects.iter().cloned());
+        self.mention_change.iter().flat_map(MentionChange::effects).chain(renamed)
     }
 
     /// Whether nothing follows.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.mention_change.is_none() && self.unnamed_thread.is_none() && self.joined.is_none()
+        self.mention_change.is_none() && self.renamed_thread.is_none() && self.joined.is_none()
+    }
+}
+
+impl RenamedThread {
+    fn of(event: &Event, message: &MessageState, name: &impl Fn(Named) -> Option<String>) -> Option<Self> {
+        let edited = match &event.body {
+            EventBody::MessageEdited { text, .. } => Some(text),
+            body if body.kind().deletes() => None,
+            _ => return None,
+        };
+        let (thread, title) = message.thread.clone().filter(|_| message.has_named_thread())?;
+        // The title of an earlier release may have been corrected in the store since the message was read.
+        let mut old = vec![title, thread_title::title_of(&message.text, name)];
+        old.dedup();
+        let Some(text) = edited else {
+            let effects = old.into_iter().map(|name| Effect::ForgetName { room: thread, name }).collect();
+            return Some(Self { thread, title: THREAD_NAME.to_owned(), effects });
+        };
+        let new = |old: &str| thread_title::updated(old, &[&message.text], text, name);
+        let title = new(&old[0]).unwrap_or_else(|| old[0].clone());
+        let parent = Parent { room: message.room, seq: message.seq };
+        let retitle = |from: String| Some(Effect::RetitleThread { thread, parent, to: new(&from)?, from });
+        let effects: Vec<Effect> = old.into_iter().filter_map(retitle).collect();
+        (!effects.is_empty()).then_some(Self { thread, title, effects })
     }
 }

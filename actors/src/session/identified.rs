@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use hubbub_protocol::{frame::Frame, ids::Seq, rest::User};
+use hubbub_protocol::{frame::Frame, ids::Seq, push::RoomState, rest::User};
 use hubbub_storage::facts::{Community, Room};
 use serde::Serialize;
 
@@ -27,6 +27,8 @@ pub(super) struct Identified {
     pub(super) rooms: Vec<(Arc<Room>, Seq)>,
     /// How far the user has read each of them, and how many mentions are unread.
     pub(super) markers: Vec<(Seq, u64)>,
+    /// Threads with unread mentions.
+    pub(super) threads: Vec<RoomState>,
 }
 
 /// JSON on its way.
@@ -54,7 +56,7 @@ impl Text {
         self.put("]")
     }
 
-    /// A room as [`hubbub_protocol::push::RoomState`] has it.
+    /// A room as [`RoomState`] has it.
     fn room(&mut self, room: &Room, head: Seq, (read, mentions): (Seq, u64)) {
         self.put(r#"{"room":"#).value(&room.id);
         if let Some(community) = &room.community {
@@ -77,7 +79,7 @@ impl Identified {
         });
         let rooms = self.rooms.iter().zip(&self.markers);
         text.put(r#","rooms":"#).list(rooms, |text, ((room, head), marker)| text.room(room, *head, *marker));
-        text.put("}}");
+        text.put(r#","threads":"#).value(&self.threads).put("}}");
         Frame::ok_written(re, &text.0)
     }
 }
@@ -87,7 +89,6 @@ mod tests {
     use hubbub_protocol::{
         ids::{CommunityId, RoomId, UserId},
         permissions::Permissions,
-        push::RoomState,
         room::RoomKind,
         time::Timestamp,
     };
@@ -131,7 +132,8 @@ mod tests {
             created_at: Timestamp(0),
         };
         let communities = vec![Arc::new(community)];
-        let identified = Identified { session: "token".to_owned(), user, communities, rooms, markers };
+        let identified =
+            Identified { session: "token".to_owned(), user, communities, rooms, markers, threads: Vec::new() };
         serde_json::from_slice(identified.answer(42).payload()).expect("JSON")
     }
 
@@ -156,6 +158,7 @@ mod tests {
                 read: *read,
                 mentions: *mentions,
                 mode: "unread".to_owned(),
+                parent: None,
             })
             .collect();
         let said = answer(rooms, markers);

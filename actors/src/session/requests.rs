@@ -78,10 +78,7 @@ impl SessionState {
                 });
                 answer_to(connection, id).give(typed);
             }
-            Op::Read { room, seq } => {
-                let read = self.deps.rooms.read_from(caller, room, seq, Some(self.session)).await;
-                answer_to(connection, id).give(read.map(|()| Empty {}));
-            }
+            Op::Read { room, seq } => self.read(answer_to(connection, id), room, seq).await,
             Op::Presence { status, text, emoji } => {
                 self.deps.users.send(caller.user, UserMessage::SetStatus { status, text, emoji });
                 connection.reply(Frame::ok(id, &Empty {}));
@@ -130,6 +127,24 @@ impl SessionState {
         self.deps.rooms.change_in_order(self.caller, room, seq, change, room_answer_to(connection, id)).await;
     }
 
+    /// Moves the read marker. In a cluster the answer waits for other nodes, and the session does not.
+    async fn read(&self, answer: Answer<Empty>, room: RoomId, seq: Seq) {
+        let seq = match self.deps.rooms.move_marker(self.caller, room, seq).await {
+            Ok(Some(seq)) => seq,
+            unmoved => return answer.give(unmoved.map(|_| Empty {})),
+        };
+        let (notifier, user, session) = (self.deps.notifier.clone(), self.caller.user, self.session);
+        let shared = async move {
+            notifier.share_marker(user, room, seq, Some(session)).await;
+            answer.give(Ok(Empty {}));
+        };
+        if self.deps.peers.live().is_empty() {
+            shared.await;
+        } else {
+            tokio::spawn(shared);
+        }
+    }
+
     async fn subscribe(
         &mut self,
         connection: &Arc<dyn Connection>,
@@ -145,8 +160,10 @@ impl SessionState {
         }
         let members = self.deps.directory.member_count(&access.room).await?;
         let marker = self.deps.markers.of(self.caller.user, room);
-        // Only who opens a room is told more than the marker: others follow hundreds at once.
-        let without_news = if mode == Mode::Live { self.without_news(room, marker).await } else { marker.0 };
+        // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened, or that was never
+        // read and may hold nothing but imported messages.
+        let asks = mode == Mode::Live || marker.0 == Seq(0);
+        let without_news = if asks { self.without_news(room, marker).await } else { marker.0 };
         let permissions = access.permissions;
         let may_count = self.deps.directory.may_count_people(self.caller.user, &access.room).await.unwrap_or(false);
         let answer: Answer<Subscribed> = answer_to(connection.clone(), id);
@@ -154,7 +171,7 @@ impl SessionState {
             // Alone, as far as they may know.
             let online = if may_count { begun.online } else { 1 };
             let read = if without_news >= begun.head { begun.head.max(marker.0) } else { marker.0 };
-            answer.give(Ok(Subscription { online, ..begun }.answer(read, permissions, members)));
+            answer.give(Ok(Subscription { online, ..begun }.answer((read, marker.1), permissions, members)));
         };
         let follower = self.follower(connection.clone(), access, mode);
         self.change_rooms(|rooms| {

@@ -7,12 +7,12 @@ use hubbub_protocol::{
     ids::{RoomId, Seq},
     limits::{REPLAY_EVENTS_MAX, SUBSCRIPTIONS_MAX},
     op::{Intents, Mode},
-    push::{Push, Resumed, ResumedRoom},
+    push::{Push, ReadMarker, Resumed, ResumedRoom},
 };
 use hubbub_storage::NewestMessage;
 use tokio::sync::oneshot;
 
-use super::{buffering::BufferingConnection, opening::Resume, state::SessionState};
+use super::{buffering::BufferingConnection, opening::Resume, state::SessionState, threads};
 use crate::{connection::Connection, markers, relay::Subscription};
 
 /// Events that one resume may replay over all its rooms; further rooms have a gap.
@@ -56,11 +56,16 @@ impl SessionState {
                 followed.entry(*room).or_insert(Mode::Live);
             }
         }
-        let mut resumed = Resumed { session: token, rooms: BTreeMap::new() };
+        // A client that is told of no threads now is told at its next sign-in.
+        let threads = threads::with_mentions(&self.deps, self.caller.user).await.unwrap_or_default();
+        let mut resumed = Resumed { session: token, rooms: BTreeMap::new(), markers: BTreeMap::new(), threads };
         for following in self.follow_again(&buffering, &cursors).await {
             resumed.rooms.extend(following.answer().await);
         }
         let unread = self.unread_pushes(&resumed).await;
+        let markers = self.deps.markers.of_all(self.caller.user, resumed.rooms.keys().copied());
+        let markers = markers.into_iter().map(|(read, mentions)| ReadMarker { read, mentions });
+        resumed.markers = resumed.rooms.keys().copied().zip(markers).collect();
         connection.reply(Frame::ok(re, &resumed));
         buffering.flush();
         unread.iter().for_each(|push| connection.ephemeral(&Arc::new(Frame::of(push))));

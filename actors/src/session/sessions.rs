@@ -8,19 +8,19 @@ use hubbub_protocol::{
     op::{Intents, Op},
     time::Timestamp,
 };
-use hubbub_storage::facts::Room;
 
 use super::{
     Dependencies, SessionMessage,
+    arrival::Arrival,
     identified::Identified,
     opening::{Opening, Resume},
     prefetch::prefetch,
     snapshot::Snapshot,
     snapshots::KEEP_MS,
     state::SessionState,
+    threads,
 };
 use crate::{
-    answer::OrUnavailable as _,
     briefs::user_brief,
     caller::Caller,
     connection::Connection,
@@ -74,12 +74,13 @@ impl Sessions {
         intents: Intents,
     ) -> Result<SessionHandle, CloseCode> {
         let session = SessionId::from_raw(self.deps.env.next_id());
-        let identified = self.identified(session, caller).await.map_err(|refusal| {
+        let arrival = Arrival::new(&self.deps, session, caller.user);
+        let identified = self.identified(&arrival, session, caller).await.map_err(|refusal| {
             tracing::warn!(user.id = %caller.user, device = %device, "could not begin a session: {refusal}");
             CloseCode::GoingAway
         })?;
         let snapshot = Snapshot { device: caller.device, intents, rooms: Arc::default() };
-        self.insert(session, caller, snapshot, None);
+        self.insert(arrival, session, caller, snapshot, None);
         let opening = Opening::Identify(Box::new(identified.answer(re)));
         let _ = self.deps.registry.send(session, SessionMessage::Attach { connection, caller, opening });
         Counters::add(&self.deps.env.counters.sessions_begun, 1);
@@ -107,7 +108,12 @@ impl Sessions {
             return Err(CloseCode::SessionUnknown);
         }
         match self.deps.registry.caller(session) {
-            Some(known) if known.device == caller.device => {}
+            Some(known) if known.device == caller.device => {
+                if !self.deps.markers.is_current(user) {
+                    // If that fails, the markers in memory are still the best that is known.
+                    drop(Arrival::new(&self.deps, session, user).load().await);
+                }
+            }
             Some(_) => return Err(CloseCode::SessionUnknown),
             None => self.restore(session, caller, asked_at).await?,
         }
@@ -139,10 +145,9 @@ impl Sessions {
             Some(_) => return Err(CloseCode::SessionUnknown),
             None => Snapshot { device: caller.device, intents: Intents::ALL, rooms: Arc::default() },
         };
-        if !self.deps.markers.acquire_if_loaded(caller.user) {
-            self.enter(caller.user).await.map_err(|_| CloseCode::GoingAway)?;
-        }
-        self.insert(session, caller, snapshot, is_stored);
+        let arrival = Arrival::new(&self.deps, session, caller.user);
+        arrival.load().await.map_err(|_| CloseCode::GoingAway)?;
+        self.insert(arrival, session, caller, snapshot, is_stored);
         Ok(())
     }
 
@@ -161,35 +166,32 @@ impl Sessions {
         Ok(answers.into_iter().find_map(|(_, answer)| Snapshot::decode(&answer.snapshot?)))
     }
 
-    /// Puts a session in for which the user's read markers have been entered. One that is there counts already.
-    fn insert(&self, session: SessionId, caller: Caller, snapshot: Snapshot, stored: Option<Box<Snapshot>>) {
-        if !SessionState::insert(&self.deps, session, caller, snapshot, stored) {
-            self.deps.markers.release(caller.user);
+    /// Puts a session in, which takes over the markers of `arrival`. One that is there holds them already.
+    fn insert(
+        &self,
+        arrival: Arrival<'_>,
+        session: SessionId,
+        caller: Caller,
+        snapshot: Snapshot,
+        stored: Option<Box<Snapshot>>,
+    ) {
+        if SessionState::insert(&self.deps, session, caller, snapshot, stored) {
+            arrival.keep();
         }
-    }
-
-    /// Holds the user's read markers in memory, for one more session; gives the rooms that the user sees, with their
-    /// newest seqs.
-    async fn enter(&self, user: UserId) -> Result<Vec<(Arc<Room>, Seq)>, Refusal> {
-        let (directory, markers) = (&self.deps.directory, &self.deps.markers);
-        let rooms = directory.visible_rooms(user).await?;
-        let ids: Vec<RoomId> = rooms.iter().map(|room| room.id).collect();
-        let heads = directory.heads(&ids).await?;
-        let of_room: Vec<(RoomId, Seq)> = ids.into_iter().zip(heads.iter().copied()).collect();
-        // Before mentions are counted, which are those after the markers.
-        for (room, seq) in self.deps.notifier.markers_moved_elsewhere(user).await {
-            markers.moved_elsewhere(user, room, seq);
-        }
-        markers.acquire(user, &of_room).await.or_unavailable()?;
-        Ok(rooms.into_iter().zip(heads).collect())
     }
 
     /// The answer to `identify`.
-    async fn identified(&self, session: SessionId, caller: Caller) -> Result<Identified, Refusal> {
+    async fn identified(
+        &self,
+        arrival: &Arrival<'_>,
+        session: SessionId,
+        caller: Caller,
+    ) -> Result<Identified, Refusal> {
         let directory = &self.deps.directory;
         let user = directory.user(caller.user).await?.ok_or_else(|| Refusal::not_found("user"))?;
         let communities = directory.communities_of(caller.user).await?;
-        let rooms = self.enter(caller.user).await?;
+        let rooms = arrival.load().await?;
+        let threads = threads::with_mentions(&self.deps, caller.user).await?;
         let ids: Vec<RoomId> = rooms.iter().map(|(room, _)| room.id).collect();
         let newest = directory.newest(&ids).await?;
         let mut markers = self.deps.markers.of_all(caller.user, ids.into_iter());
@@ -197,7 +199,7 @@ impl Sessions {
             marker.0 = markers::read_up_to(caller.user, *marker, *head, newest);
         }
         let session = self.deps.env.ports.tokens.mint(session, caller.user);
-        Ok(Identified { session, user: user_brief(&user), communities, rooms, markers })
+        Ok(Identified { session, user: user_brief(&user), communities, rooms, markers, threads })
     }
 
     /// Ends every session of a signed-in device, on every node, and closes its connections with 4010.

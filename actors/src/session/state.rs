@@ -195,7 +195,10 @@ impl SessionState {
         self.connection = Some(connection.clone());
         self.attached_at = asked_at;
         self.away.clear();
-        self.deps.users.expect(caller.user, self.session).await;
+        // The first connection was announced when the session arrived.
+        if self.stay > 1 {
+            self.deps.users.expect(caller.user, self.session).await;
+        }
         let resume = match opening {
             Opening::Identify(answer) => {
                 connection.reply(*answer);

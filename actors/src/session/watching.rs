@@ -38,6 +38,7 @@ impl SessionState {
                 (lists.window(of_room.current, from, to).await?, Some((of_room, room)))
             }
         };
+        let version = self.deps.directory.version();
         self.deps.directory.read_ahead(&users).await;
         let mut watched = Vec::with_capacity(users.len());
         for user in users {
@@ -59,7 +60,13 @@ impl SessionState {
         gone.for_each(|user| self.unwatch(user));
         // All at once: each may have to ask on another node.
         let presences = futures_util::future::join_all(waits).await;
-        let presences = presences.into_iter().filter_map(|answered| answered.ok()?.ok()).collect();
+        let mut presences: Vec<Presence> =
+            presences.into_iter().filter_map(|answered| answered.ok()?.ok()).collect();
+        if self.deps.directory.version() != version {
+            // Somebody may have left after the check above, and before this session was among their watchers.
+            self.stop_watching_strangers().await;
+            presences.retain(|presence| self.watched.contains(&presence.user));
+        }
         Ok(presences)
     }
 

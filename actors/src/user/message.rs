@@ -37,8 +37,10 @@ pub enum UserMessage {
     Watch { session: SessionId, connection: Arc<dyn Connection>, answer: Answer<Presence> },
     /// It does not any more.
     Unwatch { session: SessionId },
-    /// The user has left a community: who shares none any more stops watching.
-    RecheckWatchers,
+    /// The user has left a community: watchers who share none with them any more are removed, and then `done` is dropped.
+    RecheckWatchers { done: oneshot::Sender<()> },
+    /// Removes these watchers, and then drops `done`.
+    RemoveWatchers { sessions: Vec<SessionId>, done: oneshot::Sender<()> },
     /// Send to every device but that of one session.
     Push { frame: Arc<Frame>, except: Option<SessionId> },
     /// Tell watchers what has changed since they were told last.

@@ -99,7 +99,11 @@ impl ActorState for UserState {
             UserMessage::SetStatus { status, text, emoji } => self.set_status(status, text, emoji),
             UserMessage::Watch { session, connection, answer } => self.watch(session, connection, answer),
             UserMessage::Unwatch { session } => self.unwatch(session),
-            UserMessage::RecheckWatchers => self.recheck_watchers(),
+            UserMessage::RecheckWatchers { done } => self.recheck_watchers(done),
+            UserMessage::RemoveWatchers { sessions, done } => {
+                sessions.into_iter().for_each(|session| self.unwatch(session));
+                drop(done);
+            }
             UserMessage::Push { frame, except } => {
                 self.devices_except(except).for_each(|device| device.ephemeral(&frame));
             }
@@ -269,18 +273,25 @@ impl UserState {
         self.report();
     }
 
-    /// Has those stop watching who share no community with the user any more.
-    fn recheck_watchers(&self) {
+    /// Removes the watchers who share no community with the user any more, or of whom that cannot be read.
+    fn recheck_watchers(&self, done: oneshot::Sender<()>) {
         let (deps, user) = (self.deps.clone(), self.user);
-        let watchers: Vec<SessionId> = self.watchers.keys().copied().collect();
+        let caller = |session: &SessionId| Some((*session, deps.sessions.caller(*session)?.user));
+        let others = self.watchers.keys().filter_map(caller).filter(|(_, watcher)| *watcher != user);
+        let watchers: Vec<(SessionId, UserId)> = others.collect();
         tokio::spawn(async move {
-            for session in watchers {
-                let Some(watcher) = deps.sessions.caller(session) else { continue };
-                if deps.directory.share_a_community(watcher.user, user).await == Ok(false) {
+            let people: Vec<UserId> = watchers.iter().map(|(_, watcher)| *watcher).collect();
+            deps.directory.read_ahead(&people).await;
+            let mut sessions = Vec::new();
+            for (session, watcher) in watchers {
+                if deps.directory.share_a_community(watcher, user).await != Ok(true) {
+                    sessions.push(session);
                     // One that has ended watches nobody.
                     let _ = deps.sessions.send(session, SessionMessage::StopWatching { user });
                 }
             }
+            // A busy session must not delay the removal. A user who has left memory has no watchers.
+            let _ = deps.registry.send(user, UserMessage::RemoveWatchers { sessions, done });
         });
     }
 

@@ -1,5 +1,7 @@
 //! Who has been removed learns nothing more, and who looks at a list of members is told who comes and goes.
 
+use std::time::Duration;
+
 use hubbub_actors::Caller;
 use hubbub_protocol::{
     ids::RoomId,
@@ -159,4 +161,20 @@ async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
     communities.remove_member(ada, community, eve.user, None).await.expect("ada owns it");
     of_ada.until("told that eve went", |frame| names(frame, "left", eve)).await;
     assert!(!news(&of_ada).iter().any(|frame| names(frame, "joined", eve)), "she never was in the private room");
+}
+
+/// Those who stayed were unsubscribed in the background, after the leaving had been answered.
+#[tokio::test(start_paused = true)]
+async fn those_who_stay_are_told_nothing_of_somebody_who_has_left() {
+    let world = World::new().await;
+    let (ada, bob) = (world.user("ada").await, world.user("bob").await);
+    let (community, general) = world.community(ada, &[bob]).await;
+    let (by_name, by_list, of_bob) = (world.connect(ada).await, world.connect(ada).await, world.connect(bob).await);
+    assert_eq!(watch(&by_name, 2, &[bob]).await.len(), 1);
+    assert_eq!(look_at(&by_list, 2, general).await.len(), 2);
+    world.store.faults().delay(|| Duration::from_millis(50));
+    world.hub.communities().remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
+    of_bob.ask(2, Op::Presence { status: Status::Dnd, text: Some("at the doctor".into()), emoji: None }).await;
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    assert_eq!([presences(&by_name), presences(&by_list)], [0, 0]);
 }

@@ -1,6 +1,9 @@
 //! What a client asks over its session, and what a session does when its client goes and comes back.
 
+mod news;
 pub(crate) mod reading;
+mod thread_mentions;
+mod titles;
 
 use std::{sync::Arc, time::Duration};
 

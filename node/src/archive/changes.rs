@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use hubbub_actors::room::Archived;
+use hubbub_actors::{peers::Fact, room::Archived};
 use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
@@ -18,6 +18,7 @@ use hubbub_protocol::{
     message::MessageState,
     room::{Parent, RoomKind},
     text::Mentions,
+    thread_title,
     time::Timestamp,
 };
 use hubbub_storage::{Effect, effect::ImportKind, facts::Room};
@@ -215,11 +216,21 @@ impl Importer {
         }
         self.progress.threads += started.len() as u64;
         let hub = self.hub.clone();
+        let renamed = rooms.values().flat_map(|stored| &stored.effects).filter_map(|effect| match effect {
+            Effect::ForgetName { room, .. } | Effect::RetitleThread { thread: room, .. } => {
+                Some(Fact::Room { room: *room, community: Some(self.community.id) })
+            }
+            _ => None,
+        });
+        let renamed: Vec<Fact> = renamed.collect();
         let stored = rooms.into_iter().map(|(room, stored)| {
             let hub = hub.clone();
             async move { archive_all(&hub, room, stored.events, stored.effects).await }
         });
         let _: Vec<()> = stream::iter(stored).buffer_unordered(ROOMS_AT_ONCE).try_collect().await?;
+        if !renamed.is_empty() {
+            hub.changed(renamed).await;
+        }
         self.known.learn_threads(started);
         Ok(())
     }
@@ -237,6 +248,12 @@ impl Importer {
             }
         }
         if let Some(text) = changes.text.clone() {
+            if let Some((thread, from)) = state.thread.clone()
+                && let Some(to) = thread_title::updated(&from, &[&state.text], &text, |_| None)
+            {
+                let parent = Parent { room: existing.room, seq: target };
+                stored.effects.push(Effect::RetitleThread { thread, parent, from, to });
+            }
             stored.event(state.by, EventBody::MessageEdited { target, text, mentions: Mentions::default() });
         }
         for (emoji, name) in &changes.removed_reactions {

@@ -2,8 +2,7 @@
 
 use hubbub_protocol::{
     ids::{CommunityId, MessageKey, UserId},
-    names::beginning_of,
-    room::THREAD_NAME,
+    thread_title,
 };
 use sha2::{Digest, Sha256};
 
@@ -42,7 +41,7 @@ pub fn key(community: CommunityId, ext: &str) -> MessageKey {
 /// The title of a thread without one: how its first message begins.
 #[must_use]
 pub fn title_of(text: &str) -> String {
-    beginning_of(text, THREAD_NAME)
+    thread_title::title_of(text, |_| None)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{ids::Seq, text::Mentions};
+use crate::{ids::Seq, text::Mentions, time::Timestamp};
 
 /// Where a message of an archive came from: what an export needs to write it back unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
@@ -37,6 +37,23 @@ pub struct Imported {
     /// they are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub emoji: Vec<String>,
+}
+
+impl Imported {
+    /// Occurs in the push of an imported message and in no other `message.created`, since JSON escapes quotes in texts.
+    pub const MARK: &'static [u8] = br#","imported":{"#;
+
+    /// When the message was written.
+    #[must_use]
+    pub fn time(&self) -> Option<Timestamp> {
+        Timestamp::parse(&self.ts).ok()
+    }
+
+    /// Whether the push of a `message.created` is that of an imported message, without decoding it.
+    #[must_use]
+    pub fn is_in(push: &[u8]) -> bool {
+        push.windows(Self::MARK.len()).any(|window| window == Self::MARK)
+    }
 }
 
 /// The content of `message.created`.

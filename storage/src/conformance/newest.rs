@@ -2,9 +2,13 @@
 
 use std::sync::Arc;
 
-use hubbub_protocol::ids::{RoomId, Seq, UserId};
+use hubbub_protocol::{
+    event::{EventBody, Imported, MessageContent},
+    ids::{RoomId, Seq, UserId},
+    time::Timestamp,
+};
 
-use super::world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, deletes, edits, pins, reacts, says};
+use super::world::{ADA, BOB, DAWN, EVE, OTHER_ROOM, Owner, ROOM, SHARD, deletes, edits, pins, reacts, says};
 use crate::{Store, log::NewestMessage};
 
 const fn newest(seq: u64, by: UserId, by_others: u64) -> NewestMessage {
@@ -44,4 +48,51 @@ pub async fn a_message_before_a_thousand_of_another_is_not_looked_for(store: Arc
     assert_eq!(store.newest(&[ROOM]).await.expect("a read"), [newest(NewestMessage::REACH, BOB, 1)]);
     owner.put(ROOM, BOB, says("and on")).await;
     assert_eq!(store.newest(&[ROOM]).await.expect("a read"), [newest(NewestMessage::REACH + 1, BOB, 0)]);
+}
+
+const LONG_AGO: &str = "2020-04-20T10:00:00.123456Z";
+
+fn imported() -> EventBody {
+    let imported = Some(Imported { id: "1".into(), ts: LONG_AGO.into(), ..Imported::default() });
+    EventBody::MessageCreated(Box::new(MessageContent { imported, ..MessageContent::default() }))
+}
+
+pub async fn imported_messages_are_never_the_newest(store: Arc<dyn Store>) {
+    let mut owner = Owner::of(&store, SHARD).await;
+    let import = async |owner: &mut Owner, room| {
+        for _ in 0..100 {
+            owner.stage(room, EVE, imported());
+        }
+        owner.commit().await;
+    };
+    // Twice, since a store may remember what it found out the first time.
+    let expect = async |wanted: NewestMessage| {
+        for _ in 0..2 {
+            assert_eq!(
+                store.newest(&[ROOM, OTHER_ROOM]).await.expect("a read"),
+                [wanted, NewestMessage::default()]
+            );
+        }
+    };
+    import(&mut owner, OTHER_ROOM).await;
+    owner.put(ROOM, ADA, says(r#"this is no mark: ","imported":{"#)).await;
+    import(&mut owner, ROOM).await;
+    expect(newest(1, ADA, 0)).await;
+    let later = owner.put(ROOM, BOB, says("two")).await;
+    expect(newest(later.0, BOB, 1)).await;
+    import(&mut owner, ROOM).await;
+    expect(newest(later.0, BOB, 1)).await;
+    owner.put(ROOM, BOB, deletes(later)).await;
+    expect(newest(1, ADA, 0)).await;
+    owner.put(ROOM, ADA, deletes(Seq(1))).await;
+    expect(NewestMessage::default()).await;
+}
+
+pub async fn a_room_is_dated_by_when_its_messages_were_written(store: Arc<dyn Store>) {
+    let mut owner = Owner::of(&store, SHARD).await;
+    let today = owner.put(ROOM, ADA, says("today")).await;
+    owner.put(ROOM, EVE, imported()).await;
+    assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(2, Some(DAWN))]);
+    owner.put(ROOM, ADA, deletes(today)).await;
+    assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(1, Timestamp::parse(LONG_AGO).ok())]);
 }

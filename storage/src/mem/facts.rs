@@ -15,7 +15,8 @@ use hubbub_protocol::{
 use crate::{
     effect::{Effect, but_for},
     error::StoreError,
-    facts::{Community, Invite, Member, ResumeState, Room, Session, User},
+    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
+    meta::UnreadMentions,
 };
 
 pub(super) const USER_MIN: UserId = UserId::from_raw(0);
@@ -110,11 +111,8 @@ impl Facts {
             Effect::RemoveMention { user, room, seq } => {
                 self.mentions.remove(&(*room, *seq, *user));
             }
-            Effect::ForgetName { room, name } => {
-                if let Some(room) = self.rooms.get_mut(room).filter(|room| room.name == *name) {
-                    THREAD_NAME.clone_into(&mut room.name);
-                }
-            }
+            Effect::ForgetName { room, name } => self.rename(*room, name, THREAD_NAME),
+            Effect::RetitleThread { thread, from, to, .. } => self.rename(*thread, from, to),
             Effect::PutMarker { user, room, seq } => {
                 let marker = self.markers.entry((*user, *room)).or_default();
                 *marker = (*marker).max(*seq);
@@ -139,6 +137,12 @@ impl Facts {
             self.names.remove(&old.name);
         }
         self.names.insert(user.name.clone(), user.id);
+    }
+
+    fn rename(&mut self, room: RoomId, from: &str, to: &str) {
+        if let Some(room) = self.rooms.get_mut(&room).filter(|room| room.name == from) {
+            to.clone_into(&mut room.name);
+        }
     }
 
     fn delete_community(&mut self, id: CommunityId) {
@@ -185,7 +189,17 @@ impl Facts {
         self.room_members.contains(&(room, user))
     }
 
-    pub(super) fn unread_mentions(&self, user: UserId, room: RoomId) -> u64 {
+    pub(super) fn unread_mentions_of(&self, asked: &[(UserId, RoomId)]) -> UnreadMentions {
+        let all = asked.iter().map(|&(user, room)| ((user, room), self.unread_mentions(user, room)));
+        all.filter(|(_, seqs)| !seqs.is_empty()).collect()
+    }
+
+    pub(super) fn mentioned_threads_of(&self, users: &[UserId]) -> Vec<MentionedThread> {
+        let users: BTreeSet<UserId> = users.iter().copied().collect();
+        users.into_iter().flat_map(|user| self.mentioned_threads(user)).collect()
+    }
+
+    fn unread_mentions(&self, user: UserId, room: RoomId) -> Vec<Seq> {
         let read = self.markers.get(&(user, room)).copied().unwrap_or_default();
         let from = (room, Seq(read.0.saturating_add(1)), None);
         let until = (room, Seq(u64::MAX), Some(USER_MAX));
@@ -193,6 +207,19 @@ impl Facts {
         let is_own = |seq: Seq| self.mentions.contains(&(room, seq, Some(but_for(user))));
         let mine = rows.filter(|(_, seq, whom)| whom.map_or_else(|| !is_own(*seq), |whom| whom == user));
         let seqs: BTreeSet<Seq> = mine.map(|&(_, seq, _)| seq).collect();
-        seqs.len() as u64
+        seqs.into_iter().collect()
+    }
+
+    fn mentioned_threads(&self, user: UserId) -> impl Iterator<Item = MentionedThread> {
+        let mut found = BTreeMap::new();
+        for &(thread, seq, whom) in &self.mentions {
+            let Some(Room { parent: Some(parent), community, .. }) = self.rooms.get(&thread) else { continue };
+            let is_member = community.is_some_and(|community| self.is_member(community, user));
+            let read = self.markers.get(&(user, thread)).copied().unwrap_or_default();
+            if seq > read && whom.map_or(is_member, |whom| whom == user) {
+                found.insert(thread, MentionedThread { user, thread, parent: parent.room, seq });
+            }
+        }
+        found.into_values()
     }
 }

@@ -20,8 +20,8 @@ use super::{
 use crate::{
     effect::{Effect, ImportKind},
     error::StoreError,
-    facts::{Community, Invite, Member, ResumeState, Room, Session, User},
-    meta::MetaStore,
+    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
+    meta::{MetaStore, UnreadMentions},
 };
 
 /// Longest list of sessions of a user, and of invites of a community.
@@ -43,7 +43,7 @@ fn matches(user: &User, prefix: Option<&str>) -> bool {
 #[async_trait]
 impl MetaStore for MemStore {
     async fn apply(&self, effects: &[Effect]) -> Result<(), StoreError> {
-        self.write("facts").await?.facts.apply_all(effects)
+        self.write("facts").await?.apply(effects)
     }
 
     async fn create_user(&self, user: &User, password_hash: Option<&str>) -> Result<(), StoreError> {
@@ -342,10 +342,12 @@ impl MetaStore for MemStore {
         Ok(theirs.map(|(&whose, &seq)| (whose, seq)).collect())
     }
 
-    async fn mentions_of(&self, asked: &[(UserId, RoomId)]) -> Result<HashMap<(UserId, RoomId), u64>, StoreError> {
-        let facts = &self.read("mentions").await?.facts;
-        let counts = asked.iter().map(|&(user, room)| ((user, room), facts.unread_mentions(user, room)));
-        Ok(counts.filter(|&(_, unread)| unread > 0).collect())
+    async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
+        Ok(self.read("mentions").await?.facts.unread_mentions_of(asked))
+    }
+
+    async fn mentioned_threads(&self, users: &[UserId]) -> Result<Vec<MentionedThread>, StoreError> {
+        Ok(self.read("mentions").await?.facts.mentioned_threads_of(users))
     }
 
     async fn put_resume_states(&self, states: &[ResumeState]) -> Result<(), StoreError> {

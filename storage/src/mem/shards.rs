@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use hubbub_protocol::{
+    event::EventKind,
     ids::{Epoch, RoomId, Seq, ShardSeq},
     shard::ShardId,
 };
@@ -12,7 +13,7 @@ use crate::{
     append::{AppendBatch, AppendOutcome, NewEvent, ShardAppend},
     effect::Effect,
     error::StoreError,
-    log::Activation,
+    log::{Activation, StoredEvent},
 };
 
 /// The epoch that may append to a shard, and the head of its feed.
@@ -94,12 +95,25 @@ impl Log {
         }
     }
 
+    /// Applies the part of `effects` that changes stored events.
+    fn apply(&mut self, effects: &[Effect]) {
+        for effect in effects {
+            if let Effect::RetitleThread { parent, from, to, .. } = effect
+                && let Some(log) = self.rooms.get_mut(&parent.room)
+            {
+                log.retitle(parent.seq, from, to);
+            }
+        }
+    }
+
     /// Whether the feed holds exactly the events of `part` where it wanted them.
     fn holds(&self, part: &ShardAppend) -> bool {
         let same = |event: &NewEvent| {
             let place = self.feeds.get(&(part.shard, event.shard_seq));
             let stored = self.rooms.get(&event.room).and_then(|room| room.get(event.seq));
-            place == Some(&(event.room, event.seq)) && stored.is_some_and(|stored| stored.push == event.push)
+            // A later event of the same batch may have changed a thread's title.
+            let is_it = |stored: &StoredEvent| stored.push == event.push || stored.kind == EventKind::ThreadCreated;
+            place == Some(&(event.room, event.seq)) && stored.is_some_and(is_it)
         };
         !part.events.is_empty() && part.events.iter().all(same)
     }
@@ -115,6 +129,12 @@ impl Log {
 }
 
 impl State {
+    pub(super) fn apply(&mut self, effects: &[Effect]) -> Result<(), StoreError> {
+        self.facts.apply_all(effects)?;
+        self.log.apply(effects);
+        Ok(())
+    }
+
     pub(super) fn append(&mut self, batch: &AppendBatch) -> Result<Vec<AppendOutcome>, StoreError> {
         let outcomes: Vec<_> = batch.shards.iter().map(|part| self.log.outcome_of(part)).collect();
         let with_outcomes = batch.shards.iter().zip(&outcomes);
@@ -130,6 +150,7 @@ impl State {
         for part in accepted {
             self.log.push(part);
         }
+        self.log.apply(&effects);
         Ok(outcomes)
     }
 }

@@ -22,6 +22,8 @@ const MENTIONS: &str = "INSERT INTO mention (user_id, room_id, seq) \
 const IMPORTED: &str = "INSERT INTO imported (community_id, kind, ext, id, seq) \
      SELECT * FROM unnest($1::bigint[], $2::bigint[], $3::text[], $4::bigint[], $5::bigint[]) ORDER BY 1, 2, 3 \
      ON CONFLICT (community_id, kind, ext) DO UPDATE SET id = excluded.id, seq = excluded.seq";
+const RETITLE: &str = "UPDATE message SET body = convert_to(replace(convert_from(body, 'UTF8'), $3, $4), 'UTF8') \
+     WHERE room_id = $1 AND target = $2 AND kind = 9";
 
 #[derive(Default)]
 struct Batched<'a> {
@@ -50,6 +52,9 @@ pub(super) fn batched(effects: &[Effect]) -> Vec<Statement> {
             }
             Effect::PutImported { community, kind, ext, id, seq } => {
                 batched.imported.insert((*community, *kind, ext.as_str()), (*id, *seq));
+            }
+            Effect::RetitleThread { thread, parent, from, to } => {
+                statements.extend(effects::retitle(RETITLE, *thread, *parent, from, to));
             }
             other => statements.extend(effects::statements(other)),
         }

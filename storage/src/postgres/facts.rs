@@ -194,6 +194,10 @@ impl Database for PostgresStore {
         statement.bind(values).bind(others)
     }
 
+    fn body_contains(row: &str, bytes: &str) -> String {
+        format!("position('{bytes}'::bytea IN {row}.body) > 0")
+    }
+
     fn effects(effects: &[Effect]) -> Vec<Statement> {
         batched(effects)
     }

@@ -2,7 +2,7 @@
 
 use hubbub_protocol::{
     ids::{CommunityId, RoomId, UserId},
-    room::THREAD_NAME,
+    room::{Parent, THREAD_NAME},
 };
 
 use super::statement::Statement;
@@ -40,10 +40,14 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
             let sql = "DELETE FROM mention WHERE user_id = $1 AND room_id = $2 AND seq = $3";
             Statement::of(sql).bind(mentioned(*user)).bind(room.to_sql()).bind(seq.to_sql())
         }
-        Effect::ForgetName { room, name } => Statement::of("UPDATE room SET name = $3 WHERE id = $1 AND name = $2")
-            .bind(room.to_sql())
-            .bind(name.as_str())
-            .bind(THREAD_NAME),
+        Effect::ForgetName { room, name } => rename(*room, name, THREAD_NAME),
+        Effect::RetitleThread { thread, parent, from, to } => {
+            // In the dialect of SQLite; PostgreSQL has its own.
+            let sql = "UPDATE message INDEXED BY message_target \
+                       SET body = CAST(replace(CAST(body AS TEXT), $3, $4) AS BLOB) \
+                       WHERE room_id = $1 AND target = $2 AND kind = 9";
+            return retitle(sql, *thread, *parent, from, to);
+        }
         Effect::PutMarker { user, room, seq } => {
             let sql = "INSERT INTO user_room (user_id, room_id, read_seq) VALUES ($1, $2, $3) \
                        ON CONFLICT (user_id, room_id) DO UPDATE SET read_seq = excluded.read_seq \
@@ -69,6 +73,18 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
 /// Who is mentioned, as stored: 0 stands for everyone, and no account has that id.
 pub(crate) fn mentioned(user: Option<UserId>) -> i64 {
     user.map_or(0, UserId::to_sql)
+}
+
+/// Renames a thread, and edits its event by `sql`, whose parameters are the room and seq of the thread's message, and the
+/// old and the new title as fields of JSON.
+pub(crate) fn retitle(sql: &'static str, thread: RoomId, parent: Parent, from: &str, to: &str) -> Vec<Statement> {
+    let field = |title: &str| format!("\"title\":{}", serde_json::Value::from(title));
+    let event = Statement::of(sql).bind(parent.room.to_sql()).bind(parent.seq.to_sql());
+    vec![rename(thread, from, to), event.bind(field(from).as_str()).bind(field(to).as_str())]
+}
+
+fn rename(room: RoomId, from: &str, to: &str) -> Statement {
+    Statement::of("UPDATE room SET name = $3 WHERE id = $1 AND name = $2").bind(room.to_sql()).bind(from).bind(to)
 }
 
 fn pair(sql: &'static str, room: RoomId, user: UserId) -> Statement {

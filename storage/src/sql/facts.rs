@@ -8,12 +8,14 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{Database, ListOf, columns::Columns, limit_of, people, people::numbers, rows, statement::Statement};
+use super::{
+    Database, ListOf, columns::Columns, limit_of, mentions, people, people::numbers, rows, statement::Statement,
+};
 use crate::{
     effect::{Effect, ImportKind},
     error::StoreError,
-    facts::{Community, Invite, Member, ResumeState, Room, Session, User},
-    meta::MetaStore,
+    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
+    meta::{MetaStore, UnreadMentions},
 };
 
 /// Most sessions returned by one call.
@@ -298,23 +300,12 @@ impl<D: Database> MetaStore for D {
         Ok(found.iter().map(|row| (whose(row), Seq::from_sql(row.number(2)))).collect())
     }
 
-    async fn mentions_of(&self, asked: &[(UserId, RoomId)]) -> Result<HashMap<(UserId, RoomId), u64>, StoreError> {
-        // A user mentioned by name and by @everyone in one message counts once.
-        let sql = format!(
-            "SELECT wanted.value, wanted.other, count(DISTINCT m.seq) FROM {} \
-             CROSS JOIN (SELECT 0 AS everyone UNION ALL SELECT 1) who CROSS JOIN mention m \
-             LEFT JOIN user_room r ON r.user_id = wanted.value AND r.room_id = wanted.other \
-             WHERE m.user_id = CASE who.everyone WHEN 1 THEN 0 ELSE wanted.value END \
-             AND m.room_id = wanted.other AND m.seq > coalesce(r.read_seq, 0) AND NOT (who.everyone = 1 AND EXISTS \
-             (SELECT 1 FROM mention o WHERE o.user_id = 9223372036854775807 - wanted.value \
-             AND o.room_id = m.room_id AND o.seq = m.seq)) \
-             GROUP BY wanted.value, wanted.other",
-            D::pairs(1)
-        );
-        let counts =
-            D::bind_pairs(Statement::of(sql), asked.iter().map(|(user, room)| (user.to_sql(), room.to_sql())));
-        let found = self.read("mentions", counts).await?;
-        Ok(found.iter().map(|row| (whose(row), row.count(2))).collect())
+    async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
+        mentions::unread(self, asked).await
+    }
+
+    async fn mentioned_threads(&self, users: &[UserId]) -> Result<Vec<MentionedThread>, StoreError> {
+        mentions::threads(self, users).await
     }
 
     async fn put_resume_states(&self, states: &[ResumeState]) -> Result<(), StoreError> {

@@ -1,8 +1,15 @@
 //! The newest messages of rooms, which tell clients what is unread.
 
+use std::collections::HashMap;
+
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
-use super::{Database, ListOf, columns::Columns, people::numbers, statement::Statement};
+use super::{
+    Database,
+    columns::Columns,
+    imported_spans::{is_imported, newest_not_imported},
+    statement::Statement,
+};
 use crate::{error::StoreError, log::NewestMessage};
 
 /// Whether the message of the row `m`, in the room `room`, is not deleted. A scalar subquery, since the
@@ -17,24 +24,46 @@ pub(crate) fn not_deleted<D: Database>(m: &str, room: &str) -> String {
 
 /// The newest messages of each room, in the order asked.
 pub(crate) async fn read<D: Database>(database: &D, rooms: &[RoomId]) -> Result<Vec<NewestMessage>, StoreError> {
+    let ends: Vec<(RoomId, Seq)> = rooms.iter().map(|room| (*room, Seq::from_sql(i64::MAX))).collect();
+    let mut found = up_to(database, &ends).await?;
+    let imported = found.extract_if(|_, (_, is_imported)| *is_imported);
+    let imported: Vec<(RoomId, Seq)> = imported.map(|(room, (newest, _))| (room, newest.seq)).collect();
+    if !imported.is_empty() {
+        let ends = newest_not_imported(database, &imported, &not_deleted::<D>("m", "wanted.value")).await?;
+        if !ends.is_empty() {
+            // One that was deleted meanwhile may uncover an imported one.
+            found.extend(up_to(database, &ends).await?.into_iter().filter(|(_, (_, is_imported))| !is_imported));
+        }
+    }
+    Ok(rooms.iter().map(|room| found.get(room).map(|(newest, _)| *newest).unwrap_or_default()).collect())
+}
+
+/// The newest message of rooms up to a seq, and whether it is imported.
+async fn up_to<D: Database>(
+    database: &D,
+    ends: &[(RoomId, Seq)],
+) -> Result<HashMap<RoomId, (NewestMessage, bool)>, StoreError> {
     let sql = format!(
         "WITH newest AS MATERIALIZED (SELECT wanted.value AS room_id, (SELECT m.seq FROM message m \
-         WHERE m.room_id = wanted.value AND m.kind = 1 AND {} ORDER BY m.seq DESC LIMIT 1) AS seq FROM {}) \
-         SELECT n.room_id, n.seq, n.sender, (SELECT o.seq FROM message o WHERE o.room_id = newest.room_id \
-         AND o.kind = 1 AND o.seq < newest.seq AND o.seq > newest.seq - {} AND o.sender <> n.sender AND {} \
-         ORDER BY o.seq DESC LIMIT 1) FROM newest JOIN message n ON n.room_id = newest.room_id AND n.seq = newest.seq",
+         WHERE m.room_id = wanted.value AND m.seq <= wanted.other AND m.kind = 1 AND {} \
+         ORDER BY m.seq DESC LIMIT 1) AS seq FROM {}) \
+         SELECT n.room_id, n.seq, n.sender, CASE WHEN {} THEN -1 ELSE (SELECT o.seq FROM message o \
+         WHERE o.room_id = newest.room_id AND o.kind = 1 AND o.seq < newest.seq AND o.seq > newest.seq - {} \
+         AND o.sender <> n.sender AND NOT ({}) AND {} ORDER BY o.seq DESC LIMIT 1) END \
+         FROM newest JOIN message n ON n.room_id = newest.room_id AND n.seq = newest.seq",
         not_deleted::<D>("m", "wanted.value"),
-        D::list(1, ListOf::Numbers),
+        D::pairs(1),
+        is_imported::<D>("n"),
         NewestMessage::REACH,
+        is_imported::<D>("o"),
         not_deleted::<D>("o", "newest.room_id"),
     );
-    let asked = Statement::of(sql).bind(numbers(rooms.iter().map(|room| room.to_sql())));
+    let asked = D::bind_pairs(Statement::of(sql), ends.iter().map(|(room, seq)| (room.to_sql(), seq.to_sql())));
     let found = database.read("the newest messages", asked).await?;
-    let newest = |row: &D::Row| NewestMessage {
-        seq: Seq::from_sql(row.number(1)),
-        by: UserId::from_sql(row.number(2)),
-        by_others: Seq::from_sql(row.number(3)),
+    let of_row = |row: &D::Row| {
+        let (seq, by) = (Seq::from_sql(row.number(1)), UserId::from_sql(row.number(2)));
+        let newest = NewestMessage { seq, by, by_others: Seq(row.count(3)) };
+        (RoomId::from_sql(row.number(0)), (newest, row.number(3) < 0))
     };
-    let of = |room: &RoomId| found.iter().find(|row| RoomId::from_sql(row.number(0)) == *room).map(newest);
-    Ok(rooms.iter().map(|room| of(room).unwrap_or_default()).collect())
+    Ok(found.iter().map(of_row).collect())
 }

@@ -14,10 +14,12 @@
 use super::{Database, columns::Columns, newest, statement::Statement};
 use crate::{
     error::{ErrorChain, StoreError},
-    log::{LogStore, Window},
+    log::{LogStore, MessagePage, Window},
 };
 use hubbub_protocol::{
+    event::Event,
     ids::{RoomId, Seq},
+    message::MessageState,
     time::Timestamp,
 };
 
@@ -35,8 +37,10 @@ struct Tally {
     messages: u64,
     /// How many of them are deleted.
     deleted: u64,
-    /// When the newest that is not was sent.
+    /// When the newest that is not was written.
     last_ts: Option<Timestamp>,
+    /// Whether that one was imported after later events, so that an earlier one may have a later date.
+    is_out_of_order: bool,
     /// Whether many were deleted at once: which, no column says.
     purged: bool,
 }
@@ -50,7 +54,11 @@ pub(crate) async fn counts<D: Database + LogStore>(
     let mut grown = Vec::new();
     for room in rooms {
         let known = load(database, *room).await?;
-        let tally = count_from(database, *room, known).await?;
+        let mut tally = count_from(database, *room, known).await?;
+        if tally.is_out_of_order {
+            let page = database.messages(*room, Window::Newest, MessagePage::DATED_BY).await?;
+            tally.last_ts = tally.last_ts.max(page.last_written_at());
+        }
         if tally.seq.0 - known.seq.0 >= SAVE_AFTER {
             grown.push(save(*room, tally));
         }
@@ -80,7 +88,7 @@ async fn count_from<D: Database>(database: &D, room: RoomId, known: Tally) -> Re
     let sql = format!(
         "SELECT max(seq), count(*) FILTER (WHERE kind = 1), (SELECT count(DISTINCT d.target) FROM message AS d{} \
          JOIN message t ON t.room_id = d.room_id AND t.seq = d.target AND t.kind = 1 \
-         WHERE d.room_id = $1 AND d.kind = 3 AND d.seq > d.target), (SELECT m.ts FROM message m \
+         WHERE d.room_id = $1 AND d.kind = 3 AND d.seq > d.target), (SELECT m.body FROM message m \
          WHERE m.room_id = $1 AND m.kind = 1 AND {} ORDER BY m.seq DESC LIMIT 1), \
          (SELECT count(*) FROM message AS p{} WHERE p.room_id = $1 AND p.kind IN (4, 7, 8) AND p.kind = 4) \
          FROM message WHERE room_id = $1 AND seq > $2",
@@ -90,11 +98,13 @@ async fn count_from<D: Database>(database: &D, room: RoomId, known: Tally) -> Re
     );
     let counted = Statement::of(sql).bind(room.to_sql()).bind(known.seq.to_sql());
     let rows = database.read("counts", counted).await?;
+    let last = rows.first().and_then(|row| MessageState::begin(&Event::decode(row.bytes(3).get(1..)?).ok()?));
     Ok(rows.first().map_or(known, |row| Tally {
         seq: row.maybe_number(0).map_or(known.seq, Seq::from_sql),
         messages: known.messages + row.count(1),
         deleted: row.count(2),
-        last_ts: row.maybe_number(3).map(Timestamp),
+        last_ts: last.as_ref().map(MessageState::written_at),
+        is_out_of_order: last.is_some_and(|last| last.written_at() != last.ts),
         purged: row.number(4) > 0,
     }))
 }
@@ -105,7 +115,9 @@ async fn count_one_by_one(store: &impl LogStore, room: RoomId) -> Result<(u64, O
     loop {
         let page = store.messages(room, Window::After(after), PAGE).await?;
         for message in page.messages.iter().filter(|message| !message.deleted) {
-            (count, last_ts) = (count + 1, Some(message.ts));
+            let written_at = Some(message.written_at());
+            count += 1;
+            last_ts = if message.written_at() == message.ts { written_at } else { last_ts.max(written_at) };
         }
         match page.messages.last() {
             Some(last) if page.more_after => after = last.seq,

@@ -105,6 +105,10 @@ impl Database for SqliteStore {
         statement.bind(format!("[{pairs}]").as_str())
     }
 
+    fn body_contains(row: &str, bytes: &str) -> String {
+        format!("instr({row}.body, CAST('{bytes}' AS BLOB)) > 0")
+    }
+
     async fn read(&self, what: &'static str, statement: Statement) -> Result<Vec<SqliteRow>, StoreError> {
         let failed = read_failed(what);
         let mut connection = self.reader().await.map_err(&failed)?;

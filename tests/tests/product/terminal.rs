@@ -187,3 +187,25 @@ async fn a_node_tells_how_it_is_and_what_it_counts() {
     assert_eq!(status, 404, "not for everyone");
     assert_eq!(node.stop(), Some(0));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn imported_messages_have_their_own_date_and_their_threads_follow_a_later_archive() {
+    let node = Node::fresh(&[]);
+    let (ada, room) = with_a_room(&node).await;
+    let (url, token) = (node.url(), ada.signed.access_token.clone());
+    let chat = |rest: &[&str]| printed(&[&["chat"], rest, &["--url", &url, "--token", &token]].concat());
+    chat(&["send", "general", "today"]);
+    let folder = TempDir::new().expect("a temporary folder");
+    let file = folder.path().join("old.jsonl").display().to_string();
+    let data = node.folder().display().to_string();
+    for (text, title) in [("**pin** 1234", "pin 1234"), ("pin ||1234||", "pin (spoiler)")] {
+        let line = json!({"id": "1", "room": "general", "user": "ann", "ts": "2020-04-20T10:00:00Z", "text": text,
+            "thread": "1", "edited": true});
+        fs::write(&file, format!("{line}\n")).expect("a writable folder");
+        printed(&["import", "jsonl", "--direct", "--community", "Lab", &file, "--data-dir", &data]);
+        let message: Value = ada.rest.get(&format!("/v1/rooms/{room}/messages/2")).await.expect("a message");
+        assert_eq!(message["thread"]["title"], title);
+    }
+    let shown = chat(&["messages", "general", "--limit", "1"]);
+    assert!(shown.starts_with("2 2020-04-20T10:00:00.000Z ann"), "{shown}");
+}

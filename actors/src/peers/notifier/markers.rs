@@ -1,27 +1,85 @@
 //! How far users have read, told between nodes: the store may not have it yet.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
-use hubbub_protocol::ids::{CommunityId, RoomId, Seq, UserId};
+use futures_util::future::join_all;
+use hubbub_protocol::{
+    frame::Frame,
+    ids::{CommunityId, NodeId, RoomId, Seq, SessionId, UserId},
+    peer::PeerMessage,
+    push::Push,
+};
 use hubbub_storage::Effect;
 
 use super::{Notifier, USERS};
-use crate::peers::wire::{GetMovedMarkers, MovedMarkers, RoomOpened};
+use crate::peers::wire::{GetMovedMarkers, MovedMarkers, PushToUsers, RoomOpened, UserUpdate, ViaHome};
 
 /// How long somebody who signs in waits for what was read elsewhere a moment ago.
-const REPLY_TIMEOUT: Duration = Duration::from_millis(500);
+const REPLY_TIMEOUT: Duration = Duration::from_millis(1_000);
+/// How long a `read` waits for the user's home, and the home for the other nodes. Past it the marker still arrives, late.
+const SHARE_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 impl Notifier {
+    /// Tells a user's devices, but that of one session, of a marker that has moved here. Returns once the user's home and
+    /// every node with a session of the user have it, so that no later request anywhere finds the old one.
+    pub(crate) async fn share_marker(&self, user: UserId, room: RoomId, seq: Seq, except: Option<SessionId>) {
+        let frame = Arc::new(Frame::of(&Push::Read { room, seq }));
+        self.push_here(&[user], &frame, except);
+        if self.peers.live().is_empty() {
+            return;
+        }
+        let via_home =
+            ViaHome { users: vec![user], update: UserUpdate::Push { push: frame.payload_bytes(), except } };
+        let home = self.homes.home_of(user);
+        if home == self.env.this_node() {
+            self.share_as_home(&via_home, None).await;
+        } else if !self.hand_over(home, &via_home).await {
+            self.send_to_home(home, via_home.users, &via_home.update);
+        }
+    }
+
+    /// Like [`Notifier::take_as_home`] for a push whose sender waits until all nodes that it concerns have it.
+    pub(in crate::peers) async fn take_and_share(&self, from: NodeId, via_home: &ViaHome) {
+        let UserUpdate::Push { push, except } = &via_home.update else { return self.take_as_home(from, via_home) };
+        self.take_push(&via_home.users, push, *except);
+        self.share_as_home(via_home, Some(from)).await;
+    }
+
+    async fn share_as_home(&self, ViaHome { users, update }: &ViaHome, from: Option<NodeId>) {
+        let UserUpdate::Push { push, except } = update else { return };
+        let nodes = self.homes.route(users, update).into_iter().filter(|(node, _)| Some(*node) != from);
+        let shared = nodes.map(|(node, users)| async move {
+            let message = PushToUsers { users, push: push.clone(), except: *except };
+            if !self.hand_over(node, &message).await {
+                self.send(node, &message);
+            }
+        });
+        join_all(shared).await;
+    }
+
+    /// Sends a message as a request, and waits for the answer. `false` if the node has certainly not taken it, as one of an
+    /// earlier release does, which takes it only as a message.
+    async fn hand_over(&self, node: NodeId, message: &impl PeerMessage) -> bool {
+        let Some(envelope) = self.peers.pack(message) else { return true };
+        let answer = self.peers.bus().request(node, USERS, envelope, SHARE_TIMEOUT).await;
+        !answer.is_err_and(|error| error.is_safe_to_retry())
+    }
+
     /// Who has just joined begins to read there, at the event `seq` that tells of it, or at the end of all rooms of the
     /// community whose log this is: what was said before is no news. When that fails, rooms look unread.
     pub(crate) async fn begins_to_read(&self, user: UserId, room: RoomId, seq: Seq) {
         let rooms = self.directory.rooms_of(room.as_community()).await.unwrap_or_default();
         let open: Vec<RoomId> = rooms.iter().filter(|room| !room.own_membership()).map(|room| room.id).collect();
-        let markers: Vec<(RoomId, Seq)> = match self.directory.heads(&open).await {
+        let mut markers: Vec<(RoomId, Seq)> = match self.directory.heads(&open).await {
             _ if rooms.is_empty() => vec![(room, seq)],
-            Ok(heads) => open.into_iter().zip(heads).filter(|(_, head)| *head > Seq(0)).collect(),
+            Ok(heads) => open.iter().copied().zip(heads).filter(|(_, head)| *head > Seq(0)).collect(),
             Err(_) => Vec::new(),
         };
+        // Only rooms in which something was said can have threads.
+        let entered: Vec<RoomId> = markers.iter().map(|(room, _)| *room).collect();
+        if !entered.is_empty() {
+            markers.extend(self.first_markers_in_threads(user, &entered).await);
+        }
         for (room, seq) in &markers {
             self.markers.read(user, *room, *seq);
         }

@@ -7,6 +7,7 @@ use hubbub_protocol::{
     event::{Event, EventBody},
     ids::{Seq, UserId},
     message::MessageState,
+    thread_title,
 };
 use hubbub_storage::{Effect, ErrorChain, StoreError};
 
@@ -17,7 +18,7 @@ use crate::{
         change::{self, Verdict},
         core::apply_to_pins,
         message::MessageRead,
-        request::{Change, RoomReply, RoomRequest},
+        request::{Change, NewThread, RoomReply, RoomRequest},
     },
 };
 
@@ -75,7 +76,10 @@ impl RoomState {
 
     fn remember(&mut self, seq: Seq, message: MessageState) {
         if self.messages.len() >= MESSAGES_MAX {
-            self.messages.clear();
+            // The store does not yet show what events in flight do to their messages, such as a thread's new title.
+            let changing: BTreeSet<Seq> =
+                self.in_flight.iter().filter_map(|flying| flying.event.target()).collect();
+            self.messages.retain(|seq, _| changing.contains(seq));
         }
         self.messages.insert(seq, message);
     }
@@ -117,11 +121,16 @@ impl RoomState {
                 None if message.deleted => pending.refuse(Refusal::not_found("message")),
                 None => match thread.clone().open() {
                     Ok(thread) => {
+                        let NewThread { room: mut thread, is_untitled } = *thread;
+                        if is_untitled && !thread_title::is_beginning_of(&thread.name, &message.text) {
+                            let name = |named| self.deps.directory.cached_name(self.room, named);
+                            thread.name = thread_title::title_of(&message.text, name);
+                        }
                         let (room, title) = (thread.id, thread.name.clone());
                         let body = EventBody::ThreadCreated { target: seq, room, title };
                         let event = core.event(*by, None, body, now);
                         let reply = Some((pending.answer, RoomReply::Thread { room, created: true }));
-                        let effects = vec![Effect::PutRoom(thread)];
+                        let effects = vec![Effect::PutRoom(Box::new(thread))];
                         self.append(permit.since(), vec![Accepted { event, reply }], effects);
                     }
                     Err(refusal) => pending.refuse(refusal),

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use hubbub_protocol::{
-    event::{Event, EventBody, EventKind},
+    event::{Event, EventBody},
     frame::Frame,
     ids::Seq,
     time::Timestamp,
@@ -111,7 +111,9 @@ impl RoomState {
         self.deps.env.meters.queue.observe(asked, handed_in);
         let mut taken = Vec::with_capacity(accepted.len());
         for Accepted { event, reply } in accepted {
-            let mut side_effects = SideEffects::of(&event, event.target().and_then(|seq| self.messages.get(&seq)));
+            let message = event.target().and_then(|seq| self.messages.get(&seq));
+            let mut side_effects =
+                SideEffects::of(&event, message, |named| self.deps.directory.cached_name(self.room, named));
             // Who is in an archive has not just joined.
             side_effects.joined = side_effects.joined.filter(|_| !is_archive);
             append.effects.extend(side_effects.to_store());
@@ -126,12 +128,17 @@ impl RoomState {
         let now = self.deps.env.now();
         for (in_flight, side_effects) in taken {
             core.apply_at(&in_flight.event, now);
-            core.keep_side_effects(in_flight.event.seq, side_effects);
             if matches!(in_flight.event.body, EventBody::MessagesPurged { .. }) {
                 self.messages.clear();
             } else if let Some(message) = in_flight.event.target().and_then(|seq| self.messages.get_mut(&seq)) {
                 message.apply(&in_flight.event);
+                if let (Some((_, title)), Some(renamed)) = (&mut message.thread, &side_effects.renamed_thread)
+                    && !message.deleted
+                {
+                    title.clone_from(&renamed.title);
+                }
             }
+            core.keep_side_effects(in_flight.event.seq, side_effects);
             self.in_flight.push_back(in_flight);
         }
     }
@@ -146,7 +153,7 @@ impl RoomState {
             self.committed = event.seq;
             self.deps.env.meters.append.observe(handed_in, at);
             frame.set_since(at.raw());
-            if event.body.kind() == EventKind::MessageCreated {
+            if matches!(&event.body, EventBody::MessageCreated(created) if created.imported.is_none()) {
                 newest = newest.merge(NewestMessage { seq: event.seq, by: event.by, by_others: Seq(0) });
             }
             deletes |= event.body.kind().deletes();
@@ -190,7 +197,7 @@ impl RoomState {
 
     /// What has to be done before an event is answered, if anything is.
     fn before_answering(&self, side_effects: SideEffects, seq: Seq) -> Option<BoxFuture<'static, ()>> {
-        if let Some((thread, _)) = side_effects.unnamed_thread {
+        if let Some(thread) = side_effects.renamed_thread.map(|renamed| renamed.thread) {
             let community = self.deps.directory.cached_room(self.room).and_then(|room| room.community);
             let (invalidator, facts) =
                 (self.deps.invalidator.clone(), vec![Fact::Room { room: thread, community }]);

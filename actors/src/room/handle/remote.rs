@@ -26,6 +26,7 @@ impl Rooms {
             let refused = author.map(|author| refused.entry(author).or_default().clone()).unwrap_or_default();
             let (answer, reply) = Answer::awaited_by_queue(refused);
             replies.push(answered(reply));
+            self.read_names_for(&request).await;
             // By the facts of this node.
             let access = match author {
                 Some(author) => self.directory().access(author, room).await.map(Some),

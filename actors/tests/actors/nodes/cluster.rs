@@ -51,6 +51,8 @@ struct Shared {
     lag: OnceLock<Mutex<Dice>>,
     /// How much longer answers are on their way.
     slow: RwLock<Duration>,
+    /// How much longer messages and requests take from one node to another.
+    slow_links: RwLock<HashMap<(NodeId, NodeId), Duration>>,
     /// The longest that an operation of the store may take beyond what the dice say.
     slow_store: RwLock<Duration>,
     /// What was put on a stream: sender, receiver, kind.
@@ -68,8 +70,9 @@ impl Shared {
         frozen.get(&by).map_or_else(|| self.place(shard), |map| map[&shard])
     }
 
-    fn lag(&self) -> Duration {
-        self.lag.get().map_or(Duration::ZERO, |dice| dice.lock().ms(0, LAG_MAX_MS))
+    fn lag(&self, from: NodeId, to: NodeId) -> Duration {
+        let slow = self.slow_links.read().get(&(from, to)).copied().unwrap_or_default();
+        slow + self.lag.get().map_or(Duration::ZERO, |dice| dice.lock().ms(0, LAG_MAX_MS))
     }
 
     fn reaches(&self, from: NodeId, to: NodeId) -> bool {
@@ -146,7 +149,7 @@ impl PeerBus for Bus {
             });
             queue
         });
-        let _ = queue.send((Instant::now() + self.shared.lag(), envelope));
+        let _ = queue.send((Instant::now() + self.shared.lag(from, to), envelope));
         Ok(())
     }
 
@@ -163,7 +166,7 @@ impl PeerBus for Bus {
         };
         let (shared, me) = (self.shared.clone(), self.me);
         shared.sent.lock().push((me, to, envelope.kind));
-        let (there, back) = (shared.lag(), shared.lag() + *shared.slow.read());
+        let (there, back) = (shared.lag(me, to), shared.lag(to, me) + *shared.slow.read());
         let travels = shared.clone();
         let answer = async move {
             tokio::time::sleep(there).await;
@@ -324,6 +327,11 @@ impl Nodes {
     /// From now on answers are on their way for so much longer.
     pub(crate) fn slow_answers(&self, by: Duration) {
         *self.shared.slow.write() = by;
+    }
+
+    /// From now on everything from one node to another takes so much longer.
+    pub(crate) fn slow_link(&self, from: u64, to: u64, by: Duration) {
+        self.shared.slow_links.write().insert((NodeId(from), NodeId(to)), by);
     }
 
     /// From now on an operation of the store takes up to so much longer.

@@ -1,9 +1,19 @@
 //! What is read and mentioned on one node, for who comes to another.
 
-use hubbub_protocol::{ids::RoomId, op::Op};
+use std::time::Duration;
+
+use hubbub_actors::Caller;
+use hubbub_protocol::{
+    ids::{RoomId, Seq},
+    op::{Mode, Op},
+};
+use serde_json::json;
 
 use super::cluster::Nodes;
-use crate::session::reading::told;
+use crate::session::reading::{resumed, told};
+
+/// The delay of a link under load.
+const SLOW: Duration = Duration::from_millis(100);
 
 #[tokio::test(start_paused = true)]
 async fn a_device_that_signs_in_sees_what_another_has_read_a_moment_ago_elsewhere() {
@@ -42,4 +52,99 @@ async fn mentions_count_on_every_node_as_edits_and_deletions_change_them() {
     one.hub.rooms().delete(ada, room, call, None).await.expect("her own");
     one.hub.rooms().edit(ada, room, edited, "hi all".into()).await.expect("an edit");
     assert_eq!(told(two, bob, room).await[2], 0);
+}
+
+/// Three nodes, and a room on node 1 in which Ada has mentioned Bob, whose home is `home`.
+async fn mentioned(home: u64) -> (Nodes, Caller, Caller, RoomId) {
+    loop {
+        let nodes = Nodes::new(3).await;
+        let (ada, bob) = (nodes.node(1).user("ada").await, nodes.node(1).user("bob").await);
+        let (_, room) = nodes.node(1).community(ada, &[bob]).await;
+        let of_bob = RoomId::from_raw(bob.user.raw());
+        if nodes.share_a_shard(room, of_bob) {
+            continue;
+        }
+        nodes.give(of_bob, home);
+        nodes.node(1).say(ada, room, &format!("<@{}>, there?", bob.user)).await;
+        // A new home sends everything to every node for a while.
+        tokio::time::sleep(Duration::from_secs(10)).await;
+        return (nodes, ada, bob, room);
+    }
+}
+
+/// `read` was answered while the marker was still on its way to the user's home, where the next node asked for it.
+#[tokio::test(start_paused = true)]
+async fn an_answered_read_holds_on_every_node_however_slow_the_links_are() {
+    for home in 1..=3 {
+        for door in ["identify", "resume", "subscribe"] {
+            let (nodes, _, bob, room) = mentioned(home).await;
+            let (phone, there) = (nodes.node(2).connect(bob).await, nodes.node(3));
+            let laptop = if door == "identify" { None } else { Some(there.connect(bob).await) };
+            if let Some(laptop) = laptop.as_ref().filter(|_| door == "resume") {
+                laptop.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+                laptop.disconnect();
+            }
+            for (from, to) in [(2, 1), (2, 3), (1, 3)] {
+                nodes.slow_link(from, to, SLOW);
+            }
+            if door == "identify" {
+                nodes.slow_link(1, 3, Duration::ZERO);
+            }
+            phone.ask(2, Op::Read { room, seq: Seq(1) }).await;
+            let marker = match laptop {
+                None => {
+                    let [_, read, mentions] = told(there, bob, room).await;
+                    json!({"read": read, "mentions": mentions})
+                }
+                Some(laptop) if door == "resume" => {
+                    resumed(there, bob, &laptop).await["markers"][room.to_string()].clone()
+                }
+                Some(laptop) => {
+                    laptop.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await["ok"].clone()
+                }
+            };
+            assert_eq!([&marker["read"], &marker["mentions"]], [1, 0], "home: {home}, {door}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_that_missed_a_read_corrects_itself_at_the_next_sign_in() {
+    let (nodes, _, bob, room) = mentioned(1).await;
+    let (phone, _laptop) = (nodes.node(1).connect(bob).await, nodes.node(3).connect(bob).await);
+    nodes.cut(1, 3, true);
+    phone.ask(2, Op::Read { room, seq: Seq(1) }).await;
+    tokio::time::sleep(Duration::from_secs(20)).await;
+    nodes.cut(1, 3, false);
+    assert_eq!(told(nodes.node(3), bob, room).await, [1, 1, 0]);
+}
+
+/// A mention travels by way of the user's home and its deletion directly, so the deletion can arrive first.
+#[tokio::test(start_paused = true)]
+async fn a_mention_that_arrives_after_its_deletion_does_not_count() {
+    let (nodes, ada, bob, room) = mentioned(2).await;
+    let laptop = nodes.node(3).connect(bob).await;
+    laptop.ask(2, Op::Read { room, seq: Seq(1) }).await;
+    laptop.ask(3, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+    nodes.slow_link(1, 2, SLOW);
+    let seq = nodes.node(1).say(ada, room, &format!("<@{}>, oops", bob.user)).await;
+    nodes.node(1).hub.rooms().delete(ada, room, seq, None).await.expect("her own");
+    tokio::time::sleep(2 * SLOW).await;
+    laptop.until("told that all is read", |frame| frame["ev"] == "read" && frame["seq"] == 3).await;
+    let answer = laptop.follow(4, room).await;
+    assert_eq!([&answer["ok"]["read"], &answer["ok"]["mentions"]], [3, 0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn threads_have_their_titles_and_mentions_on_every_node() {
+    let (nodes, ada, bob, room) = mentioned(2).await;
+    let (rooms, laptop) = (nodes.node(2).hub.rooms(), nodes.node(3).connect(bob).await);
+    let thread = rooms.thread(ada, room, Seq(1), None).await.expect("a thread").room;
+    nodes.node(2).say(ada, thread, "@everyone").await;
+    let push = laptop.until("told of the thread", |frame| frame["ev"] == "unread").await;
+    assert_eq!(push, json!({"ev": "unread", "room": thread, "head": 1, "mentions": 1}));
+    let title = async || nodes.node(3).hub.communities().room(bob, thread).await.expect("the thread").name;
+    assert_eq!(title().await, "@bob, there?");
+    rooms.edit(ada, room, Seq(1), format!("**<@{}>** is here", ada.user)).await.expect("an edit");
+    assert_eq!(title().await, "@ada is here");
 }

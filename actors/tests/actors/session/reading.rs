@@ -9,7 +9,7 @@ use hubbub_protocol::{
 };
 use serde_json::{Value, json};
 
-use crate::support::World;
+use crate::support::{Client, World};
 
 /// What a device of `whom` that signs in is told of a room: its head, how far it is read, and the mentions.
 pub(crate) async fn told(world: &World, whom: Caller, room: RoomId) -> [u64; 3] {
@@ -18,6 +18,13 @@ pub(crate) async fn told(world: &World, whom: Caller, room: RoomId) -> [u64; 3] 
     device.disconnect();
     let of_room = rooms.iter().find(|told| told["room"] == room.to_string().as_str()).expect("a room of theirs");
     ["head", "read", "mentions"].map(|field| of_room[field].as_u64().expect("a number"))
+}
+
+/// The answer to resuming the session of `client`.
+pub(crate) async fn resumed(world: &World, whom: Caller, client: &Client) -> Value {
+    let (back, token) = (world.recorder(), client.session().0);
+    world.hub.sessions().resume(back.clone(), world.hub.now(), 7, whom, &token, vec![]).await.expect("it waits");
+    back.until("resumed", |frame| frame["re"] == 7).await["ok"].clone()
 }
 
 fn thumb() -> Emoji {
@@ -250,4 +257,20 @@ async fn what_was_read_a_moment_ago_counts_no_mention_whatever_happened_since() 
     assert_eq!(told(&world, bob, room).await, [2, 2, 0]);
     world.say(ada, room, "@everyone, welcome").await;
     assert_eq!(told(&world, bob, room).await, [3, 1, 1]);
+}
+
+/// Mentions from before a sign-in were only a number, which stayed until the room was read to its end.
+#[tokio::test]
+async fn a_mention_is_read_even_when_later_messages_are_not() {
+    let world = World::new().await;
+    let (ada, bob) = (world.user("ada").await, world.user("bob").await);
+    let (_, room) = world.community(ada, &[bob]).await;
+    let first = world.say(ada, room, &format!("<@{}>", bob.user)).await;
+    world.say(ada, room, "@everyone").await;
+    world.say(ada, room, "and more").await;
+    let phone = world.connect(bob).await;
+    phone.ask(2, Op::Read { room, seq: first }).await;
+    assert_eq!(told(&world, bob, room).await, [3, 1, 1]);
+    phone.ask(3, Op::Read { room, seq: first.next() }).await;
+    assert_eq!(phone.follow(4, room).await["ok"]["mentions"], 0);
 }

@@ -1,0 +1,48 @@
+//! Mentions that an edit or a deletion took back a moment ago.
+//!
+//! A mention reaches a node by way of the user's home or the store, and its withdrawal comes directly. Without this memory,
+//! a mention that arrives second would count for as long as the user stays.
+
+use std::collections::HashMap;
+
+use hubbub_protocol::ids::{RoomId, Seq, UserId};
+
+use crate::room::mentions::MentionChange;
+
+/// Writes of markers for which a withdrawal is kept at least, and half as many as at most: 8 to 16 s.
+const WRITES: u32 = 16;
+
+/// Whom an event still mentions; `None` stands for everyone.
+type Remaining = HashMap<(RoomId, Seq), Vec<Option<UserId>>>;
+
+/// See the module.
+#[derive(Debug, Default)]
+pub(super) struct Withdrawn {
+    newer: Remaining,
+    older: Remaining,
+    writes: u32,
+}
+
+impl Withdrawn {
+    pub(super) fn note(&mut self, change: &MentionChange) {
+        for (_, seq) in &change.before {
+            let remaining = change.after.iter().filter(|(_, since)| since == seq).map(|(whom, _)| *whom);
+            self.newer.insert((change.room, *seq), remaining.collect());
+        }
+    }
+
+    /// Whether the event `seq` no longer mentions `whom`.
+    pub(super) fn has(&self, whom: Option<UserId>, room: RoomId, seq: Seq) -> bool {
+        let remaining = self.newer.get(&(room, seq)).or_else(|| self.older.get(&(room, seq)));
+        remaining.is_some_and(|remaining| !remaining.contains(&whom) && !remaining.contains(&None))
+    }
+
+    /// Markers have been written once more.
+    pub(super) fn age(&mut self) {
+        self.writes += 1;
+        if self.writes == WRITES {
+            self.older = std::mem::take(&mut self.newer);
+            self.writes = 0;
+        }
+    }
+}

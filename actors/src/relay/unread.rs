@@ -1,0 +1,160 @@
+//! Tells followers in mode `unread` that there is something to read, or that there no longer is.
+//!
+//! A relay knows the messages that it has delivered. Whether a deletion or an import leaves anything unread also depends on
+//! older ones, so only then it reads the newest messages from the store.
+
+use std::{sync::Arc, time::Duration};
+
+use hubbub_protocol::{
+    frame::Frame,
+    ids::{Seq, UserId},
+    op::Intents,
+    push::Push,
+};
+use hubbub_storage::NewestMessage;
+
+use super::{Follower, RelayMessage, RelayState, UNREAD_EVERY};
+
+/// A follower that is sent how much is unread instead of events.
+pub(super) struct UnreadFollower {
+    pub(super) follower: Box<Follower>,
+    /// The newest seq that it was told.
+    pub(super) head_told: Seq,
+    /// Up to where it was told that nothing is unread.
+    pub(super) read_told: Seq,
+    /// The number of mentions that it was told.
+    pub(super) mentions: u64,
+}
+
+impl UnreadFollower {
+    fn push(&self, push: &Push) {
+        if self.follower.intents.has(Intents::UNREAD) {
+            self.follower.connection.ephemeral(&Arc::new(Frame::of(push)));
+        }
+    }
+}
+
+/// What a relay knows of the messages that can make its room unread.
+#[derive(Debug, Default)]
+pub(super) struct News {
+    newest: NewestMessage,
+    /// Whether `newest` is that of the whole log, and not only of what was delivered.
+    is_complete: bool,
+    /// The highest seq that a client may take for news although it is none.
+    discounted: Seq,
+    /// While the store is being read: `newest` as it was before.
+    reading: Option<NewestMessage>,
+}
+
+impl News {
+    pub(super) fn add(&mut self, seq: Seq, by: UserId) {
+        self.newest = self.newest.merge(NewestMessage { seq, by, by_others: Seq(0) });
+    }
+
+    pub(super) fn discount(&mut self, seq: Seq) {
+        self.discounted = self.discounted.max(seq);
+    }
+}
+
+impl RelayState {
+    pub(super) fn unread_soon(&mut self) {
+        if self.unread_timer {
+            return;
+        }
+        let since_ms = self.deps.env.now().ms_since(self.unread_sent_at);
+        let wait = UNREAD_EVERY.saturating_sub(Duration::from_millis(since_ms));
+        if wait.is_zero() {
+            self.flush_unread();
+        } else {
+            self.unread_timer = true;
+            self.me.send_after(wait, || RelayMessage::FlushUnread);
+        }
+    }
+
+    /// Mentions were counted late: followers who were told of their events without them are told again.
+    pub(super) fn mentions_changed(&mut self, seq: Seq) {
+        if self.head.is_some_and(|head| seq <= head) && !self.unread.is_empty() {
+            self.push_all_read();
+            self.unread_soon();
+        }
+    }
+
+    pub(super) fn message_deleted(&mut self, seq: Seq) {
+        self.news.discount(seq);
+        self.news.is_complete = false;
+        if self.unread.is_empty() {
+            // Later followers are told only of later messages.
+            self.news.newest = NewestMessage::default();
+        } else {
+            self.read_newest();
+        }
+    }
+
+    fn read_newest(&mut self) {
+        if self.news.reading.is_some() {
+            return;
+        }
+        self.news.reading = Some(std::mem::take(&mut self.news.newest));
+        // It holds unless the read fails or another message is deleted meanwhile.
+        self.news.is_complete = true;
+        let (directory, room, me) = (self.deps.directory.clone(), self.room, self.me.clone());
+        tokio::spawn(async move {
+            let read = directory.newest(&[room]).await.ok().and_then(|newest| newest.first().copied());
+            let _ = me.cast(RelayMessage::NewestRead(read));
+        });
+    }
+
+    pub(super) fn newest_read(&mut self, read: Option<NewestMessage>) {
+        let Some(before) = self.news.reading.take() else { return };
+        self.news.is_complete &= read.is_some();
+        self.news.newest = read.unwrap_or(before).merge(self.news.newest);
+        self.push_all_read();
+        self.unread_soon();
+    }
+
+    /// Tells those who have news: a message of somebody else's, or another number of mentions.
+    pub(super) fn flush_unread(&mut self) {
+        self.unread_timer = false;
+        // The end of a read flushes again.
+        let (Some(head), None) = (self.head, self.news.reading) else { return };
+        self.unread_sent_at = self.deps.env.now();
+        for unread in self.unread.values_mut() {
+            let user = unread.follower.user;
+            let (read, mentions) = self.deps.markers.of(user, self.room);
+            let is_said = self.news.newest.for_reader(user) > unread.head_told.max(read);
+            // Mentions that are gone because they were read are no news.
+            let has_other_mentions = mentions != unread.mentions && (mentions > 0 || unread.head_told > read);
+            unread.mentions = mentions;
+            if has_other_mentions && mentions == 0 {
+                self.news.discount(head);
+            }
+            if is_said || has_other_mentions {
+                unread.head_told = head;
+                unread.push(&Push::Unread { room: self.room, head, mentions });
+            }
+        }
+        if !self.news.is_complete && self.news.discounted > Seq(0) && !self.unread.is_empty() {
+            self.read_newest();
+        }
+        self.push_all_read();
+    }
+
+    /// Tells those who may show the room as unread, and have nothing to read, that it is read to its end.
+    fn push_all_read(&mut self) {
+        let News { newest, is_complete: true, discounted, reading: None } = self.news else { return };
+        let Some(head) = self.head else { return };
+        for unread in self.unread.values_mut().filter(|unread| unread.read_told < discounted) {
+            let user = unread.follower.user;
+            let (read, mentions) = self.deps.markers.of(user, self.room);
+            if read >= discounted {
+                unread.read_told = read;
+            } else if mentions == 0 && newest.for_reader(user) <= read {
+                if std::mem::take(&mut unread.mentions) > 0 {
+                    unread.push(&Push::Unread { room: self.room, head, mentions: 0 });
+                }
+                (unread.head_told, unread.read_told) = (head, head);
+                unread.push(&Push::Read { room: self.room, seq: head });
+            }
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! A session that arrives at this node: its user's read markers and mentions are brought up to date.
+//!
+//! The order leaves no gap. First this node notes changes, then the user's home learns to send them here, and only then
+//! what happened before is read: from the home, which knows markers that are not stored yet, and from the store.
+
+use std::sync::Arc;
+
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{RoomId, Seq, SessionId, UserId},
+};
+use hubbub_storage::facts::Room;
+
+use super::Dependencies;
+use crate::{answer::OrUnavailable as _, user::UserMessage};
+
+/// Holds a user's markers in memory until it is dropped or a session takes them over.
+pub(super) struct Arrival<'a> {
+    deps: &'a Dependencies,
+    session: SessionId,
+    user: UserId,
+    is_kept: bool,
+}
+
+impl<'a> Arrival<'a> {
+    pub(super) fn new(deps: &'a Dependencies, session: SessionId, user: UserId) -> Self {
+        deps.markers.acquire(user);
+        Self { deps, session, user, is_kept: false }
+    }
+
+    /// Loads the markers; gives the rooms that the user sees, with their newest seqs.
+    pub(super) async fn load(&self) -> Result<Vec<(Arc<Room>, Seq)>, Refusal> {
+        let Self { deps, session, user, .. } = *self;
+        let rooms = deps.directory.visible_rooms(user).await?;
+        deps.users.expect(user, session).await;
+        for (room, seq) in deps.notifier.markers_moved_elsewhere(user).await {
+            deps.markers.moved_elsewhere(user, room, seq);
+        }
+        let ids: Vec<RoomId> = rooms.iter().map(|room| room.id).collect();
+        let heads = deps.directory.heads(&ids).await?;
+        let of_room: Vec<(RoomId, Seq)> = ids.into_iter().zip(heads.iter().copied()).collect();
+        deps.markers.load(user, &of_room).await.or_unavailable()?;
+        Ok(rooms.into_iter().zip(heads).collect())
+    }
+
+    /// Leaves the markers to the session, which releases them when it ends.
+    pub(super) fn keep(mut self) {
+        self.is_kept = true;
+    }
+}
+
+impl Drop for Arrival<'_> {
+    fn drop(&mut self) {
+        if self.is_kept {
+            return;
+        }
+        self.deps.markers.release(self.user);
+        if self.deps.registry.caller(self.session).is_none() {
+            // The home expects a device that will not come.
+            self.deps.users.send_if_here(self.user, UserMessage::Detach { session: self.session });
+        }
+    }
+}
