@@ -15,7 +15,7 @@ use tokio::time::Instant;
 
 use super::{
     Auth, Registration,
-    name::{check_display, check_email, check_name, check_password},
+    name::{check_display, check_email, check_name, check_not_reserved, check_password},
     sessions::Device,
     setup, unauthorized,
 };
@@ -86,6 +86,7 @@ where
 /// Validates a new account, as far as that needs no store.
 fn check(account: &NewAccount) -> Result<(), Refusal> {
     check_name(&account.name)?;
+    account.display.as_deref().map_or(Ok(()), |display| check_not_reserved("display", display))?;
     account.password.as_deref().map_or(Ok(()), check_password)?;
     account.email.as_deref().map_or(Ok(()), check_email)
 }
@@ -93,7 +94,12 @@ fn check(account: &NewAccount) -> Result<(), Refusal> {
 /// Applies a change to one's own account.
 fn apply(user: &mut User, change: &rest::UpdateMe) -> Result<(), Refusal> {
     if let Some(display) = &change.display {
-        user.display = check_display(display)?;
+        let display = check_display(display)?;
+        // Somebody who is already called so may stay so.
+        if display != user.display {
+            check_not_reserved("display", &display)?;
+        }
+        user.display = display;
     }
     if let Some(email) = &change.email {
         user.email = Some(email.clone()).filter(|email| !email.is_empty());

@@ -5,6 +5,7 @@
 //! * A name that was checked is lower case, so no two accounts differ by case alone.
 
 use hubbub_protocol::{error::Refusal, names};
+use icu_normalizer::ComposingNormalizerBorrowed;
 
 /// Shortest name, in characters.
 pub const NAME_CHARS_MIN: usize = 3;
@@ -17,7 +18,21 @@ pub const PASSWORD_CHARS_MAX: usize = 256;
 /// Longest mail address, in bytes (RFC 5321 allows 254 between the angle brackets).
 pub const EMAIL_BYTES_MAX: usize = 254;
 
-/// Checks a name: 3–32 of `a-z 0-9 _ . -`.
+/// Refuses a name that reads like `@everyone` or `@here` when it is mentioned, signs around it aside.
+///
+/// # Errors
+/// `bad_request` for `field`.
+pub fn check_not_reserved(field: &str, name: &str) -> Result<(), Refusal> {
+    let name = names::folded(name);
+    match name.trim_matches(['@', '.', '_', '-']) {
+        word @ ("everyone" | "here") => {
+            Err(Refusal::field(field, format!("@{word} mentions everyone in a room: choose another name")))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks the name of a new account: 3–32 of `a-z 0-9 _ . -`, and not reserved.
 ///
 /// # Errors
 /// `bad_request` for `name`.
@@ -25,18 +40,18 @@ pub fn check_name(name: &str) -> Result<(), Refusal> {
     let fits = (NAME_CHARS_MIN..=ACCOUNT_NAME_CHARS_MAX).contains(&name.len());
     let allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'.' | b'-');
     if fits && name.bytes().all(allowed) {
-        return Ok(());
+        return check_not_reserved("name", name);
     }
     let rule = "a name has 3 to 32 characters of a-z, 0-9, _, . and -";
     Err(Refusal::field("name", rule))
 }
 
-/// Checks the length of a password; what is in it is its owner's affair.
+/// Checks the length of a password. A letter with an accent counts once, however the keyboard writes it.
 ///
 /// # Errors
 /// `bad_request` for `password`.
 pub fn check_password(password: &str) -> Result<(), Refusal> {
-    let chars = password.chars().count();
+    let chars = ComposingNormalizerBorrowed::new_nfc().normalize_iter(password.chars()).count();
     if (PASSWORD_CHARS_MIN..=PASSWORD_CHARS_MAX).contains(&chars) {
         return Ok(());
     }
@@ -84,11 +99,19 @@ mod tests {
     }
 
     #[test]
+    fn the_words_that_mention_everyone_are_no_names() {
+        assert!(["everyone", "here", "here.", "_everyone_"].iter().all(|name| check_name(name).is_err()));
+        assert!(["Everyone", "@here", "ｈｅｒｅ"].iter().all(|name| check_not_reserved("display", name).is_err()));
+        assert!(["hereward", "not-here", "everyone2"].iter().all(|name| check_name(name).is_ok()));
+    }
+
+    #[test]
     fn a_password_is_counted_in_characters_not_bytes() {
         assert!(check_password("päßwörter!").is_ok());
         assert!(check_password("123456789").is_err());
         assert!(check_password("öööööö").is_err(), "12 bytes, 6 characters");
-        assert!(check_password(&"ö".repeat(256)).is_ok());
+        assert!(check_password(&"ö".repeat(256)).is_ok() && check_password(&"o\u{308}".repeat(256)).is_ok());
+        assert!(check_password(&"o\u{308}".repeat(6)).is_err(), "12 code points, 6 characters");
         assert!(check_password(&"x".repeat(257)).is_err());
     }
 

@@ -6,15 +6,17 @@
 //!   is refused as `busy`.
 //! * Checking a password for a name that is not there costs what checking a real one costs, so the
 //!   time of an answer does not tell which names exist.
+//! * A password is hashed in one normal form (NFKC), so it fits however a device writes its characters.
 //! * Neither a password nor its hash is ever shown by `Debug` or logged.
 
-use std::{fmt, sync::Arc};
+use std::{borrow::Cow, fmt, sync::Arc};
 
 use argon2::{
     Algorithm, Argon2, Params, Version,
     password_hash::{PasswordHasher, PasswordVerifier, phc::PasswordHash},
 };
 use hubbub_protocol::error::{ErrorCode, Refusal};
+use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use tokio::sync::Semaphore;
 
 /// Memory of one hash, in KiB: the second of the OWASP sets, 19 MiB and two passes. One hash took 18 ms on a
@@ -46,6 +48,25 @@ fn argon2() -> Argon2<'static> {
     Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
 }
 
+/// The form in which a password is hashed.
+pub(super) fn normalized(password: &str) -> Cow<'_, str> {
+    ComposingNormalizerBorrowed::new_nfkc().normalize(password)
+}
+
+/// The forms that a hash of `password` may have been made of: earlier releases hashed whatever the device sent. There is
+/// just one for ASCII.
+fn forms(password: &str) -> Vec<Cow<'_, str>> {
+    let composed = ComposingNormalizerBorrowed::new_nfc().normalize(password);
+    let decomposed = DecomposingNormalizerBorrowed::new_nfd().normalize(password);
+    let mut forms = vec![normalized(password)];
+    for form in [Cow::Borrowed(password), composed, decomposed] {
+        if !forms.contains(&form) {
+            forms.push(form);
+        }
+    }
+    forms
+}
+
 /// Computes a hash here and now, with a fresh salt.
 fn hash_now(password: &str) -> Result<String, Refusal> {
     let failed = |_| Refusal::new(ErrorCode::Internal, "the password could not be hashed");
@@ -55,7 +76,8 @@ fn hash_now(password: &str) -> Result<String, Refusal> {
 }
 
 fn verify_now(password: &str, hash: &str) -> bool {
-    PasswordHash::new(hash).is_ok_and(|hash| argon2().verify_password(password.as_bytes(), &hash).is_ok())
+    let Ok(hash) = PasswordHash::new(hash) else { return false };
+    forms(password).iter().any(|form| argon2().verify_password(form.as_bytes(), &hash).is_ok())
 }
 
 impl Passwords {
@@ -93,7 +115,7 @@ impl Passwords {
     /// `busy` when too many wait already.
     pub async fn hash(&self, password: &str) -> Result<String, Refusal> {
         let password = password.to_owned();
-        self.run_hash(move || hash_now(&password)).await?
+        self.run_hash(move || hash_now(&normalized(&password))).await?
     }
 
     /// Whether `password` is the one of `hash`; without a hash, false after the same time.
@@ -130,6 +152,17 @@ mod tests {
         assert!(!fits("correct horsf", Some(hash)).await);
         assert!(!fits("nobody has this password", None).await);
         assert!(!fits("correct horse", Some("garbage".into())).await);
+    }
+
+    #[test]
+    fn a_hash_of_an_earlier_release_fits_in_whatever_form_it_was_made() {
+        let (composed, decomposed, mixed) =
+            ("\u{e9}t\u{e9} m\u{b2}", "e\u{301}te\u{301} m\u{b2}", "\u{e9}te\u{301} m\u{b2}");
+        for (stored, typed) in [(composed, decomposed), (decomposed, composed), (mixed, mixed)] {
+            let hash = hash_now(stored).expect("argon2 works");
+            assert!(verify_now(typed, &hash) && !verify_now("ete m2", &hash), "{stored:?}");
+        }
+        assert_eq!(forms("correct horse").len(), 1);
     }
 
     #[tokio::test]

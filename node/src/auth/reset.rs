@@ -17,7 +17,9 @@ use hubbub_protocol::{
 use hubbub_storage::facts::User;
 use rand::RngExt;
 
-use super::{Auth, accounts::unavailable, name::check_password, owners::can_sign_in, unauthorized};
+use super::{
+    Auth, accounts::unavailable, name::check_password, owners::can_sign_in, password::normalized, unauthorized,
+};
 
 /// How long a one-time password is good for: a day and a night, in milliseconds.
 const GOOD_FOR_MS: i64 = 24 * 3_600 * 1_000;
@@ -121,7 +123,7 @@ impl Auth {
         check_password(new).map_err(named)?;
         let (user, _) = self.verified_account(name, password).await?;
         let once = self.is_one_time(user.id).await?;
-        if new == password {
+        if normalized(new) == normalized(password) {
             return Err(Refusal::field("new_password", "the new password has to be another than the one so far"));
         }
         let hash = self.parts.passwords.hash(new).await?;

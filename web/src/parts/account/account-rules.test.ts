@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { accountName, charsLeft, inviteCode, isAccountName } from "./account-rules.ts";
+import { accountName, charsLeft, inviteCode, isAccountName, isReserved } from "./account-rules.ts";
 
 test("names are written small and have 3 to 32 plain characters", () => {
     expect(accountName(" Ada.L ")).toBe("ada.l");
@@ -7,8 +7,14 @@ test("names are written small and have 3 to 32 plain characters", () => {
     expect(["ab", "Ada", "a b", "é-tude", "a".repeat(33)].some(isAccountName)).toBe(false);
 });
 
+test("the words that mention everyone are reserved", () => {
+    expect(["everyone", " Here ", "@everyone", "here."].every(isReserved)).toBe(true);
+    expect(["hereward", "not-here", "everyone2", ""].some(isReserved)).toBe(false);
+});
+
 test("a password's characters are counted as people count them", () => {
     expect([charsLeft(""), charsLeft("123456789"), charsLeft("🙂🙂🙂🙂🙂🙂🙂🙂🙂🙂")]).toEqual([10, 1, 0]);
+    expect(charsLeft("e\u0301".repeat(6))).toBe(4);
 });
 
 test("an invite is its code, or the link that holds it", () => {

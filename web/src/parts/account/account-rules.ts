@@ -6,13 +6,18 @@ import type { Mistakes, Values } from "@/lib/use-form.ts";
 
 export const PASSWORD_CHARS_MIN = 10;
 
-/** Names are written small; nobody has to know that to sign in. */
+/** Names are lower case, which nobody needs to know to sign in. */
 export const accountName = (typed: string): string => typed.trim().toLowerCase();
 
 export const isAccountName = (name: string): boolean => /^[a-z0-9_.-]{3,32}$/.test(name);
 
-/** Characters that a password still lacks. */
-export const charsLeft = (password: string): number => Math.max(0, PASSWORD_CHARS_MIN - [...password].length);
+/** Whether a mention of somebody so called would read as `@everyone` or `@here`. */
+export const isReserved = (name: string): boolean =>
+    /^[@._-]*(everyone|here)[@._-]*$/i.test(name.normalize("NFKC").trim());
+
+/** Characters that a password still lacks. A letter with an accent counts once, however it was typed. */
+export const charsLeft = (password: string): number =>
+    Math.max(0, PASSWORD_CHARS_MIN - [...password.normalize("NFC")].length);
 
 /** The code of an invite, of which people paste the whole link as well. */
 export const inviteCode = (pasted: string): string => {
@@ -21,9 +26,11 @@ export const inviteCode = (pasted: string): string => {
 };
 
 /** What is wrong with the name and the password of a new account. */
-export function accountMistakes({ name, password }: Values): Mistakes {
+export function accountMistakes({ name, display, password }: Values): Mistakes {
+    const reserved = (typed = "") => (isReserved(typed) ? text("account.nameReserved") : undefined);
     return {
-        name: isAccountName(accountName(name ?? "")) ? undefined : text("account.nameMistake"),
+        name: isAccountName(accountName(name ?? "")) ? reserved(name) : text("account.nameMistake"),
+        display: reserved(display),
         password: password === undefined || charsLeft(password) === 0 ? undefined : text("account.passwordMistake"),
     };
 }

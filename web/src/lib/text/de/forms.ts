@@ -16,6 +16,7 @@ export const forms = {
     "account.passwordEnough": "Lang genug.",
     "account.passwordMistake": "Nimm mindestens 10 Zeichen.",
     "account.nameHint": "3 bis 32 Kleinbuchstaben, Ziffern und . _ -",
+    "account.nameReserved": "@everyone und @here erwähnen alle in einem Raum. Wähle einen anderen Namen.",
     "account.nameMistake": "Nimm 3 bis 32 Kleinbuchstaben (a bis z), Ziffern, Punkte, Unterstriche oder Bindestriche.",
     "account.nameTaken": "{name} ist vergeben. Wähle einen anderen Namen.",
     "why.offline": "Der Server ist nicht erreichbar. Prüfe deine Verbindung und versuche es noch einmal.",

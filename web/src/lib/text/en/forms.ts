@@ -16,6 +16,7 @@ export const forms = {
     "account.passwordEnough": "Long enough.",
     "account.passwordMistake": "Use 10 characters or more.",
     "account.nameHint": "3 to 32 lower-case letters, digits, and . _ -",
+    "account.nameReserved": "@everyone and @here mention everyone in a room. Choose another name.",
     "account.nameMistake": "Use 3 to 32 lower-case letters (a to z), digits, dots, underscores or hyphens.",
     "account.nameTaken": "{name} is taken. Choose another one.",
 } as const;
