@@ -42,10 +42,25 @@ impl Importer {
 
     /// Creates rooms and accounts: in the community's log and as facts, in one commit.
     pub(super) async fn make(&mut self, unknown: UnknownNames) -> Result<(), Refusal> {
-        let rooms = unknown.rooms.into_iter();
-        let rooms =
-            rooms.map(|name| (name.clone(), new_room(&self.hub, &self.community, RoomKind::Text, name, None)));
-        self.make_rooms(rooms.collect(), unknown.users).await
+        let mut rooms = Vec::new();
+        for name in unknown.rooms {
+            if !self.adopt_first_room(&name).await? {
+                let here = self.name_for_new_room(&name);
+                rooms.push((name, new_room(&self.hub, &self.community, RoomKind::Text, here, None)));
+            }
+        }
+        self.make_rooms(rooms, unknown.users).await
+    }
+
+    /// What a new room is called that the archive calls `name`. The operator is told if that is something else.
+    pub(super) fn name_for_new_room(&mut self, name: &str) -> String {
+        let here = self.known.take_name(name);
+        if here != name {
+            let why =
+                format!("the room `{name}` is called `{here}` here, since another room's name reads the same");
+            self.left_out.add_renamed(why);
+        }
+        here
     }
 
     /// Creates rooms, each with its name in the archive, and accounts.

@@ -27,7 +27,7 @@ use super::{
     community,
     creating::new_room,
     finding,
-    left_out::{SkipReason, SkipReasons},
+    left_out::{LeftOut, SkipReason, SkipReasons},
     line::{Entry, Title},
     matching::{self, Incoming, Verdict},
     name_cache::{self, NameCache, UnknownNames},
@@ -78,6 +78,12 @@ impl Importer {
         self.community.id
     }
 
+    /// What was not taken over so far.
+    #[must_use]
+    pub fn left_out(&self) -> Vec<LeftOut> {
+        self.left_out.all()
+    }
+
     /// The rooms and accounts of these names, in their order; missing ones are created.
     ///
     /// # Errors
@@ -92,6 +98,7 @@ impl Importer {
         let once = name_cache::distinct(users.iter().map(String::as_str));
         let new_users = self.known.look_up_users(&*store, once).await?;
         self.make(UnknownNames { rooms: new_rooms, users: new_users }).await?;
+        self.change_rooms().await?;
         let room = |name: &String| self.known.room(name).ok_or_else(|| Refusal::not_found("room"));
         let user = |name: &String| self.known.user(name).ok_or_else(|| Refusal::not_found("user"));
         Ok((rooms.iter().map(room).collect::<Result<_, _>>()?, users.iter().map(user).collect::<Result<_, _>>()?))

@@ -6,6 +6,8 @@ use serde::{Deserialize, Serialize};
 
 /// Lines named for one reason; the others are counted.
 const LINES_MAX: usize = 20;
+/// Rooms whose new names are told one by one; the others are counted.
+const RENAMED_MAX: usize = 100;
 
 /// Why part of a line was left out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,7 +69,7 @@ pub struct LeftOut {
     pub why: String,
     /// How many lines.
     pub count: u64,
-    /// The numbers of the first of them.
+    /// The numbers of the first of them; none where it is about the name of a room.
     pub lines: Vec<u64>,
 }
 
@@ -82,15 +84,29 @@ impl LeftOut {
 
 /// What was left out so far.
 #[derive(Debug, Clone, Default)]
-pub struct SkipReasons(BTreeMap<SkipReason, LeftOut>);
+pub struct SkipReasons {
+    lines: BTreeMap<SkipReason, LeftOut>,
+    /// What became of rooms whose names read like those of others.
+    renamed: Vec<LeftOut>,
+    more_renamed: u64,
+}
 
 impl SkipReasons {
     /// Adds a line.
     pub fn add(&mut self, why: SkipReason, line: u64) {
-        let reason = self.0.entry(why).or_default();
+        let reason = self.lines.entry(why).or_default();
         reason.count += 1;
         if reason.lines.len() < LINES_MAX {
             reason.lines.push(line);
+        }
+    }
+
+    /// Adds what became of a room whose name reads like that of another.
+    pub fn add_renamed(&mut self, why: String) {
+        if self.renamed.len() < RENAMED_MAX {
+            self.renamed.push(LeftOut { why, count: 1, lines: Vec::new() });
+        } else {
+            self.more_renamed += 1;
         }
     }
 
@@ -99,12 +115,18 @@ impl SkipReasons {
     pub fn all(&self) -> Vec<LeftOut> {
         let named =
             |(why, reason): (&SkipReason, &LeftOut)| LeftOut { why: why.sentence().to_owned(), ..reason.clone() };
-        self.0.iter().map(named).collect()
+        let count = self.more_renamed;
+        let why = format!("{count} more rooms have a number behind their names for the same reason");
+        let more = (count > 0).then_some(LeftOut { why, count, lines: Vec::new() });
+        self.lines.iter().map(named).chain(self.renamed.iter().cloned()).chain(more).collect()
     }
 }
 
 impl std::fmt::Display for LeftOut {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if self.lines.is_empty() {
+            return f.write_str(&self.why);
+        }
         let lines: Vec<String> = self.lines.iter().map(u64::to_string).collect();
         let more = self.count - self.lines.len() as u64;
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };

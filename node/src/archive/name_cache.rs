@@ -14,7 +14,9 @@ use super::{
     line::{Line, one_line},
     matching::{Incoming, in_room},
     plan::Names,
-    room_name, thread_name,
+    room_name,
+    room_names::{FIRST, RoomNames},
+    thread_name,
 };
 use crate::store::store_refusal;
 
@@ -28,12 +30,16 @@ pub struct NameCache {
     pub community: CommunityId,
     /// Its rooms by the names that they have here.
     local_rooms: HashMap<String, RoomId>,
+    /// Names that no new room may have.
+    taken: RoomNames,
     /// Rooms by their names in the archive.
     rooms: HashMap<String, RoomId>,
     users: HashMap<String, UserId>,
     threads: HashMap<String, RoomId>,
     /// Rooms of earlier batches.
     used_rooms: HashSet<RoomId>,
+    /// Rooms that stand for another name of the archive than the one they have, which therefore does not lead to them.
+    spoken_for: HashSet<RoomId>,
 }
 
 /// The names of a batch that stand for nothing yet.
@@ -65,12 +71,22 @@ impl NameCache {
         let mut rooms = store.rooms_of(community, false).await.map_err(|error| store_refusal(&error))?;
         rooms.retain(|room| room.kind != RoomKind::Community);
         rooms.sort_by_key(|room| room.private);
+        let taken = RoomNames::of(rooms.iter().map(|room| room.name.as_str()));
         let mut local_rooms = HashMap::new();
         for room in rooms {
             local_rooms.entry(one_line(&room.name).into_owned()).or_insert(room.id);
         }
         let (rooms, users, threads) = (HashMap::new(), HashMap::new(), HashMap::new());
-        Ok(Self { community, local_rooms, rooms, users, threads, used_rooms: HashSet::new() })
+        Ok(Self {
+            community,
+            local_rooms,
+            taken,
+            rooms,
+            users,
+            threads,
+            used_rooms: HashSet::new(),
+            spoken_for: HashSet::new(),
+        })
     }
 
     async fn imported(
@@ -102,7 +118,8 @@ impl NameCache {
         let mut unknown = Vec::new();
         for name in missing {
             let recorded = recorded.get(&room_name(&name)).filter(|room| existing.contains(room));
-            match recorded.or_else(|| self.local_rooms.get(&name)).copied() {
+            let same_name = self.local_rooms.get(&name).filter(|room| !self.spoken_for.contains(room));
+            match recorded.or(same_name).copied() {
                 Some(room) => _ = self.rooms.insert(name, room),
                 None => unknown.push(name),
             }
@@ -127,6 +144,7 @@ impl NameCache {
     /// Adds new rooms, by their names in the archive, and users.
     pub fn learn(&mut self, rooms: Vec<(String, Room)>, users: Vec<(String, UserId)>) {
         for (name, room) in rooms {
+            self.spoken_for.extend((name != room.name).then_some(room.id));
             self.rooms.insert(name, room.id);
             self.local_rooms.entry(room.name).or_insert(room.id);
         }
@@ -138,12 +156,21 @@ impl NameCache {
         self.rooms.insert(name, room);
     }
 
-    /// A free name for a new room, with a number where another room has `name`.
+    /// Takes a name for a new room: `name`, with a number if that of another room reads the same.
+    pub fn take_name(&mut self, name: &str) -> String {
+        self.taken.take(name)
+    }
+
+    /// The room that the community started with, unless it stands for a room of the archive.
     #[must_use]
-    pub fn free_name(&self, name: &str) -> String {
-        let numbered = (2..).map(|number: u64| format!("{name} ({number})"));
-        let mut names = std::iter::once(name.to_owned()).chain(numbered);
-        names.find(|name| !self.local_rooms.contains_key(name)).unwrap_or_default()
+    pub fn unclaimed_first_room(&self) -> Option<RoomId> {
+        self.local_rooms.get(FIRST).copied().filter(|first| !self.rooms.values().any(|room| room == first))
+    }
+
+    /// Has `room` stand for `name`, and no longer for its own name.
+    pub fn claim_room(&mut self, name: String, room: RoomId) {
+        self.spoken_for.insert(room);
+        self.rooms.insert(name, room);
     }
 
     /// Whether the archive uses a room, in these lines or earlier ones.

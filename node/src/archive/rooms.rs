@@ -11,7 +11,8 @@ use std::collections::HashSet;
 use hubbub_actors::{Caller, peers::Fact};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::{DeviceId, RoomId, UserId},
+    ids::{DeviceId, RoomId, Seq, UserId},
+    names::folded,
     rest::UpdateRoom,
     room::RoomKind,
 };
@@ -26,7 +27,9 @@ use super::{
     line::RoomLine,
     matching::Incoming,
     name_cache::distinct,
-    room_name, thread_name,
+    room_name,
+    room_names::FIRST,
+    thread_name,
 };
 use crate::store::store_refusal;
 
@@ -91,7 +94,10 @@ impl Importer {
 
     async fn describe_room(&mut self, number: u64, line: RoomLine, name: String) -> Result<(), Refusal> {
         let store = self.hub.store().clone();
-        self.known.look_up_rooms(&*store, std::iter::once(line.room.as_str())).await?;
+        let unknown = self.known.look_up_rooms(&*store, std::iter::once(line.room.as_str())).await?;
+        if !unknown.is_empty() && !line.private && line.kind.is_none_or(|kind| kind == RoomKind::Text) {
+            self.adopt_first_room(&line.room).await?;
+        }
         let existing = match self.known.room(&line.room) {
             Some(room) => or_unavailable(store.room(room).await)?,
             None => None,
@@ -102,11 +108,12 @@ impl Importer {
             existing => existing,
         };
         let users = self.known.look_up_users(&*store, distinct(line.members.iter().map(String::as_str))).await?;
-        let note = |room| import_notes::state(self.community.id, name, room);
+        let community = self.community.id;
+        let note = |room| import_notes::state(community, name, room);
         let Some(room) = existing else {
             let mut room =
                 new_room(&self.hub, &self.community, line.kind.unwrap_or(RoomKind::Text), String::new(), None);
-            room.name = self.known.free_name(&line.room);
+            room.name = self.name_for_new_room(&line.room);
             room.topic.clone_from(&line.topic);
             room.category.clone_from(&line.category);
             room.position = i64::from(line.position);
@@ -135,6 +142,25 @@ impl Importer {
         // Who may see a room has to be settled before messages go into it.
         self.change_room(change).await?;
         self.set_members(room.id, &line).await
+    }
+
+    /// Gives an open room of the archive whose name reads as `general` the room that the community started with, if
+    /// nothing has happened in that; returns whether it did.
+    pub(super) async fn adopt_first_room(&mut self, name: &str) -> Result<bool, Refusal> {
+        let first = if folded(name) == FIRST { self.known.unclaimed_first_room() } else { None };
+        let (Some(room), store) = (first, self.hub.store().clone()) else { return Ok(false) };
+        let is_open = or_unavailable(store.room(room).await)?.is_some_and(|room| !room.private);
+        let is_empty = or_unavailable(store.heads(&[room]).await)? == [Seq(0)];
+        if !is_open || !is_empty || self.is_imported(FIRST, room).await? {
+            return Ok(false);
+        }
+        let record = import_record(&self.community, ImportKind::Thread, room_name(name), room.raw());
+        or_unavailable(store.apply(&[record]).await)?;
+        self.known.claim_room(name.to_owned(), room);
+        let change = Some(UpdateRoom { name: Some(name.to_owned()), ..UpdateRoom::default() });
+        self.deferred_changes.push(Change { room, change, line: 0, records: Vec::new() });
+        self.left_out.add_renamed(format!("the room `{name}` takes the place of the empty room `{FIRST}`"));
+        Ok(true)
     }
 
     /// Applies all settings of a room after a replay, whether or not that was done before.

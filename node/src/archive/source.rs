@@ -18,6 +18,7 @@ use flate2::read::MultiGzDecoder;
 use tokio::sync::mpsc;
 
 use super::{
+    foreign,
     line::{Entry, LINE_BYTES_MAX, LineError},
     objects::Objects,
     seen_ids::{SeenBefore, SeenIds},
@@ -34,8 +35,9 @@ const BATCHES_AHEAD: usize = 2;
 pub const CHUNKS_AHEAD: usize = 64;
 const GZIP: &[u8] = &[0x1f, 0x8b];
 /// How other packed files begin, and what they are called.
-const PACKED: [(&[u8], &str); 5] = [
+const PACKED: [(&[u8], &str); 6] = [
     (b"PK\x03\x04", "zip"),
+    (b"PK\x05\x06", "zip"),
     (b"BZh", "bzip2"),
     (b"\xfd7zXZ", "xz"),
     (b"\x28\xb5\x2f\xfd", "zstd"),
@@ -43,6 +45,8 @@ const PACKED: [(&[u8], &str); 5] = [
 ];
 /// Length of the longest of these beginnings.
 const BEGINNING: usize = 5;
+/// What to do with an export of another product.
+const CONVERT: &str = "has to be converted to an archive first; `hubbub import jsonl --help` shows the format";
 
 /// A line with its place in the archive.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -81,8 +85,14 @@ pub enum SourceError {
     #[error("{0}")]
     Text(#[from] NotText),
     /// Packed in a way that is not read.
-    #[error("this is a {0} file: unpack it, and import the archive that is in it")]
+    #[error(
+        "this is a {0} file: unpack it if it holds a Hubbub archive, which is lines of JSON. An export of Slack, \
+         Mattermost or Discord holds none, and {CONVERT}"
+    )]
     Packed(&'static str),
+    /// Of another product.
+    #[error("this looks like an export of {0}, which Hubbub cannot read: it {CONVERT}")]
+    Foreign(&'static str),
     /// The bytes.
     #[error("after line {line}: {source}: the file is cut off or damaged; import it again when it is whole")]
     Read {
@@ -165,7 +175,7 @@ impl<R: Read> Read for CountingReader<R> {
 fn read_lines(from: impl Read, lines: usize, taken: &Cell<u64>, to: &mpsc::Sender<Result<Batch, SourceError>>) {
     let mut objects = Objects::new(BufReader::with_capacity(1 << 16, from));
     let (mut batch, mut bytes, mut ids) = (Batch::default(), 0, SeenIds::default());
-    let mut text = Vec::new();
+    let (mut text, mut is_first) = (Vec::new(), true);
     let end = loop {
         let number = match objects.next(&mut text) {
             Ok(Some(number)) => number,
@@ -177,9 +187,14 @@ fn read_lines(from: impl Read, lines: usize, taken: &Cell<u64>, to: &mpsc::Sende
                 let id_seen = if let Entry::Message(line) = &entry { ids.insert(line) } else { SeenBefore::Not };
                 batch.entries.push(ArchiveLine { number, id_seen, content: entry });
             }
+            Err(_) if is_first && foreign::is_tar(&text) => break Some(SourceError::Packed("tar")),
+            Err(_) if is_first && foreign::product_of(&text).is_some() => {
+                break foreign::product_of(&text).map(SourceError::Foreign);
+            }
             Err(_) if str::from_utf8(&text).is_err() => break Some(NotText::Utf8(number).into()),
             Err(source) => break Some(SourceError::Line { line: number, source }),
         }
+        is_first = false;
         bytes += text.len();
         if batch.entries.len() >= lines || bytes >= BATCH_BYTES {
             batch.bytes = taken.get();

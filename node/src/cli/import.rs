@@ -18,7 +18,10 @@ use tokio_util::io::ReaderStream;
 
 use super::{admin_link::AdminLink, bar::Bar, failure::Failure, output, target::NodeTarget};
 use crate::{
-    archive::progress::{Progress, Report},
+    archive::{
+        progress::{Progress, Report},
+        source::SourceError,
+    },
     config::NodeConfig,
     replay::{
         pace::Speed,
@@ -34,8 +37,14 @@ const CHUNK_BYTES: usize = 64 * 1024;
 /// Longest line of a report, in bytes; ours have some 200.
 const REPORT_BYTES_MAX: usize = 64 * 1024;
 
-/// What a replay keeps, for `--help`.
+/// The format and what a replay keeps, for `--help`.
 const REPLAY_HELP: &str = "\
+An archive has one message a line, sorted by time:
+{\"id\":\"1\",\"room\":\"general\",\"user\":\"ana\",\"ts\":\"2024-03-30T10:00:00Z\",\"text\":\"Hello\"}
+`thread` (any name that its messages share) and `reply_to` (an id) may be added. Every member can read a room unless a \
+line such as {\"room\":\"staff\",\"private\":true} comes before its messages.
+Exports of Slack, Mattermost and Discord have other formats, and have to be converted to this one.
+
 Without --direct the archive is replayed through WebSocket clients, as its people would have written it now; \
 the node must be running.
 A replay keeps who wrote what in which room, the order within each room, texts, answers within a room, threads with \
@@ -110,11 +119,9 @@ impl ImportCommand {
         let Self::Jsonl(options) = self;
         for file in options.files.iter().filter(|file| file.as_os_str() != "-") {
             // A folder is opened like a file, and fails when it is read.
-            let facts = std::fs::metadata(file).and_then(|facts| match facts.is_dir() {
-                true => Err(ErrorKind::IsADirectory.into()),
-                false => Ok(facts),
-            });
-            facts.map_err(|error| Failure::unread(file, &error))?;
+            if std::fs::metadata(file).map_err(|error| Failure::unread(file, &error))?.is_dir() {
+                return Err(folder_refusal(file));
+            }
         }
         if !options.direct {
             let (link, url) = options.reach.running(data_dir, START_HINT).await?;
@@ -187,6 +194,14 @@ impl Jsonl {
         ));
         Ok(())
     }
+}
+
+/// Why a folder is not imported. No file in an unpacked export of Slack would help.
+fn folder_refusal(folder: &Path) -> Failure {
+    if folder.join("channels.json").is_file() && folder.join("users.json").is_file() {
+        return Failure::Failed(format!("{}: {}", folder.display(), SourceError::Foreign("Slack")));
+    }
+    Failure::unread(folder, &ErrorKind::IsADirectory.into())
 }
 
 /// Bytes of all files, if all are files.

@@ -6,6 +6,7 @@
 pub mod backup;
 pub mod create_backup;
 mod replay_lines;
+mod upload;
 
 use std::sync::Arc;
 
@@ -37,6 +38,7 @@ use crate::{
         community,
         export::{self, Exporter},
         importer::Importer,
+        left_out::LeftOut,
         line::one_line,
         progress::Report,
         source::{BATCH_LINES, Chunks, batches},
@@ -52,8 +54,10 @@ pub const NAMES_MAX: usize = 1_000;
 const LINES: &str = "application/x-ndjson";
 
 pub(super) fn routes() -> OpenApiRouter<App> {
-    let own = OpenApiRouter::new().routes(routes!(import)).routes(routes!(names)).routes(routes!(export));
-    own.merge(replay_lines::routes()).merge(backup::routes()).merge(create_backup::routes())
+    let uploads = OpenApiRouter::new().routes(routes!(import)).merge(replay_lines::routes());
+    let uploads = uploads.route_layer(axum::middleware::from_fn(upload::read_to_end));
+    let own = uploads.routes(routes!(names)).routes(routes!(export));
+    own.merge(backup::routes()).merge(create_backup::routes())
 }
 
 /// Which community.
@@ -85,6 +89,9 @@ pub struct ArchiveIds {
     pub rooms: Vec<RoomId>,
     /// Accounts, in the order of their names.
     pub users: Vec<UserId>,
+    /// Rooms that got another name, since theirs reads like that of another room.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left_out: Vec<LeftOut>,
 }
 
 /// What to export.
@@ -180,7 +187,7 @@ async fn names(
     let _turn = app.importing.lock().await;
     let mut importer = Importer::begin(app.hub.clone(), &query.community).await?;
     let (rooms, users) = importer.names(&names.rooms, &names.users).await?;
-    Ok(Json(ArchiveIds { community: importer.community(), rooms, users }))
+    Ok(Json(ArchiveIds { community: importer.community(), rooms, users, left_out: importer.left_out() }))
 }
 
 /// Writes a community out as an archive.

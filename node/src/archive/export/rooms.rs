@@ -11,14 +11,15 @@ use hubbub_protocol::{
 use hubbub_storage::facts::Room;
 
 use super::{
-    super::line::{RoomLine, one_line},
+    super::{
+        line::{RoomLine, one_line},
+        room_names::FIRST,
+    },
     Exporter, or_unavailable,
 };
 
 /// Members read at once.
 const PAGE: usize = 1_000;
-/// The room that every community starts with, and that an import finds.
-const FIRST: &str = "general";
 
 /// A unique name for each room that is no thread: of several with one name, the oldest keeps it.
 pub(super) fn labels(rooms: &HashMap<RoomId, Room>) -> HashMap<RoomId, String> {
