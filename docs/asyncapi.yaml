@@ -380,7 +380,7 @@ components:
         required: [re, ok]
         properties:
           re: {type: integer, minimum: 0, maximum: 4294967295}
-          ok: {type: object, required: [session, user, communities, rooms], properties: {session: {type: string, description: "The opaque token for `resume`."}, user: {"$ref": "#/components/schemas/User"}, communities: {type: array, items: {"$ref": "#/components/schemas/Community"}}, rooms: {type: array, items: {"$ref": "#/components/schemas/RoomState"}}}}
+          ok: {type: object, required: [session, user, communities, rooms], properties: {session: {type: string, description: "The opaque token for `resume`."}, user: {"$ref": "#/components/schemas/User"}, communities: {type: array, items: {"$ref": "#/components/schemas/Community"}}, rooms: {type: array, items: {"$ref": "#/components/schemas/RoomState"}}, threads: {type: array, description: "Threads with unread mentions, newest first.", items: {"$ref": "#/components/schemas/RoomState"}}}}
     ResumeRequest:
       name: ResumeRequest
       summary: "Goes on with a session on a new connection; the missed events follow the answer, then `resumed`. Refused, it is not answered: the connection is closed with 4004, 4005 or 4007."
@@ -401,7 +401,7 @@ components:
         required: [re, ok]
         properties:
           re: {type: integer, minimum: 0, maximum: 4294967295}
-          ok: {type: object, required: [session, rooms], properties: {session: {type: string, description: "The token for the next `resume`."}, rooms: {type: object, additionalProperties: {"$ref": "#/components/schemas/ResumedRoom"}}}}
+          ok: {type: object, required: [session, rooms], properties: {session: {type: string, description: "The token for the next `resume`."}, rooms: {type: object, additionalProperties: {"$ref": "#/components/schemas/ResumedRoom"}}, markers: {type: object, additionalProperties: {type: object, required: [read, mentions], properties: {read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}}}}, threads: {type: array, description: "Threads with unread mentions, newest first.", items: {"$ref": "#/components/schemas/RoomState"}}}}
     HeartbeatRequest:
       name: HeartbeatRequest
       summary: "Says that the client is there; at least every `heartbeat_ms`."
@@ -459,7 +459,7 @@ components:
         required: [re, ok]
         properties:
           re: {type: integer, minimum: 0, maximum: 4294967295}
-          ok: {type: object, required: [head, read, permissions, members, online], properties: {head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, permissions: {type: string, description: "Decimal sum of the permission bits."}, members: {type: integer, minimum: 0}, online: {type: integer, minimum: 0}, gap: {type: boolean}}}
+          ok: {type: object, required: [head, read, permissions, members, online], properties: {head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, permissions: {type: string, description: "Decimal sum of the permission bits."}, members: {type: integer, minimum: 0}, online: {type: integer, minimum: 0}, gap: {type: boolean}}}
     UnsubscribeRequest:
       name: UnsubscribeRequest
       summary: "Stops following a room."
@@ -850,7 +850,7 @@ components:
           mentions: {type: integer, minimum: 0}
     ReadPush:
       name: ReadPush
-      summary: "One's own read marker moved on another device. Ephemeral."
+      summary: "One's own read marker moved on another device, or nothing is left to read. Ephemeral."
       payload:
         type: object
         required: [ev, room, seq]
@@ -1181,7 +1181,7 @@ components:
     Mentions: {type: object, required: [users, roles, everyone], properties: {users: {type: array, items: {"$ref": "#/components/schemas/UserId"}}, roles: {type: array, items: {type: string}}, everyone: {type: boolean}}}
     User: {type: object, required: [id, name, display, avatar, created_at], properties: {id: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, display: {type: string}, avatar: {type: [string, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}}}
     Community: {type: object, required: [id, name, description, owner, public, created_at, member_count], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0}}}
-    RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}}}
+    RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}, parent: {type: object, required: [room, seq], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}}}}}
     ResumedRoom: {type: object, required: [head], properties: {head: {"$ref": "#/components/schemas/Seq"}, replay: {type: integer, minimum: 0}, gap: {type: boolean}}}
     Presence: {type: object, required: [user, status], properties: {user: {"$ref": "#/components/schemas/UserId"}, status: {enum: [online, idle, dnd, offline]}, text: {type: string}, emoji: {"$ref": "#/components/schemas/Emoji"}}}
     Message: {type: object, required: [room, seq, ts, by, key, text, edited_at, deleted, reply_to, files, mentions, reactions, thread, pinned], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, key: {"$ref": "#/components/schemas/Key"}, text: {type: string}, edited_at: {type: [string, "null"]}, deleted: {type: boolean}, reply_to: {type: [integer, "null"]}, files: {type: array, items: {type: string}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reactions: {type: array, items: {type: object, required: [emoji, count, me], properties: {emoji: {"$ref": "#/components/schemas/Emoji"}, count: {type: integer, minimum: 0}, me: {type: boolean}}}}, thread: {type: [object, "null"], properties: {room: {"$ref": "#/components/schemas/RoomId"}, title: {type: string}, replies: {type: integer, minimum: 0}, last_ts: {"$ref": "#/components/schemas/Time"}}}, pinned: {type: boolean}}}
