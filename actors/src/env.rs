@@ -191,6 +191,9 @@ pub type SearchSource =
 /// Hears of a room whose settings changed, through whichever node.
 pub type RoomChanged = Box<dyn Fn(RoomId) + Send + Sync>;
 
+/// Hears of an account that changed, through whichever node.
+pub type UserChanged = Box<dyn Fn(UserId) + Send + Sync>;
+
 /// What the rest of the node has the actors call.
 #[derive(Default)]
 pub struct Callbacks {
@@ -198,6 +201,7 @@ pub struct Callbacks {
     node_status: OnceLock<NodeStatusSource>,
     search: OnceLock<SearchSource>,
     room_changed: OnceLock<RoomChanged>,
+    user_changed: OnceLock<UserChanged>,
 }
 
 impl fmt::Debug for Callbacks {
@@ -222,6 +226,15 @@ impl Callbacks {
 
     pub(crate) fn set_room_changed(&self, hear: RoomChanged) {
         let _ = self.room_changed.set(hear);
+    }
+
+    pub(crate) fn set_user_changed(&self, hear: UserChanged) {
+        let _ = self.user_changed.set(hear);
+    }
+
+    /// An account changed.
+    pub(crate) fn user_changed(&self, user: UserId) {
+        self.user_changed.get().into_iter().for_each(|hear| hear(user));
     }
 
     /// A room's settings changed.

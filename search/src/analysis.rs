@@ -7,6 +7,7 @@
 //! | `Wi-Fi` | each word, and `wifi` |
 //! | Chinese, Japanese, Korean and others that write no blanks | each pair of neighbouring characters |
 //! | 🎉 | itself and its names: `party`, `popper`, `tada` |
+//! | `<@ID>`, `<#ID>` | itself; a search puts it in for the name |
 //!
 //! Case, accents and ways of writing one letter make no difference.
 //! Texts and searches are read by the same code, so what one finds depends on nothing else.
@@ -24,6 +25,8 @@ mod stems;
 mod units;
 
 use std::{ops::Range, sync::Arc};
+
+use hubbub_protocol::ids::UserId;
 
 pub(crate) use self::language::{Language, is_function_word};
 use self::{
@@ -67,6 +70,21 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
         tokens.extend(plain.map(|stem| Token { word: Box::default(), stem, position, at }));
     }
     tokens
+}
+
+/// The stem of a mention.
+pub(crate) fn mention_stem(mention: &str) -> String {
+    language::as_it_is(mention)
+}
+
+/// The person whom a word of the index mentions, if it is a mention of one.
+pub(crate) fn person_of(word: &str) -> Option<UserId> {
+    word.strip_prefix("<@")?.strip_suffix('>')?.parse().ok()
+}
+
+/// The people whom `text` mentions, in order.
+pub fn people_in(text: &str) -> impl Iterator<Item = UserId> {
+    text.split("<@").skip(1).filter_map(|rest| rest.split_once('>')?.0.parse().ok())
 }
 
 /// A word of a search.
@@ -232,8 +250,8 @@ mod tests {
     }
 
     #[test]
-    fn a_mention_is_no_word() {
-        assert_eq!(words("<@0AXT000000001> hi <#0AXT000000001>"), ["hi"]);
+    fn a_mention_is_one_token_that_no_word_finds() {
+        assert_eq!(words("<@0AXT000000001> hi <#0AXT000000001>"), ["<@0AXT000000001>", "hi", "<#0AXT000000001>"]);
         assert_eq!(words("<@0AXT> a<b"), ["0axt", "a", "b"]);
     }
 

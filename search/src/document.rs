@@ -42,7 +42,7 @@ pub(crate) struct Document {
     pub(crate) conversation: RoomId,
     /// Whether it began a thread that still exists, and so is found by the title.
     pub(crate) has_title: bool,
-    /// When it was sent: see [`sent_at`].
+    /// When it was written: for an imported message, the time that its archive gives.
     pub(crate) ts: Timestamp,
     /// Its author.
     pub(crate) by: UserId,
@@ -93,7 +93,7 @@ impl Document {
             scope: place.scope,
             conversation: message.thread.as_ref().map_or(message.room, |(room, _)| *room),
             has_title: place.title.is_some(),
-            ts: sent_at(message),
+            ts: message.written_at(),
             by: message.by,
             attributes: has.map(Attribute::bit).sum(),
             mentions,
@@ -108,12 +108,6 @@ impl Document {
         let words = self.tokens.iter().filter(|token| !token.stem.is_empty()).count();
         u32::try_from(words).unwrap_or(u32::MAX)
     }
-}
-
-/// The time by which a message is dated, filtered and sorted: for an imported one, the time that its archive gives.
-#[must_use]
-pub fn sent_at(message: &MessageState) -> Timestamp {
-    message.imported.as_ref().and_then(|from| Timestamp::parse(&from.ts).ok()).unwrap_or(message.ts)
 }
 
 /// The tokens of a text and of a title that says more than the text.

@@ -14,6 +14,7 @@
 mod changes;
 mod committing;
 mod follower;
+mod people;
 mod places;
 mod reading;
 mod rounds;

@@ -16,9 +16,10 @@ mod searcher;
 mod tail;
 
 pub use self::{
+    analysis::people_in,
     cursor::Cursor,
-    document::sent_at,
     highlight::Highlighter,
+    matching::{ALIASES_MAX, Sought},
     query::Query,
     request::{COUNTS_MAX, Correction, Counts, Found, HITS_MAX, Hit, Request, Scope, TOTAL_MAX, order},
     searcher::{SearchError, Searcher, Settings, State, Status, remove_index},

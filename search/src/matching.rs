@@ -5,12 +5,15 @@
 //! * Phrases, beginnings of words, and what stands on both sides of `OR` are wanted in any case.
 //! * What is excluded must not be there.
 
+mod aliases;
 mod matcher;
 
 use std::{iter, ops::Range};
 
 use rustc_hash::FxHashMap;
 
+use self::aliases::Aliases;
+pub use self::aliases::{ALIASES_MAX, Sought};
 pub(crate) use self::matcher::Matcher;
 use crate::{
     analysis::{Language, Token, Typed, TypedText, is_function_word, typed},
@@ -125,6 +128,9 @@ impl Plan {
             plan.words = small;
         }
         plan.words.truncate(WORDS_MAX);
+        let aliases = Aliases::of(&query.aliases);
+        plan.words.iter_mut().for_each(|word| aliases.extend_word(word));
+        plan.wanted.iter_mut().chain([&mut plan.excluded]).for_each(|matchers| aliases.extend_matchers(matchers));
         for correction in corrections {
             plan.correct(correction);
         }

@@ -45,6 +45,30 @@ pub struct Query {
     pub filters: Vec<Filter>,
     /// In which order the messages are answered.
     pub sort: Sort,
+    /// Names by which mentions are found. They are not part of the form in which nodes send a query.
+    #[serde(skip)]
+    pub aliases: Vec<Alias>,
+}
+
+/// What readers see in place of a mention.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Alias {
+    pub(crate) mention: String,
+    pub(crate) name: String,
+}
+
+impl Alias {
+    /// A name of a person.
+    #[must_use]
+    pub fn person(user: UserId, name: &str) -> Self {
+        Self { mention: format!("<@{user}>"), name: name.to_owned() }
+    }
+
+    /// The name of a room that the reader may see.
+    #[must_use]
+    pub fn room(room: RoomId, name: &str) -> Self {
+        Self { mention: format!("<#{room}>"), name: name.to_owned() }
+    }
 }
 
 /// One condition on the text. Words on their own are weighed against each other: see [`crate::matching`].

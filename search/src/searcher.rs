@@ -9,7 +9,7 @@ use std::{
 };
 
 use hubbub_protocol::{
-    ids::RoomId,
+    ids::{RoomId, UserId},
     shard::{ShardBits, ShardId},
 };
 use hubbub_storage::Store;
@@ -21,7 +21,7 @@ use crate::{
     conditions::Conditions,
     follow::Follower,
     index::{Index, Lookup, Total},
-    matching::Plan,
+    matching::{Plan, Sought},
     query::{Query, Sort},
     request::{Counts, Found, HITS_MAX, Request, Scope},
 };
@@ -132,7 +132,13 @@ impl Searcher {
         self.0.follower.renamed(room);
     }
 
-    /// Finds messages. Who was answered that a message is stored finds it.
+    /// An account has changed, and may have another name: to be called on every node.
+    pub fn account_changed(&self, user: UserId) {
+        self.0.follower.people.lock().changed(user);
+    }
+
+    /// Finds messages, including every one that was acknowledged before. The names of mentioned people are added to the
+    /// query's aliases here; those of rooms depend on the reader, and are the caller's to add.
     ///
     /// # Errors
     /// [`SearchError`].
@@ -141,7 +147,7 @@ impl Searcher {
             return Ok(nothing(&request));
         }
         let is_read = self.0.follower.rounds.next(CATCH_UP_WITHIN).await;
-        let found = self.look(move |inner| inner.find(&request)).await?;
+        let found = self.look(move |inner| inner.find(&inner.with_people(request))).await?;
         Ok(Found { complete: found.complete && is_read, ..found })
     }
 
@@ -226,6 +232,12 @@ impl Searcher {
 }
 
 impl Inner {
+    fn with_people(&self, mut request: Request) -> Request {
+        let sought = Sought::of(&request.query);
+        request.query.aliases.extend(self.follower.people.lock().aliases(&sought));
+        request
+    }
+
     fn find(&self, request: &Request) -> tantivy::Result<Found> {
         let (view, indexed_through) = self.follower.view(&request.shards);
         let Some(segments) = &view.segments else { return Ok(Found { indexed_through, ..Found::default() }) };

@@ -13,7 +13,10 @@ use hubbub_protocol::{
         User,
     },
 };
-use hubbub_search::{Counts, Cursor, Found, Highlighter, Hit, Request, Scope, query::Query};
+use hubbub_search::{
+    Counts, Cursor, Found, Highlighter, Hit, Request, Scope, people_in,
+    query::{Alias, Query},
+};
 
 use super::{
     SearchService,
@@ -35,11 +38,37 @@ const USERS_MAX: usize = 100;
 #[derive(Debug)]
 struct Page {
     messages: Vec<(Hit, MessageState)>,
+    /// What matches in each of them.
+    highlights: Vec<Vec<[usize; 2]>>,
     /// Hits that were no longer there.
     gone: u64,
     /// All else that was found with the first of them.
     found: Found,
     next: Option<Cursor>,
+}
+
+/// Finds a search in its hits.
+struct Marks<'a> {
+    query: &'a Query,
+    corrections: Vec<hubbub_search::Correction>,
+    /// For messages that mention nobody.
+    plain: Highlighter,
+}
+
+impl<'a> Marks<'a> {
+    fn new(query: &'a Query, corrections: Vec<hubbub_search::Correction>) -> Self {
+        Self { query, plain: Highlighter::new(query, &corrections), corrections }
+    }
+
+    /// What matches in `message`, given the `names` of the people whom it mentions; `None` when it matches no more.
+    fn in_message(&self, message: &MessageState, mut names: Vec<Alias>) -> Option<Vec<[usize; 2]>> {
+        let with_names = (!names.is_empty()).then(|| {
+            names.extend_from_slice(&self.query.aliases);
+            Highlighter::new(&Query { aliases: names, ..self.query.clone() }, &self.corrections)
+        });
+        let marks = with_names.as_ref().unwrap_or(&self.plain);
+        marks.matches(message).then(|| marks.ranges(&message.text))
+    }
 }
 
 impl SearchService {
@@ -56,10 +85,11 @@ impl SearchService {
             None => None,
         };
         let Some((query, scope)) = search.filter(|(query, _)| !query.is_empty()) else {
-            return Ok(SearchAnswer { complete: true, ..SearchAnswer::default() });
+            return Ok(SearchAnswer { complete: true, hints: question.hints, ..SearchAnswer::default() });
         };
+        let query = Query { aliases: reader.rooms_named_in(&query), ..query };
         let page = self.page(&reader, &question, &query, scope).await?;
-        self.shown(page, &query, &question).await
+        self.shown(page, &question).await
     }
 
     /// The next messages that match and that the reader may read now.
@@ -71,7 +101,7 @@ impl SearchService {
         scope: Scope,
     ) -> Result<Page, Refusal> {
         let (mut messages, mut gone, mut first) = (Vec::new(), 0, None);
-        let mut next = question.after.clone();
+        let (mut next, mut highlights) = (question.after.clone(), Vec::new());
         for round in 0..ROUNDS_MAX {
             let wanted = question.limit - messages.len();
             let limit = wanted + SPARE_HITS;
@@ -80,7 +110,7 @@ impl SearchService {
                 Request { after: next.clone(), counts, ..Request::new(query.clone(), scope.clone(), limit) };
             let mut found = self.find(request).await?;
             let hits = std::mem::take(&mut found.hits);
-            let marks = Highlighter::new(query, &found.corrections);
+            let marks = Marks::new(query, found.corrections.clone());
             first.get_or_insert(found);
 
             let mut seen = 0;
@@ -90,7 +120,10 @@ impl SearchService {
                     if messages.len() < question.limit {
                         seen += 1;
                         match state? {
-                            Some(state) => messages.push((*hit, state)),
+                            Some((state, ranges)) => {
+                                messages.push((*hit, state));
+                                highlights.push(ranges);
+                            }
                             None => gone += 1,
                         }
                     }
@@ -105,36 +138,44 @@ impl SearchService {
                 break;
             }
         }
-        Ok(Page { messages, gone, found: first.unwrap_or_default(), next })
+        Ok(Page { messages, highlights, gone, found: first.unwrap_or_default(), next })
     }
 
-    /// The message of a hit, if `caller` may read it and it still matches.
+    /// The message of a hit, if `caller` may read it and it still matches, with what matches in it.
     async fn current(
         &self,
         caller: Caller,
         hit: Hit,
-        marks: &Highlighter,
-    ) -> Result<Option<MessageState>, Refusal> {
+        marks: &Marks<'_>,
+    ) -> Result<Option<(MessageState, Vec<[usize; 2]>)>, Refusal> {
         if !may_read(&self.hub, caller.user, hit.room).await? {
             return Ok(None);
         }
         let state = self.hub.store().message(hit.room, hit.seq).await.map_err(|error| store_refusal(&error))?;
-        Ok(state.filter(|state| !state.deleted && marks.matches(state)))
+        let Some(state) = state.filter(|state| !state.deleted) else { return Ok(None) };
+        let mentioned: BTreeSet<UserId> = people_in(&state.text).collect();
+        let read: Vec<_> =
+            mentioned.into_iter().take(USERS_MAX).map(|user| self.hub.directory().user(user)).collect();
+        let mut names = Vec::new();
+        for user in join_all(read).await {
+            let Some(user) = user? else { continue };
+            names.extend([&user.name, &user.display].map(|name| Alias::person(user.id, name)));
+        }
+        Ok(marks.in_message(&state, names).map(|ranges| (state, ranges)))
     }
 
-    async fn shown(&self, page: Page, query: &Query, question: &Question) -> Result<SearchAnswer, Refusal> {
-        let Page { messages, gone, found, next } = page;
+    async fn shown(&self, page: Page, question: &Question) -> Result<SearchAnswer, Refusal> {
+        let Page { messages, highlights, gone, found, next } = page;
         let Found { total, counts, corrections, complete, indexed_through, hits: _ } = found;
-        let marks = Highlighter::new(query, &corrections);
         let threads = self.threads_of(&messages).await?;
         let users = self.people_of(&messages, counts.as_ref()).await;
         let best = messages.first().map_or(0.0, |(hit, _)| hit.score);
-        let items = messages.into_iter().map(|(hit, state)| SearchHit {
+        let items = messages.into_iter().zip(highlights).map(|((hit, state), highlights)| SearchHit {
             room: state.room,
             seq: state.seq,
-            ts: state.ts,
+            ts: state.written_at(),
             by: state.by,
-            highlights: marks.ranges(&state.text),
+            highlights,
             text: state.text,
             score: relative(hit.score, best),
         });
@@ -152,6 +193,7 @@ impl SearchService {
             users,
             counts: counts.map(counted),
             corrections: corrections.into_iter().map(correction).collect(),
+            hints: question.hints.clone(),
         })
     }
 

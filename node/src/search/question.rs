@@ -3,7 +3,7 @@
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId},
-    rest::SearchQuestion,
+    rest::{SearchHint, SearchQuestion},
     time::Timestamp,
 };
 use hubbub_search::{
@@ -36,6 +36,8 @@ pub(super) struct Question {
     pub(super) counts: bool,
     /// All that a cursor belongs to.
     pub(super) written: String,
+    /// What was not understood as it was probably meant.
+    pub(super) hints: Vec<SearchHint>,
 }
 
 /// A field that says something.
@@ -49,13 +51,16 @@ impl Question {
     /// # Errors
     /// `bad_request` with the field; `not_found` for an id that cannot exist.
     pub(super) fn read(asked: &SearchQuestion, now: Timestamp) -> Result<Self, Refusal> {
-        let unknown_zone = || Refusal::field("zone", "`zone` is a time zone, such as `Europe/Berlin` or `+02:00`");
-        let zone = match filled(asked.zone.as_ref()) {
-            Some(name) => Zone::named(name, now).ok_or_else(unknown_zone)?,
-            None => Zone::utc(now),
-        };
+        let (zone, zone_hint) = zone(filled(asked.zone.as_ref()), now)?;
         let typed = asked.q.as_deref().unwrap_or_default();
         let typed = query::parse(typed, &zone).map_err(|error| refused(TEXT, error))?;
+        let filter_hint = typed.foreign_filter().map(|filter| {
+            let own = query::OPERATORS.map(|(name, _)| name).join(" ");
+            hint(
+                TEXT,
+                format!("`{filter}` is not a filter here and was searched for as text; the filters are {own}"),
+            )
+        });
         let fields =
             [("from", &asked.from), ("has", &asked.has), ("before", &asked.before), ("after", &asked.after)];
         let mut further = Vec::new();
@@ -82,6 +87,7 @@ impl Question {
             after,
             counts: asked.counts.unwrap_or(false),
             written,
+            hints: zone_hint.into_iter().chain(filter_hint).collect(),
         })
     }
 
@@ -113,6 +119,24 @@ impl Question {
         }
         Ok(query)
     }
+}
+
+fn hint(field: &str, message: String) -> SearchHint {
+    SearchHint { field: field.to_owned(), message }
+}
+
+/// The reader's zone. A name that is newer than this program must not keep anybody from searching, so UTC stands in for it.
+fn zone(name: Option<&str>, now: Timestamp) -> Result<(Zone, Option<SearchHint>), Refusal> {
+    let Some(name) = name else { return Ok((Zone::utc(now), None)) };
+    if let Some(zone) = Zone::named(name, now) {
+        return Ok((zone, None));
+    }
+    if !name.starts_with(|c: char| c.is_ascii_alphabetic()) {
+        return Err(Refusal::field("zone", "`zone` is a time zone, such as `Europe/Berlin` or `+02:00`"));
+    }
+    let message =
+        "the server does not know this time zone, so days begin at midnight UTC; give an offset such as +02:00";
+    Ok((Zone::utc(now), Some(hint("zone", message.to_owned()))))
 }
 
 fn each_once(mut names: Vec<&str>) -> Vec<&str> {
@@ -179,7 +203,7 @@ mod tests {
             (asked("é has:wings"), "q", Some([2, 11])),
             (SearchQuestion { before: text("2024-02-31"), ..asked("x") }, "before", None),
             (SearchQuestion { has: text("wings"), ..asked("x") }, "has", None),
-            (SearchQuestion { zone: text("Middle/Earth"), ..asked("x") }, "zone", None),
+            (SearchQuestion { zone: text("+99:00"), ..asked("x") }, "zone", None),
             (SearchQuestion { sort: text("best"), ..asked("x") }, "sort", None),
             (SearchQuestion { limit: Some(0), ..asked("x") }, "limit", None),
             (SearchQuestion { cursor: text("AAAA"), ..asked("x") }, "cursor", None),

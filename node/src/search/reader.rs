@@ -16,8 +16,8 @@ use hubbub_protocol::{
     permissions::Permissions,
 };
 use hubbub_search::{
-    Request, Scope,
-    query::{FilterKind, Names, Query},
+    ALIASES_MAX, Request, Scope, Sought,
+    query::{Alias, FilterKind, Names, Query},
 };
 use hubbub_storage::facts::Room;
 
@@ -64,6 +64,13 @@ impl<'a> Reader<'a> {
     /// All that they may read.
     pub(super) fn scope(&self) -> Scope {
         self.rooms.iter().map(|room| room.id).collect()
+    }
+
+    /// The rooms that they may read and whose names have words of `query`: mentions of these match.
+    pub(super) fn rooms_named_in(&self, query: &Query) -> Vec<Alias> {
+        let sought = Sought::of(query);
+        let named = self.rooms.iter().filter(|room| sought.is_in(&room.name));
+        named.map(|room| Alias::room(room.id, &room.name)).take(ALIASES_MAX).collect()
     }
 
     /// What `question` may find, and `query` for it; `None` when that is nothing.

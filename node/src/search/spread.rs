@@ -21,7 +21,10 @@ use tokio::time::Instant;
 use super::{
     SearchService, busy, not_ready,
     partitions::{PARTITIONS, holders, shards_of},
-    wire::{FoundInPartitions, GetPartitionStatus, GetWords, PartitionStatus, SearchPartitions, Words},
+    wire::{
+        FoundInPartitions, GetPartitionStatus, GetWords, PartitionStatus, SearchPartitions, SearchWithAliases,
+        Words,
+    },
 };
 
 /// How long one node is waited for: its own search takes 0.4 s at most.
@@ -94,9 +97,22 @@ impl SearchService {
         let found = if node == self.placement.this_node() {
             self.search_partitions(question).await
         } else {
-            self.request::<FoundInPartitions>(node, &question).await.and_then(|answer| answer.found)
+            self.ask_other(node, question).await.and_then(|answer| answer.found)
         };
         (partitions, found)
+    }
+
+    async fn ask_other(&self, node: NodeId, mut search: SearchPartitions) -> Option<FoundInPartitions> {
+        let aliases = std::mem::take(&mut search.request.query.aliases);
+        if aliases.is_empty() {
+            return self.request(node, &search).await;
+        }
+        let (question, begun) = (SearchWithAliases { search, aliases }, Instant::now());
+        match self.request(node, &question).await {
+            // A node of an earlier release refuses that at once, and has no mentions in its index anyway.
+            None if begun.elapsed() < NODE_WITHIN / 2 => self.request(node, &question.search).await,
+            answer => answer,
+        }
     }
 
     async fn request<A: PeerMessage>(&self, node: NodeId, question: &impl PeerMessage) -> Option<A> {
@@ -158,6 +174,12 @@ impl SearchService {
         let packed = match envelope.kind {
             SearchPartitions::KIND => {
                 let found = self.search_partitions(envelope.open()?).await;
+                Envelope::pack(version, &FoundInPartitions { found })
+            }
+            SearchWithAliases::KIND => {
+                let SearchWithAliases { mut search, aliases } = envelope.open()?;
+                search.request.query.aliases = aliases;
+                let found = self.search_partitions(search).await;
                 Envelope::pack(version, &FoundInPartitions { found })
             }
             GetWords::KIND => {

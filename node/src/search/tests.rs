@@ -1,5 +1,6 @@
 //! Searching as clients meet it, over a node in memory with an index on disk.
 
+mod as_read;
 mod nodes;
 mod rights;
 

@@ -8,7 +8,7 @@ use hubbub_protocol::{
     ids::NodeId,
     peer::{BoxFuture, Envelope, LinkState, PeerInbox, PeerMessage, Rejection, Stream},
 };
-use hubbub_search::{Found, Request, Scope};
+use hubbub_search::{Found, Request, Scope, query::Alias};
 use serde::{Deserialize, Serialize};
 
 use super::SearchService;
@@ -88,6 +88,19 @@ pub(super) struct PartitionStatus {
 
 impl PeerMessage for PartitionStatus {
     const KIND: u16 = 205;
+}
+
+/// [`SearchPartitions`] for a query with aliases, which that message leaves out. Answered by [`FoundInPartitions`].
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct SearchWithAliases {
+    /// The search.
+    pub(super) search: SearchPartitions,
+    /// The aliases of its query.
+    pub(super) aliases: Vec<Alias>,
+}
+
+impl PeerMessage for SearchWithAliases {
+    const KIND: u16 = 206;
 }
 
 /// The inbox of a node: hands over what is for the search, and leaves the rest to the actors.

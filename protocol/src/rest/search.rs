@@ -62,6 +62,18 @@ pub struct SearchAnswer {
     pub counts: Option<SearchCounts>,
     /// Words that no message has, and what was searched for instead.
     pub corrections: Vec<Correction>,
+    /// What was not understood as it was probably meant; absent when there is nothing.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hints: Vec<SearchHint>,
+}
+
+/// Something about a search that was carried out all the same.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct SearchHint {
+    /// The field of the question that it is about: `zone` or `q`.
+    pub field: String,
+    /// What was done instead, as a sentence.
+    pub message: String,
 }
 
 /// A message that was found.

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use hubbub_protocol::ids::ID_CHARS;
+use hubbub_protocol::ids::{ID_CHARS, RoomId};
 use icu_properties::{
     CodePointMapData,
     props::{GeneralCategory, GeneralCategoryGroup},
@@ -22,6 +22,8 @@ pub(super) enum Kind {
     Unspaced,
     /// One emoji, however many characters it is made of.
     Emoji,
+    /// A mention of a person or a room, by id.
+    Mention,
 }
 
 /// A piece of a text.
@@ -63,7 +65,7 @@ fn first_piece(rest: &str, first: char) -> (Option<Kind>, usize) {
     if first == '<'
         && let Some(length) = mention(rest)
     {
-        return (None, length);
+        return ((!rest.starts_with("<@&")).then_some(Kind::Mention), length);
     }
     if is_unspaced(first) {
         let goes_on = |c: char| is_unspaced(c) || is_mark(c);
@@ -76,6 +78,13 @@ fn first_piece(rest: &str, first: char) -> (Option<Kind>, usize) {
         Some(length) => (Some(Kind::Emoji), length),
         None => (None, first.len_utf8()),
     }
+}
+
+/// A mention as the index has it: an id can be spelled in more than one way.
+pub(super) fn canonical_mention(mention: &str) -> Option<String> {
+    let (sign, id) = mention.strip_suffix('>')?.split_at_checked(2)?;
+    // Ids of all kinds are written alike.
+    Some(format!("{sign}{}>", id.parse::<RoomId>().ok()?))
 }
 
 /// The length of a mention: `<@ID>`, `<@&ID>`, `<#ID>`.

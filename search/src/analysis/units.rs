@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::{
     Language, PART_WEIGHT, Typed, emoji, fold,
     language::{as_it_is, part},
-    pieces::{Kind, Piece, pieces},
+    pieces::{Kind, Piece, canonical_mention, pieces},
 };
 
 /// Emoji of one text that it is found by. Each has several names, so a text of nothing else would take megabytes.
@@ -24,7 +24,7 @@ pub(super) enum Source {
     Pair,
     /// The last character of a run of such, as the others begin a pair; or an ending such as `'s`.
     Last,
-    /// An emoji itself.
+    /// An emoji itself, or a mention.
     Sign,
 }
 
@@ -96,6 +96,12 @@ pub(super) fn units(text: &str) -> Vec<Unit> {
         position = match piece.kind {
             Kind::Word => add_word(&mut units, piece, position),
             Kind::Unspaced => add_pairs(&mut units, piece, position),
+            Kind::Mention => {
+                let at = piece.at.clone();
+                let unit = |word| Unit { source: Source::Sign, accented: None, word, position, at };
+                units.extend(canonical_mention(piece.text).map(unit));
+                position + 1
+            }
             Kind::Emoji if emoji == EMOJI_MAX => position + 1,
             Kind::Emoji => {
                 emoji += 1;

@@ -23,6 +23,7 @@ use tokio::{sync::watch, time::Instant};
 use super::{
     Rounds, Shards,
     committing::{Committer, View},
+    people::People,
     places::Places,
     upkeep::Upkeep,
 };
@@ -64,6 +65,7 @@ pub(crate) struct Follower {
     /// Runs the jobs of [`Upkeep`].
     pub(super) writing: Background,
     pub(super) places: Places,
+    pub(crate) people: Mutex<People>,
     /// How far the shards are read. Taken before `view` where both are needed.
     pub(crate) shards: Mutex<Shards>,
     pub(super) view: Mutex<View>,
@@ -100,6 +102,7 @@ impl Follower {
             analysing: Background::start("search-analyse"),
             writing: Background::start("search-write"),
             places: Places::default(),
+            people: Mutex::default(),
             shards: Mutex::default(),
             view: Mutex::default(),
             rounds: Rounds::default(),
@@ -177,7 +180,14 @@ impl Follower {
 
     async fn open_index(self: &Arc<Self>, open: fn(&Committer) -> tantivy::Result<(Segments, Watermarks)>) {
         let this = self.clone();
-        let opened = tokio::task::spawn_blocking(move || open(&this.committer)).await;
+        let opened = tokio::task::spawn_blocking(move || {
+            let (segments, watermarks) = open(&this.committer)?;
+            // An index that cannot be read here is found damaged by the check that follows.
+            let mentioned = segments.mentioned_people().unwrap_or_default();
+            this.people.lock().mentioned(mentioned);
+            Ok((segments, watermarks))
+        })
+        .await;
         let opened = opened.unwrap_or_else(|panic| Err(tantivy::TantivyError::InternalError(panic.to_string())));
         let mut shards = self.shards.lock();
         match opened {

@@ -17,7 +17,7 @@ use hubbub_protocol::{
 use hubbub_storage::StoreError;
 
 use super::{Shards, changes::Changed, follower::Follower};
-use crate::{document::Key, index::Watermark};
+use crate::{analysis::person_of, document::Key, index::Watermark};
 
 /// Events that are read in one step, and messages that are read again: about a millisecond of the runtime.
 const STEP_MAX: usize = 250;
@@ -57,7 +57,9 @@ impl Follower {
     /// Reads what is new; returns whether there is more.
     pub(super) async fn read_logs(&self) -> Result<bool, StoreError> {
         let has_more = self.read_feeds().await?;
-        Ok(self.read_titles().await? || has_more)
+        let has_more = self.read_titles().await? || has_more;
+        self.read_wanted_names().await?;
+        Ok(has_more)
     }
 
     /// Reads the messages again whose threads were renamed or deleted; returns whether there are more.
@@ -187,6 +189,8 @@ impl Follower {
 
     /// Has these messages searched as they are now, but for those of shards that are not followed here.
     fn put(&self, shards: &Shards, changes: Vec<Changed>) {
+        let tokens = changes.iter().filter_map(|change| change.document.as_ref()).flat_map(|it| &it.tokens);
+        self.people.lock().mentioned(tokens.filter_map(|token| person_of(&token.word)));
         let mut view = self.view.lock();
         let tail = Arc::make_mut(&mut view.tail);
         for change in changes {

@@ -21,7 +21,10 @@ use hubbub_storage::ErrorChain;
 use tantivy::TantivyError;
 use tokio::{task::JoinHandle, time::Instant};
 
-use super::follower::{COMMIT_AT, Follower, RETRY_AFTER};
+use super::{
+    follower::{COMMIT_AT, Follower, RETRY_AFTER},
+    people::NAMES_AT_ONCE,
+};
 use crate::{
     background::detached,
     index::{Batch, IndexedRooms, Segments},
@@ -90,6 +93,7 @@ impl Upkeep {
                 }
                 if sweeps {
                     follower.sweep().await;
+                    follower.refresh_names().await;
                 }
                 if purges {
                     follower.purge().await;
@@ -232,6 +236,19 @@ impl Follower {
                 self.deleted_rooms.lock().insert(*deleted);
                 self.stale.lock().extend(indexed.with_titles.get(deleted).map(|key| (*key, ShardSeq(0))));
             }
+        }
+    }
+
+    /// Reads all names again. Each person lengthens the time until the next sweep as a room does.
+    async fn refresh_names(&self) {
+        let people = self.people.lock().known();
+        self.rooms_swept.fetch_add(u32::try_from(people.len()).unwrap_or(0), Ordering::Relaxed);
+        for people in people.chunks(NAMES_AT_ONCE) {
+            // A store that fails is reported by the rounds.
+            if self.is_closing() || self.read_names(people).await.is_err() {
+                return;
+            }
+            tokio::time::sleep(SWEEP_REST).await;
         }
     }
 

@@ -2,17 +2,21 @@
 //!
 //! Only words of messages that the reader may see are told of, and whether a word is known at all is asked of those alone.
 
-use std::{collections::HashMap, ops::RangeInclusive};
+use std::{
+    collections::{BTreeSet, HashMap},
+    ops::RangeInclusive,
+};
 
+use hubbub_protocol::ids::UserId;
 use tantivy::{
     DocSet as _, TERMINATED, Term,
     query::FuzzyTermQuery,
     schema::{Field, IndexRecordOption},
 };
 
-use super::Lookup;
+use super::{Lookup, Segments};
 use crate::{
-    analysis::{Token, typed},
+    analysis::{Token, person_of, typed},
     document::Document,
     matching::Word,
     request::Correction,
@@ -32,6 +36,21 @@ const LOOKED_AT_MAX: usize = 30;
 const BEGINNINGS_MAX: usize = 5_000;
 /// Most messages that are looked at for one that may be read.
 const MESSAGES_MAX: usize = 20_000;
+
+impl Segments {
+    /// Everybody who is mentioned.
+    pub(crate) fn mentioned_people(&self) -> tantivy::Result<BTreeSet<UserId>> {
+        let mut people = BTreeSet::new();
+        for segment in self.searcher.segment_readers() {
+            let index = segment.inverted_index(self.fields.words)?;
+            let mut mentions = index.terms().range().ge("<@").lt("<A").into_stream()?;
+            while let Some((word, _)) = mentions.next() {
+                people.extend(std::str::from_utf8(word).ok().and_then(person_of));
+            }
+        }
+        Ok(people)
+    }
+}
 
 impl Lookup<'_> {
     /// What to search for in place of words that no message has.

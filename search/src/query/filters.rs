@@ -2,7 +2,10 @@
 
 use std::ops::Range;
 
-use hubbub_protocol::ids::{RoomId, UserId};
+use hubbub_protocol::{
+    ids::{RoomId, UserId},
+    time::Timestamp,
+};
 
 use super::{Attribute, FilterKind, QueryError, dates, zone::Zone};
 
@@ -48,6 +51,34 @@ pub(super) const IS: [(&str, Attribute); 3] =
 /// Some of what operators of time take.
 pub(super) const DAYS: [&str; 6] = ["today", "yesterday", "monday", "this-week", "last-week", "last-month"];
 
+/// What other products call the operators of time. They are operators only before a time: `on:click` is text.
+const SYNONYMS: [(&str, Operator); 4] = [
+    ("on:", Operator::During),
+    ("date:", Operator::During),
+    ("since:", Operator::After),
+    ("until:", Operator::Before),
+];
+/// Filters of other products that have no exact counterpart here.
+const FOREIGN: [&str; 8] = ["to:", "with:", "by:", "author:", "channel:", "room:", "pinned:", "hasmy:"];
+
+/// What follows `name` at the beginning of `text`, in any case.
+fn behind<'a>(name: &str, text: &'a str) -> Option<&'a str> {
+    text.split_at_checked(name.len()).filter(|(begin, _)| begin.eq_ignore_ascii_case(name)).map(|(_, rest)| rest)
+}
+
+/// Whether `text` begins with something that is meant as a time, right or wrong.
+fn begins_with_time(text: &str) -> bool {
+    let word = text.trim_start_matches(['"', '“', '„']).split([' ', '"', '“', '”']).next().unwrap_or_default();
+    let is_date = word.starts_with(|c: char| c.is_ascii_digit()) && word.matches(['-', '/']).count() == 2;
+    let in_quotes = text.split(['"', '“', '”', '„']).nth(1).filter(|_| !text.starts_with(word));
+    is_date || dates::read(in_quotes.unwrap_or(word), &Zone::utc(Timestamp(0))).is_ok()
+}
+
+/// The filter of another product that `word` is.
+pub(super) fn foreign(word: &str) -> Option<&'static str> {
+    FOREIGN.into_iter().find(|name| behind(name, word).is_some_and(|value| !value.is_empty()))
+}
+
 impl Operator {
     /// In the order of [`OPERATORS`].
     const ALL: [Self; 8] =
@@ -55,9 +86,10 @@ impl Operator {
 
     /// The operator that `text` begins with, and its length with the colon.
     pub(super) fn at(text: &str) -> Option<(Self, usize)> {
-        let begins = |name: &str| text.get(..name.len()).is_some_and(|begin| begin.eq_ignore_ascii_case(name));
-        let at = OPERATORS.iter().position(|(name, _)| begins(name))?;
-        Some((Self::ALL[at], OPERATORS[at].0.len()))
+        let mut own = Self::ALL.into_iter().map(|operator| (operator.name(), operator));
+        let synonym = || SYNONYMS.into_iter().find(|(name, _)| behind(name, text).is_some_and(begins_with_time));
+        let (name, operator) = own.find(|(name, _)| behind(name, text).is_some()).or_else(synonym)?;
+        Some((operator, name.len()))
     }
 
     /// The operator as it is typed, with its colon.
@@ -130,4 +162,29 @@ fn attribute(operator: Operator, known: &[(&str, Attribute)], value: &str) -> Re
         let values: Vec<String> = known.iter().map(|(name, _)| format!("{}{name}", operator.name())).collect();
         format!("`{value}` is not known here: write {}", values.join(", "))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{super::parse, *};
+
+    #[test]
+    fn the_operators_of_time_of_other_products_are_understood_before_a_time() {
+        let read = |text: &str| {
+            let parsed = parse(text, &Zone::utc(Timestamp(1_743_400_000_000)));
+            parsed.and_then(|parsed| parsed.resolve(&crate::query::Names::default()))
+        };
+        for (theirs, ours) in [
+            ("on:2025-03-30 tide", "during:2025-03-30 tide"),
+            ("-On:yesterday", "-during:yesterday"),
+            ("on:\"30 March 2025\"", "during:2025-03-30"),
+            ("since:monday until:30.3.2025", "after:monday before:2025-03-30"),
+        ] {
+            assert_eq!(read(theirs), read(ours), "{theirs}");
+        }
+        assert!(read("on:2025-02-31").is_err(), "a day that does not exist is pointed out");
+        for text in ["on:click", "on: monday", "\"on:2025-03-30\""] {
+            assert_eq!(read(text).expect("words").filters, [], "{text}");
+        }
+    }
 }

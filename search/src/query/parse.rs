@@ -4,7 +4,7 @@
 use std::{collections::HashMap, ops::Range};
 
 use super::{
-    Clause, Filter, FilterKind, Names, PIECES_MAX, Query, QueryError, Sort, TEXT_CHARS_MAX, Term,
+    Clause, Filter, FilterKind, Names, PIECES_MAX, Query, QueryError, TEXT_CHARS_MAX, Term,
     filters::{self, Typed},
     pieces::{Content, Piece, pieces},
     zone::Zone,
@@ -104,6 +104,15 @@ impl Parsed {
         Ok(if piece.excluded { Last::Other } else { Last::Text })
     }
 
+    /// A filter of another product that was typed, with its colon. It is searched for as words.
+    #[must_use]
+    pub fn foreign_filter(&self) -> Option<&'static str> {
+        self.clauses.iter().flat_map(|clause| &clause.any_of).find_map(|term| match term {
+            Term::Word(word) => filters::foreign(word),
+            Term::Prefix(_) | Term::Phrase(_) => None,
+        })
+    }
+
     /// The names of people that have to be looked up, each once. `me` is not among them.
     #[must_use]
     pub fn people(&self) -> Vec<&str> {
@@ -149,7 +158,7 @@ impl Parsed {
             };
             filters.extend(kinds.into_iter().map(|kind| Filter { excluded, kind }));
         }
-        Ok(Query { clauses: self.clauses, filters, sort: Sort::default() })
+        Ok(Query { clauses: self.clauses, filters, ..Query::default() })
     }
 }
 

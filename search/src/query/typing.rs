@@ -46,7 +46,10 @@ pub fn typing(text: &str, cursor: usize) -> Typing {
     let begin = last.at.start + usize::from(last.excluded);
     let (begin, expected) = match last.content {
         Content::Word(word) => (begin, Expected::Word(word.to_owned())),
-        Content::Filter(operator, value) => (begin + operator.name().len(), operator.expects(value)),
+        Content::Filter(operator, value) => {
+            let name = before.chars().skip(begin).take_while(|c| *c != ':').count();
+            (begin + name + 1, operator.expects(value))
+        }
         Content::Phrase(_) | Content::Or => return nothing,
     };
     if expected == Expected::Nothing { nothing } else { Typing { at: begin..cursor, expected } }

@@ -149,6 +149,24 @@ async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_da
 }
 
 #[tokio::test]
+async fn a_mention_in_the_index_is_found_by_a_name_that_changed_while_the_node_was_down() {
+    let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
+    let room = talk.room(1, "sea", None).await;
+    talk.happen(room, ANA, said(&format!("ask <@{BOB}> now"), None)).await;
+    for (display, other) in [("Robert", "captain"), ("Captain", "robert")] {
+        talk.person(BOB, "bob", display).await;
+        let searcher = talk.searcher(folder.path(), NEVER).await;
+        for text in ["bob", display, &format!("\"ask {display} now\"")] {
+            assert_eq!(seqs(&searcher, text, room).await, [1], "{text}");
+        }
+        for text in [other, "ask -bob", "\"ask now\""] {
+            assert_eq!(seqs(&searcher, text, room).await, Vec::<u64>::new(), "{text}");
+        }
+        searcher.close().await;
+    }
+}
+
+#[tokio::test]
 async fn another_log_that_is_as_long_is_read_from_its_beginning() {
     let folder = TempDir::new().expect("a folder");
     for (word, other, ts) in [("tide", "moon", 1_000), ("moon", "tide", 2_000)] {

@@ -20,7 +20,8 @@ use hubbub_search::{
     query::{Names, Query, Zone, parse},
 };
 use hubbub_storage::{
-    AppendBatch, AppendOutcome, Effect, LogStore, MemStore, MetaStore, NewEvent, ShardAppend, facts::Room,
+    AppendBatch, AppendOutcome, Effect, LogStore, MemStore, MetaStore, NewEvent, ShardAppend,
+    facts::{Room, User},
 };
 
 /// How many shards there are.
@@ -86,6 +87,23 @@ impl Talk {
         };
         self.store.apply(&[Effect::PutRoom(Box::new(room))]).await.expect("a store in memory");
         id
+    }
+
+    /// Makes an account, or renames it.
+    pub(crate) async fn person(&self, id: UserId, name: &str, display: &str) {
+        let user = User {
+            id,
+            name: name.to_owned(),
+            display: display.to_owned(),
+            email: None,
+            avatar: None,
+            owner: false,
+            disabled: false,
+            imported: false,
+            unnamed_on_web: false,
+            created_at: Timestamp(DAWN),
+        };
+        self.store.apply(&[Effect::PutUser(Box::new(user))]).await.expect("a store in memory");
     }
 
     /// Lets one thing happen; returns its seq.

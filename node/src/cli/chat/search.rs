@@ -42,6 +42,9 @@ impl Search {
             let instead = correction.instead.join(", ");
             output::to_stderr(&format!("(no message has `{}`; searched for {instead})", correction.word));
         }
+        for hint in &answer.hints {
+            output::to_stderr(&format!("({})", hint.message));
+        }
         if !answer.complete {
             output::to_stderr("(messages are still being indexed: there may be more)");
         }

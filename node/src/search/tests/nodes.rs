@@ -138,7 +138,7 @@ async fn a_lost_node_loses_no_message_and_a_part_that_is_missing_is_told() {
     for number in 0..30 {
         let body = json!({"name": format!("room {number}")});
         let made = scene.ask(&ada, "POST", &format!("/v1/communities/{community}/rooms"), body).await;
-        scene.say(&ada, made.text("id"), &format!("tides of room {number}")).await;
+        scene.say(&ada, made.text("id"), &format!("tides of <#{}>", made.text("id"))).await;
     }
     let (wires, folder, stopping) =
         (Arc::<Wires>::default(), TempDir::new().expect("a folder"), CancellationToken::new());
@@ -169,6 +169,8 @@ async fn a_lost_node_loses_no_message_and_a_part_that_is_missing_is_told() {
         let rooms: BTreeSet<_> = answer.items.iter().map(|hit| hit.room).collect();
         assert_eq!((answer.items.len(), rooms.len(), answer.total, answer.complete), (30, 30, 30, true));
         assert!(answer.indexed_through.is_empty(), "{answer:?}");
+        let by_name = service.answer(caller, &typed("room")).await.expect("somebody answers");
+        assert_eq!(by_name.total, 30, "the names of rooms reach the other nodes");
     }
     threads_are_found_by_their_new_titles(&scene, &ada, &services).await;
     wires.down.lock().insert(NodeId(2));

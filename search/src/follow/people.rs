@@ -1,0 +1,100 @@
+//! The present names of the people whom indexed messages mention, in memory, so that a search need not ask the store.
+//!
+//! A name is read when its person is first mentioned, when the account changes, and with every sweep, which covers
+//! changes that this node was not told of.
+
+use std::collections::{BTreeSet, HashMap};
+
+use hubbub_protocol::ids::UserId;
+use hubbub_storage::StoreError;
+
+use super::Follower;
+use crate::{
+    analysis::tokens,
+    matching::{ALIASES_MAX, Sought},
+    query::Alias,
+};
+
+/// People whose names are kept, at some 400 bytes each. Those beyond are found by `mentions:` alone.
+const PEOPLE_MAX: usize = 200_000;
+/// Accounts that are read at once.
+pub(super) const NAMES_AT_ONCE: usize = 250;
+
+/// People by the words of their names.
+#[derive(Debug, Default)]
+pub(crate) struct People {
+    /// The account's name and the one that is shown.
+    names: HashMap<UserId, [String; 2]>,
+    by_word: BTreeSet<(Box<str>, UserId)>,
+    /// Those whose names the next round reads.
+    wanted: BTreeSet<UserId>,
+}
+
+fn words_of(names: &[String; 2]) -> impl Iterator<Item = Box<str>> {
+    names.iter().flat_map(|name| tokens(name)).map(|token| token.word)
+}
+
+impl People {
+    /// Notes that these are mentioned.
+    pub(super) fn mentioned(&mut self, people: impl IntoIterator<Item = UserId>) {
+        let new = people.into_iter().filter(|user| !self.names.contains_key(user));
+        self.wanted.extend(new.take(PEOPLE_MAX.saturating_sub(self.names.len() + self.wanted.len())));
+    }
+
+    /// Notes that an account has changed.
+    pub(crate) fn changed(&mut self, user: UserId) {
+        if self.names.contains_key(&user) {
+            self.wanted.insert(user);
+        }
+    }
+
+    pub(super) fn known(&self) -> Vec<UserId> {
+        self.names.keys().copied().collect()
+    }
+
+    fn put(&mut self, user: UserId, names: [String; 2]) {
+        if self.names.get(&user) == Some(&names) {
+            return;
+        }
+        for word in self.names.remove(&user).iter().flat_map(words_of) {
+            self.by_word.remove(&(word, user));
+        }
+        self.by_word.extend(words_of(&names).map(|word| (word, user)));
+        self.names.insert(user, names);
+    }
+
+    /// The names that have one of the `sought` words. Rare names come first, so that a common one cannot crowd them out.
+    pub(crate) fn aliases(&self, sought: &Sought) -> Vec<Alias> {
+        let called = |word: &str, is_beginning: bool| -> Vec<UserId> {
+            let from = self.by_word.range((Box::from(word), UserId::from_raw(0))..);
+            let fitting =
+                from.take_while(|(it, _)| if is_beginning { it.starts_with(word) } else { **it == *word });
+            fitting.map(|(_, user)| *user).take(ALIASES_MAX).collect()
+        };
+        let words = sought.words.iter().map(|word| called(word, false));
+        let mut groups: Vec<_> = words.chain(sought.beginnings.iter().map(|word| called(word, true))).collect();
+        groups.sort_by_key(Vec::len);
+        let mut seen = BTreeSet::new();
+        let people = groups.into_iter().flatten().filter(|user| seen.insert(*user)).take(ALIASES_MAX);
+        let names = |user| self.names.get(&user).into_iter().flatten().map(move |name| Alias::person(user, name));
+        people.flat_map(names).collect()
+    }
+}
+
+impl Follower {
+    /// Reads the names that are wanted.
+    pub(super) async fn read_wanted_names(&self) -> Result<(), StoreError> {
+        let wanted = Vec::from_iter(std::mem::take(&mut self.people.lock().wanted));
+        for people in wanted.chunks(NAMES_AT_ONCE) {
+            self.read_names(people).await.inspect_err(|_| self.people.lock().wanted.extend(&wanted))?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn read_names(&self, people: &[UserId]) -> Result<(), StoreError> {
+        let users = self.store.users(people).await?;
+        let mut known = self.people.lock();
+        users.into_iter().for_each(|user| known.put(user.id, [user.name, user.display]));
+        Ok(())
+    }
+}
