@@ -34,6 +34,8 @@ export type Answered = {
 export type ArchiveIds = {
     /** The community. */
     community: CommunityId;
+    /** Rooms that got another name, since theirs reads like that of another room. */
+    left_out?: LeftOut[];
     /** Rooms, in the order of their names. */
     rooms: RoomId[];
     /** Accounts, in the order of their names. */
@@ -595,7 +597,7 @@ export type Leave = {
 export type LeftOut = {
     /** How many lines. */
     count: number;
-    /** The numbers of the first of them. */
+    /** The numbers of the first of them; none where it is about the name of a room. */
     lines: number[];
     /** Why. */
     why: string;
@@ -997,6 +999,14 @@ export type ReactionSummary = {
     me: boolean;
 };
 
+/** How far the user has read a room. */
+export type ReadMarker = {
+    /** Unread mentions of the user. */
+    mentions: number;
+    /** The newest seq the user has read. */
+    read: Seq;
+};
+
 /** `POST /v1/auth/refresh`. */
 export type Refresh = {
     /** The refresh token; the web client sends it in a cookie instead. */
@@ -1066,10 +1076,14 @@ export type ResetPassword = {
 
 /** The answer to `resume`. */
 export type Resumed = {
+    /** How far each of these rooms is read; other devices may have read meanwhile. */
+    markers?: Record<string, ReadMarker>;
     /** By room. */
     rooms: Record<string, ResumedRoom>;
     /** The session's token. */
     session: string;
+    /** Threads with unread mentions of the user, newest first. */
+    threads?: RoomState[];
 };
 
 /** What became of one room of a `resume`. */
@@ -1150,6 +1164,8 @@ export type RoomState = {
     mode: string;
     /** Its name. */
     name: string;
+    /** For a thread, the message it grew out of. */
+    parent?: Parent;
     /** The newest seq the user has read. */
     read: Seq;
     /** The room. */
@@ -1174,6 +1190,8 @@ export type SearchAnswer = {
     corrections: Correction[];
     /** How many match in which room and by whom, when that was asked for. */
     counts: SearchCounts | null;
+    /** What was not understood as it was probably meant; absent when there is nothing. */
+    hints?: SearchHint[];
     /** For each shard with newer messages than were searched, how far it was: the time of the newest one. */
     indexed_through: Record<string, Timestamp>;
     /** The messages, in the order that was asked for. */
@@ -1194,6 +1212,14 @@ export type SearchCounts = {
     authors: AuthorCount[];
     /** By room; those of threads count for the room that the thread grew out of. */
     rooms: RoomCount[];
+};
+
+/** Something about a search that was carried out all the same. */
+export type SearchHint = {
+    /** The field of the question that it is about: `zone` or `q`. */
+    field: string;
+    /** What was done instead, as a sentence. */
+    message: string;
 };
 
 /** A message that was found. */
@@ -1390,6 +1416,8 @@ export type Subscribed = {
     head: Seq;
     /** How many members the room has. */
     members: number;
+    /** Unread mentions of the user. */
+    mentions?: number;
     /** How many of them follow it now. */
     online: number;
     /** What the user may do there. */
