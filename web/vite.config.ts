@@ -1,4 +1,6 @@
+import { readFile, writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import { minify } from "terser";
 import { defineConfig, type Plugin } from "vite";
 import { chunkOf } from "./tools/chunks.ts";
 
@@ -44,6 +46,25 @@ const bareIcons: Plugin = {
     },
 };
 
+/** Minifies what every visit waits for once more. Terser is too slow for all files, but its output is smaller. */
+const shrinkFirst: Plugin = {
+    name: "shrink-first",
+    generateBundle: {
+        order: "post",
+        async handler(_, bundle) {
+            for (const part of Object.values(bundle)) {
+                if (part.type !== "chunk" || !part.isEntry) continue;
+                part.code =
+                    (await minify(part.code, { module: true, ecma: 2020, compress: { passes: 2 } })).code ?? part.code;
+            }
+        },
+    },
+    async writeBundle({ dir }) {
+        const source = await readFile(path("./public/appearance.js"), "utf8");
+        await writeFile(`${dir}/appearance.js`, (await minify(source, { toplevel: true })).code ?? source);
+    },
+};
+
 /**
  * Nearly all of the first script runs at once. Chromium, told so, compiles it beside the page while it comes, and not
  * function by function when each is called.
@@ -84,7 +105,7 @@ function shortClassName(name: string, file: string): string {
 }
 
 export default defineConfig(({ command, mode }) => ({
-    plugins: [bareIcons, preload, compileAhead, listParts],
+    plugins: [bareIcons, preload, shrinkFirst, compileAhead, listParts],
     resolve: {
         alias: [
             // Preact is a fifth of React's size. Without these lines, and with react installed, the client runs on React.
@@ -117,6 +138,8 @@ export default defineConfig(({ command, mode }) => ({
             resolveDependencies: (_, files) => files.filter((file) => file.endsWith(".css")),
         },
         rolldownOptions: {
+            // Terser is known to take most of the time.
+            checks: { bundlerTimings: false },
             output: {
                 codeSplitting: {
                     groups: [

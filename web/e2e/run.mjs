@@ -15,7 +15,21 @@ import { makeCommunity } from "./community.mjs";
 import { startNode } from "./node.mjs";
 
 /** What `tests/run` goes through: what breaks most easily, in less than a minute. */
-const SHORT = ["talking", "search", "links", "phone", "restart", "offline", "sync", "accessible"];
+const SHORT = [
+    "talking",
+    "search",
+    "links",
+    "phone",
+    "restart",
+    "offline",
+    "sync",
+    "typing",
+    "thread-typing",
+    "thread-mentions",
+    "switcher",
+    "open-communities",
+    "accessible",
+];
 /** What every browser must be able to do. */
 const MAIN = ["talking", "threads", "links"];
 

@@ -9,8 +9,8 @@ import { fileURLToPath } from "node:url";
 
 const web = fileURLToPath(new URL("..", import.meta.url));
 const read = (folder) => JSON.parse(readFileSync(`${folder}/package.json`, "utf8"));
-/** It builds the page, and is not in it. */
-const BUILDER = "vite";
+/** They build the page, and are not in it. */
+const BUILDERS = ["terser", "vite"];
 /** What was written from a package, and stands in our sources with its licence. */
 const COPIED = { emojilib: "src/parts/emoji" };
 
@@ -22,7 +22,7 @@ function add(name, version, licence, from, folder) {
 
 function addWithDependencies(name) {
     const folder = `${web}node_modules/${name}`;
-    if (name === BUILDER || found.has(name) || !existsSync(folder)) return;
+    if (BUILDERS.includes(name) || found.has(name) || !existsSync(folder)) return;
     const { version, license, repository, dependencies = {} } = read(folder);
     add(name, version, license, repository?.url ?? repository ?? "", folder);
     Object.keys(dependencies).forEach(addWithDependencies);

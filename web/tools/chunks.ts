@@ -21,6 +21,7 @@ const CHUNKS = {
         "features/people/my-card.tsx",
         "features/rooms/menus.ts",
         "parts/composer/open-composer.tsx",
+        "parts/markdown/code-tools.tsx",
         "ui/tooltips.tsx",
     ],
 };

@@ -88,6 +88,12 @@ export default async function search({ open, community: { rooms } }) {
     await pane(page).getByRole("button", { name: "Close" }).click();
     await field.waitFor({ state: "detached" });
 
+    // A mention is found by the name that it shows, and another product's filter is pointed out.
+    const query = encodeURIComponent('"okafor you are forgiven" OR with:sol');
+    const reader = await open("yuki", { path: `/rooms/${rooms.general}/search?q=${query}` });
+    await pane(reader).locator("mark").getByText("Sol Okafor").waitFor();
+    await pane(reader).getByText("is not a filter here").waitFor();
+
     const phone = await open("dmitri", { phone: true, path: `/rooms/${rooms.general}/search?q=boots` });
     await phone.getByRole("link", { name: "Bring boots" }).tap();
     await sees(phone, "Bring boots");

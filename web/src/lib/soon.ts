@@ -21,5 +21,24 @@ export function roomIsReadable(): void {
     requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(mayLoadMore)));
 }
 
-/** Like `lazy`. Its modules come in one file, which vite.config.ts makes of all that it names in `SOON`. */
-export const soon: typeof lazy = (load) => lazy(() => isReadable.then(load));
+let lastTurn: Promise<unknown> = isReadable;
+
+/** Settles in a task of its own, after those that asked before. */
+function nextTurn(): Promise<unknown> {
+    lastTurn = lastTurn.then(
+        () =>
+            new Promise((resolve) => {
+                // Not a timer: those are slowed down in tabs that are hidden.
+                const { port1, port2 } = new MessageChannel();
+                port1.onmessage = resolve;
+                port2.postMessage(0);
+            }),
+    );
+    return lastTurn;
+}
+
+/**
+ * Like `lazy`. Its modules come in one file, which tools/chunks.ts makes. Each part is drawn in a task of its own: all in
+ * one would keep a slow device from answering keys and taps.
+ */
+export const soon: typeof lazy = (load) => lazy(() => isReadable.then(load).finally(nextTurn));

@@ -1,7 +1,7 @@
 import type { Timestamp } from "@hubbub/sdk";
 import { useAging } from "@/lib/aging.ts";
+import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
-import { agoOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 
 /** Loaded after the thread's summary: setting up relative times takes the browser as long as drawing a room. */

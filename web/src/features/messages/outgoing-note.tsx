@@ -1,8 +1,8 @@
 import type { Outgoing, Refusal, RoomId } from "@hubbub/sdk";
 import { CircleAlert, Clock } from "lucide-react";
 import { useEffect, useReducer } from "react";
+import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
-import { agoOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import css from "./message-row.module.css";

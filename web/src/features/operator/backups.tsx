@@ -2,8 +2,9 @@ import { type BackupFile, type BackupStanding, listBackups, readBackups, startBa
 import { CircleCheck, Clock, DatabaseBackup, TriangleAlert } from "lucide-react";
 import { useEffect, useState } from "react";
 import { Aging } from "@/lib/aging.ts";
+import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
-import { agoOf, momentOf } from "@/lib/format.ts";
+import { momentOf } from "@/lib/format.ts";
 import { type Key, text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";

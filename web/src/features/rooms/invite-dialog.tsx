@@ -2,9 +2,9 @@ import { asRefusal, type CommunityId, createInvite, type Invite, listInvites, ty
 import { Check, Copy, Share2 } from "lucide-react";
 import { useCallback, useEffect, useState } from "react";
 import { useAging } from "@/lib/aging.ts";
+import { agoOf } from "@/lib/ago.ts";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
-import { agoOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { beside } from "@/lib/text/en/beside.ts";
 import { learnWords, text } from "@/lib/text/text.ts";

@@ -7,6 +7,7 @@ learnWords(beside);
 
 export { AddMenu } from "./add-menu.tsx";
 export { CommunityMenu } from "./community-menu.tsx";
+export { OtherPerson, WholeTopic } from "./header-details.tsx";
 export { ListResizer } from "./list-resizer.tsx";
 export { MentionsBelow } from "./mentions-below.tsx";
 export { RoomActions } from "./room-actions.tsx";

@@ -1,24 +1,23 @@
 import { isConversation, type RoomEntry, type RoomId } from "@hubbub/sdk";
 import { ChevronLeft } from "lucide-react";
-import { useLayoutEffect, useRef, useState } from "react";
-import { usePresence } from "@/lib/client.ts";
+import { useRef, useState } from "react";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/text.ts";
 import { goUp } from "@/lib/trail.ts";
-import { showPerson } from "@/parts/person/show-person.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Part } from "@/ui/part.tsx";
-import { place } from "@/ui/place.ts";
 import css from "./room-header.module.css";
 
 /** Conversations are opened from the list of a community, too. */
 const LISTS = /^\/(communities\/[^/]+|direct)$/;
 
 const RoomActions = soon(() => import("./menus.ts").then((menus) => ({ default: menus.RoomActions })));
+const OtherPerson = soon(() => import("./menus.ts").then((menus) => ({ default: menus.OtherPerson })));
+const WholeTopic = soon(() => import("./menus.ts").then((menus) => ({ default: menus.WholeTopic })));
 
 /** What room this is, and what stands beside it. */
 export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | undefined }) {
@@ -53,30 +52,13 @@ export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | u
 /** The topic, cut to the space there is; all of it after a click. Beside a person, how they are. */
 function About({ room }: { room: RoomEntry }) {
     const [other] = room.people;
-    if (room.kind === "dm") return other ? <Other id={other} /> : null;
-    return room.topic ? <Topic room={room} /> : null;
-}
-
-function Other({ id }: { id: string }) {
-    const presence = usePresence(id);
-    if (!presence) return null;
-    const words = presence.text || (presence.emoji ? "" : text(`status.${presence.status}`));
-    return (
-        <button type="button" className={css.topic} onClick={(event) => showPerson(id, event.currentTarget)}>
-            {presence.emoji} {words}
-        </button>
-    );
+    if (room.kind !== "dm") return room.topic ? <Topic room={room} /> : null;
+    return <Part instead={null}>{other && <OtherPerson id={other} />}</Part>;
 }
 
 function Topic({ room }: { room: RoomEntry }) {
     const [isOpen, open] = useState(false);
     const button = useRef<HTMLButtonElement>(null);
-    const whole = useRef<HTMLDivElement>(null);
-    useLayoutEffect(() => {
-        if (!isOpen || !whole.current || !button.current) return;
-        whole.current.showPopover?.();
-        place(whole.current, button.current.getBoundingClientRect(), "below", "start");
-    }, [isOpen]);
     return (
         <>
             <button
@@ -89,18 +71,10 @@ function Topic({ room }: { room: RoomEntry }) {
             >
                 {room.topic}
             </button>
-            {isOpen && (
-                <div
-                    ref={whole}
-                    popover="auto"
-                    className={css.whole}
-                    onToggle={(event) => {
-                        if ((event as unknown as ToggleEvent).newState === "closed") open(false);
-                    }}
-                >
-                    <h2>{nameOfRoom(room)}</h2>
-                    <p>{room.topic}</p>
-                </div>
+            {isOpen && button.current && (
+                <Part instead={null}>
+                    <WholeTopic room={room} anchor={button.current} onClose={() => open(false)} />
+                </Part>
             )}
         </>
     );

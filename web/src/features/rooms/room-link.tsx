@@ -6,7 +6,6 @@ import { useThreadMentions } from "@/lib/listed-rooms.ts";
 import type { Level } from "@/lib/notification-levels.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Name } from "@/parts/person/person-name.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { CutName } from "./cut-name.tsx";
@@ -27,8 +26,6 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, level, hasNamesak
     const parent = room.kind === "thread" ? room.parent : null;
     const inThreads = useThreadMentions(room.id);
     const mentions = (isNews ? room.mentions : 0) + (parent ? 0 : inThreads);
-    // Older threads are named by the Markdown of their message.
-    const name = parent ? excerptOf(room.name) || room.name : room.name;
     return (
         <li className={css.item}>
             <Link
@@ -42,8 +39,8 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, level, hasNamesak
                 <span className={css.icon}>
                     <RoomIcon room={room} />
                 </span>
-                <CutName name={name} keepsEnding={room.community !== null} isBold={isNews}>
-                    <Name name={name} />
+                <CutName name={room.name} keepsEnding={room.community !== null} isBold={isNews}>
+                    <Name name={room.name} />
                     {hasNamesake && <Handle id={room.people[0] ?? ""} />}
                 </CutName>
                 {isMuted && <span className="visually-hidden">, {text("rooms.muted")}</span>}

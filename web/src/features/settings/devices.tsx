@@ -2,8 +2,9 @@ import { type Device, listDevices, signOutDevice, signOutOthers } from "@hubbub/
 import { Monitor, Smartphone, Terminal } from "lucide-react";
 import { useState } from "react";
 import { Aging } from "@/lib/aging.ts";
+import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
-import { agoOf, momentOf, shortDateOf } from "@/lib/format.ts";
+import { momentOf, shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { Button } from "@/ui/button.tsx";

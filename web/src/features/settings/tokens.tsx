@@ -1,8 +1,9 @@
 import { createToken, listTokens, type MadeToken, revokeToken, type Token } from "@hubbub/sdk";
 import { useState } from "react";
 import { Aging } from "@/lib/aging.ts";
+import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
-import { agoOf, shortDateOf } from "@/lib/format.ts";
+import { shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";

@@ -1,0 +1,44 @@
+/** The parts of a room's header that can wait until its messages are shown. */
+
+import type { RoomEntry } from "@hubbub/sdk";
+import { useLayoutEffect, useRef } from "react";
+import { usePresence } from "@/lib/client.ts";
+import { text } from "@/lib/text/text.ts";
+import { showPerson } from "@/parts/person/show-person.ts";
+import { nameOfRoom } from "@/parts/room/room-name.ts";
+import { place } from "@/ui/place.ts";
+import css from "./room-header.module.css";
+
+/** How the other person of a conversation is. */
+export function OtherPerson({ id }: { id: string }) {
+    const presence = usePresence(id);
+    if (!presence) return null;
+    const words = presence.text || (presence.emoji ? "" : text(`status.${presence.status}`));
+    return (
+        <button type="button" className={css.topic} onClick={(event) => showPerson(id, event.currentTarget)}>
+            {presence.emoji} {words}
+        </button>
+    );
+}
+
+export function WholeTopic({ room, anchor, onClose }: { room: RoomEntry; anchor: Element; onClose: () => void }) {
+    const box = useRef<HTMLDivElement>(null);
+    useLayoutEffect(() => {
+        if (!box.current) return;
+        box.current.showPopover?.();
+        place(box.current, anchor.getBoundingClientRect(), "below", "start");
+    }, [anchor]);
+    return (
+        <div
+            ref={box}
+            popover="auto"
+            className={css.whole}
+            onToggle={(event) => {
+                if ((event as unknown as ToggleEvent).newState === "closed") onClose();
+            }}
+        >
+            <h2>{nameOfRoom(room)}</h2>
+            <p>{room.topic}</p>
+        </div>
+    );
+}
