@@ -224,6 +224,8 @@ test("keys carry the server's time though this computer's clock is a day off", a
 test("a date and the first unread message are found in a few requests", async () => {
     const { client, log, sockets } = await opened();
     for (let count = 0; count < 5_000; count++) log.say(`${count}`);
+    // Folded once, and not for each page.
+    vi.spyOn(log, "messages").mockReturnValue(log.messages());
     const wanted = log.events[3_210];
     const asked = () => sockets.flatMap((made) => made.ops()).filter((op) => op === "history").length;
     const before = asked();
