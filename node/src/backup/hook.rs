@@ -13,8 +13,27 @@ use crate::failure::Failure;
 /// Bytes of its standard error that are reported when it fails.
 const STDERR_BYTES_MAX: u64 = 1_000;
 
-/// Runs `command` by the shell, with the backup as `$1`; does nothing for an empty one. After `within` its whole
-/// process group is killed.
+/// The process group of a running command, killed when this is dropped.
+struct Group(Option<Pid>);
+
+impl Group {
+    /// The command has ended by itself: what it started in the background may go on.
+    const fn release(&mut self) {
+        self.0 = None;
+    }
+}
+
+impl Drop for Group {
+    fn drop(&mut self) {
+        if let Some(group) = self.0 {
+            // It may just have ended.
+            let _ = kill_process_group(group, Signal::KILL);
+        }
+    }
+}
+
+/// Runs `command` by the shell, with the backup as `$1`; does nothing for an empty one. After `within`, or when
+/// the future is dropped, its whole process group is killed.
 ///
 /// # Errors
 /// [`Failure::Failed`] with its standard error. The backup stays.
@@ -33,7 +52,7 @@ pub async fn run(command: &str, backup: &Path, within: Duration) -> Result<(), F
         .kill_on_drop(true)
         .spawn()
         .map_err(|error| failed(format!("cannot be started: {error}")))?;
-    let group = child.id().and_then(|id| Pid::from_raw(id.cast_signed()));
+    let mut group = Group(child.id().and_then(|id| Pid::from_raw(id.cast_signed())));
     let stderr = child.stderr.take();
     let ended = async {
         let mut said = Vec::new();
@@ -42,7 +61,9 @@ pub async fn run(command: &str, backup: &Path, within: Duration) -> Result<(), F
             let _ = (&mut stderr).take(STDERR_BYTES_MAX).read_to_end(&mut said).await;
             let _ = copy(&mut stderr, &mut sink()).await;
         }
-        (child.wait().await, said)
+        let status = child.wait().await;
+        group.release();
+        (status, said)
     };
     match tokio::time::timeout(within, ended).await {
         Ok((Ok(status), _)) if status.success() => Ok(()),
@@ -51,13 +72,7 @@ pub async fn run(command: &str, backup: &Path, within: Duration) -> Result<(), F
             Err(failed(format!("failed ({status}){}{said}", if said.is_empty() { "" } else { ": " })))
         }
         Ok((Err(error), _)) => Err(failed(format!("is lost: {error}"))),
-        Err(_) => {
-            if let Some(group) = group {
-                // It may just have ended.
-                let _ = kill_process_group(group, Signal::KILL);
-            }
-            Err(failed(format!("was ended after {} s: see `backup.command_within`", within.as_secs())))
-        }
+        Err(_) => Err(failed(format!("was ended after {} s: see `backup.command_within`", within.as_secs()))),
     }
 }
 

@@ -124,7 +124,7 @@ impl BackupCommand {
         tokio::select! {
             biased;
             done = done => done,
-            () = interrupted() => Err(Failure::Failed("interrupted: nothing is left of what was begun".to_owned())),
+            () = interrupted() => Err(Failure::Failed("interrupted: nothing unfinished is left".to_owned())),
         }
     }
 }
