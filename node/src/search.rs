@@ -136,6 +136,12 @@ impl SearchService {
         hub.on_room_changed(Box::new(move |room| {
             following.upgrade().into_iter().for_each(|service| service.room_changed(room));
         }));
+        let naming = Arc::downgrade(&service);
+        hub.on_user_changed(Box::new(move |user| {
+            if let Some(searcher) = naming.upgrade().as_ref().and_then(|service| service.searcher.get()) {
+                searcher.account_changed(user);
+            }
+        }));
         service
     }
 

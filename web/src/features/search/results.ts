@@ -11,6 +11,7 @@ export interface Results {
     /** Of all that was found, and not only of what is loaded. */
     readonly counts: SearchAnswer["counts"];
     readonly corrections: SearchAnswer["corrections"];
+    readonly hints: SearchAnswer["hints"];
     /** Whether nothing can be missing. */
     readonly isComplete: boolean;
     /** Where older results begin. */
@@ -20,13 +21,14 @@ export interface Results {
 export const keyOf = ({ room, seq }: { room: RoomId; seq: Seq }): string => `${room}/${seq}`;
 
 export function resultsOf(answer: SearchAnswer): Results {
-    const { items, threads, total, counts, corrections, complete, next } = answer;
+    const { items, threads, total, counts, corrections, hints, complete, next } = answer;
     return {
         hits: items,
         threads: new Map(threads.map((thread) => [thread.room, thread])),
         total,
         counts,
         corrections,
+        hints,
         isComplete: complete,
         next,
     };

@@ -18,7 +18,8 @@ export function Snippet({ text, found }: SnippetProps) {
 }
 
 function draw({ kind, text, isFound }: Piece): ReactNode {
-    const words = isFound ? <mark>{text}</mark> : text;
+    const marked = (shown: ReactNode) => (isFound ? <mark>{shown}</mark> : shown);
+    const words = marked(text);
     switch (kind) {
         case "words":
             return words;
@@ -27,9 +28,9 @@ function draw({ kind, text, isFound }: Piece): ReactNode {
         case "spoiler":
             return <span className={css.covered}>{say("search.covered")}</span>;
         case "user":
-            return <PersonMention id={text} isQuiet />;
+            return marked(<PersonMention id={text} isQuiet />);
         case "room":
-            return <RoomMention id={text} isQuiet />;
+            return marked(<RoomMention id={text} isQuiet />);
         case "role":
             return <RoleMention />;
         case "emoji":

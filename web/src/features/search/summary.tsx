@@ -31,7 +31,7 @@ interface SummaryProps {
 
 /** How much was found, in which order it stands, and what makes it less. */
 export function Summary({ results, query, sort, onSort, onNarrow, onAgain }: SummaryProps) {
-    const { counts, corrections, isComplete, total } = results;
+    const { counts, corrections, hints = [], isComplete, total } = results;
     return (
         <div className={css.summary}>
             {total > 0 && (
@@ -58,6 +58,12 @@ export function Summary({ results, query, sort, onSort, onNarrow, onAgain }: Sum
                     <span>
                         {rich("search.corrected", { word: <b>{word}</b>, instead: <b>{instead.join(", ")}</b> })}
                     </span>
+                </p>
+            ))}
+            {hints.map(({ field }) => (
+                <p key={field} className={css.note}>
+                    <Info size={16} aria-hidden="true" />
+                    <span>{text(field === "zone" ? "search.unknownZone" : "search.noFilter")}</span>
                 </p>
             ))}
             {!isComplete && (

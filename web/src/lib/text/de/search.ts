@@ -62,6 +62,8 @@ export const search = {
     "search.newest": "Neueste",
     "search.narrow": "Räume und Leute mit den meisten Treffern",
     "search.corrected": "Keine Nachricht enthält {word}. Diese enthalten {instead}.",
+    "search.unknownZone": "Der Server kennt deine Zeitzone nicht, deshalb gelten Datumsangaben als UTC.",
+    "search.noFilter": "Ein Teil deiner Eingabe ist hier kein Filter und wurde als Text gesucht.",
     "search.incomplete": "Noch sind nicht alle Nachrichten durchsuchbar; einige können fehlen.",
     "search.again": "Noch einmal suchen",
     "search.around": "Was davor und danach gesagt wurde",

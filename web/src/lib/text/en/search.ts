@@ -62,6 +62,8 @@ export const search = {
     "search.newest": "Newest",
     "search.narrow": "Rooms and people with most results",
     "search.corrected": "No message has {word}. These have {instead}.",
+    "search.unknownZone": "The server does not know your time zone, so dates are read as UTC.",
+    "search.noFilter": "Something you typed is not a filter here and was searched for as text.",
     "search.incomplete": "Not every message is searchable yet, so some may be missing.",
     "search.again": "Search again",
     "search.around": "What was said around it",
