@@ -78,8 +78,6 @@ fn commands_leave_the_format_to_store_upgrade(store: &OldStore) {
     let export = ["export", "jsonl", "--community", "Sea"];
     assert!(store.run(0, &["user", "list"]).0.contains("ada"));
     assert_eq!(store.schema(), old, "`user list` upgraded the store");
-    assert!(store.run(0, &["community", "list"]).0.contains("Cave"));
-    store.run(0, &["token", "list"]);
     let archive = store.run(0, &export).0;
     assert!(archive.contains("better words"), "{archive}");
     assert!(store.run(0, &["doctor"]).0.contains("hubbub backup create"));
@@ -104,7 +102,12 @@ fn commands_leave_the_format_to_store_upgrade(store: &OldStore) {
 
 #[test]
 fn commands_read_an_older_embedded_store_and_leave_its_format_alone() {
-    commands_leave_the_format_to_store_upgrade(&OldStore::embedded());
+    let store = OldStore::embedded();
+    assert!(store.run(0, &["community", "list"]).0.contains("Cave"));
+    store.run(0, &["token", "list"]);
+    let first_release = 3;
+    assert_eq!(store.schema(), first_release);
+    commands_leave_the_format_to_store_upgrade(&store);
 }
 
 #[test]
