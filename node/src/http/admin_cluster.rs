@@ -145,6 +145,7 @@ fn join_refusal(refusal: JoinRefusal) -> Refusal {
 /// The tokens that let nodes join, those that are over among them until a new one is made.
 #[utoipa::path(
     get, path = "/v1/admin/join-tokens", tag = "admin",
+    operation_id = "list_join_tokens",
     responses(
         (status = 200, description = "Tokens", body = Page<JoinTokenFacts>),
         (status = 403, description = "`forbidden`", body = ErrorBody),
@@ -161,6 +162,7 @@ async fn list(State(app): State<App>, _: Operator) -> ApiResult<Json<Page<JoinTo
 /// Makes a token that lets nodes join.
 #[utoipa::path(
     post, path = "/v1/admin/join-tokens", tag = "admin", request_body = CreateJoinToken,
+    operation_id = "create_join_token",
     responses(
         (status = 201, description = "The token; it is not told again", body = MadeJoinToken),
         (status = 400, description = "`bad_request`", body = ErrorBody),

@@ -59,6 +59,7 @@ async fn owned(app: &App, communities: Vec<Community>) -> ApiResult<Vec<OwnedCom
 /// Every community, by id, and whose it is.
 #[utoipa::path(
     get, path = "/v1/admin/communities", tag = "admin", params(CommunitiesQuery),
+    operation_id = "admin_list_communities",
     responses(
         (status = 200, description = "Communities", body = Page<OwnedCommunity>),
         (status = 400, description = "`bad_request`", body = ErrorBody),
@@ -87,6 +88,7 @@ pub struct NextOwner {
 /// Hands a community over to anyone who can sign in.
 #[utoipa::path(
     put, path = "/v1/admin/communities/{c}/owner", tag = "admin", params(("c" = CommunityId, Path)),
+    operation_id = "admin_hand_over_community",
     request_body = NextOwner,
     responses(
         (status = 200, description = "The community", body = OwnedCommunity),

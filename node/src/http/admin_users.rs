@@ -189,6 +189,7 @@ struct AccountsQuery {
 /// Accounts by id; those that stand for an archive's authors included.
 #[utoipa::path(
     get, path = "/v1/admin/users", tag = "admin", params(AccountsQuery),
+    operation_id = "admin_list_users",
     responses(
         (status = 200, description = "Accounts", body = Page<Account>),
         (status = 400, description = "`bad_request`", body = ErrorBody),
@@ -233,6 +234,7 @@ async fn one(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) 
 /// Makes an account, whatever the mode of registration.
 #[utoipa::path(
     post, path = "/v1/admin/users", tag = "admin", request_body = CreateUser,
+    operation_id = "admin_create_user",
     responses(
         (status = 201, description = "The account", body = Account),
         (status = 400, description = "`bad_request`", body = ErrorBody),

@@ -49,6 +49,7 @@ impl MemberQuery {
 /// Makes a community, with a text room `general`.
 #[utoipa::path(
     post, path = "/v1/communities", tag = "communities", request_body = rest::CreateCommunity,
+    operation_id = "create_community",
     responses(
         (status = 201, description = "The community", body = rest::Community),
         (status = 400, description = "`bad_request`", body = ErrorBody),
@@ -65,6 +66,7 @@ async fn create(
 /// One's own communities.
 #[utoipa::path(
     get, path = "/v1/communities", tag = "communities",
+    operation_id = "list_communities",
     params(PageQuery),
     responses(
         (status = 200, description = "A page of the communities one is a member of", body = rest::Page<rest::Community>),
@@ -83,6 +85,7 @@ async fn mine(
 /// A community.
 #[utoipa::path(
     get, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "get_community",
     responses(
         (status = 200, description = "The community", body = rest::Community),
         (status = 404, description = "`not_found`", body = ErrorBody),
@@ -99,6 +102,7 @@ async fn get(
 /// Changes a community.
 #[utoipa::path(
     patch, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "update_community",
     request_body = rest::UpdateCommunity,
     responses(
         (status = 200, description = "The community", body = rest::Community),
@@ -118,6 +122,7 @@ async fn update(
 /// Deletes a community. Only its owner may.
 #[utoipa::path(
     delete, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "delete_community",
     responses(
         (status = 204, description = "Deleted"),
         (status = 403, description = "`forbidden`", body = ErrorBody),
@@ -136,6 +141,7 @@ async fn delete(
 /// Hands one's community over to another member, who owns it from the next event on.
 #[utoipa::path(
     put, path = "/v1/communities/{c}/owner", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "hand_over_community",
     request_body = rest::HandOver,
     responses(
         (status = 200, description = "The community", body = rest::Community),
@@ -156,6 +162,7 @@ async fn hand_over(
 /// Members of a community, by id.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/members", tag = "communities",
+    operation_id = "list_community_members",
     params(("c" = CommunityId, Path), MemberQuery),
     responses(
         (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
@@ -250,6 +257,7 @@ impl ReasonQuery {
 /// Leaves a community (`@me`), or removes a member from it.
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/members/{user}", tag = "communities",
+    operation_id = "remove_community_member",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), LeaveQuery),
     responses(
         (status = 204, description = "No member any more"),

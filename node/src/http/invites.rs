@@ -33,6 +33,7 @@ fn code() -> String {
 /// Makes an invite.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path)),
+    operation_id = "create_invite",
     request_body = rest::CreateInvite,
     responses(
         (status = 201, description = "The invite", body = rest::Invite),
@@ -54,6 +55,7 @@ async fn create(
 /// Invites of a community: one's own, or all for those who manage them.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path), PageQuery),
+    operation_id = "list_invites",
     responses(
         (status = 200, description = "A page of invites, newest first", body = rest::Page<rest::Invite>),
         (status = 400, description = "`bad_request`", body = ErrorBody),
@@ -94,6 +96,7 @@ impl FromStr for Cursor {
 /// Revokes an invite.
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/invites/{code}", tag = "invites",
+    operation_id = "revoke_invite",
     params(("c" = CommunityId, Path), ("code" = String, Path)),
     responses(
         (status = 204, description = "Revoked"),

@@ -166,6 +166,7 @@ async fn edit(
 /// Deletes a message: one's own, or any with the right to.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
+    operation_id = "delete_message",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ReasonQuery),
     responses(
         (status = 204, description = "Deleted; its place stays"),

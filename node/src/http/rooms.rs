@@ -33,6 +33,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// Makes a room.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path)),
+    operation_id = "create_room",
     request_body = rest::CreateRoom,
     responses(
         (status = 201, description = "The room", body = Room),
@@ -53,6 +54,7 @@ async fn create(
 /// The rooms of a community that one may see, threads aside.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path), PageQuery),
+    operation_id = "list_rooms",
     responses(
         (status = 200, description = "A page of rooms, by position", body = rest::Page<Room>),
         (status = 400, description = "`bad_request`", body = ErrorBody),
@@ -91,6 +93,7 @@ impl FromStr for Cursor {
 /// A room.
 #[utoipa::path(
     get, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)),
+    operation_id = "get_room",
     responses(
         (status = 200, description = "The room", body = Room),
         (status = 403, description = "`not_member`", body = ErrorBody),
@@ -108,6 +111,7 @@ async fn get(
 /// Changes a room's settings.
 #[utoipa::path(
     patch, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)), request_body = rest::UpdateRoom,
+    operation_id = "update_room",
     responses(
         (status = 200, description = "The room", body = Room),
         (status = 400, description = "`bad_request`", body = ErrorBody),
@@ -127,6 +131,7 @@ async fn update(
 /// Deletes a room and its threads.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)),
+    operation_id = "delete_room",
     responses(
         (status = 204, description = "Deleted"),
         (status = 403, description = "`forbidden`", body = ErrorBody),
@@ -145,6 +150,7 @@ async fn delete(
 /// Members of a room, by id; with `q`, those to suggest for a mention.
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/members", tag = "rooms", params(("r" = RoomId, Path), MemberQuery),
+    operation_id = "list_room_members",
     responses(
         (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
         (status = 404, description = "`not_found`", body = ErrorBody),
@@ -186,6 +192,7 @@ async fn add_member(
 /// Removes a member from a room that has its own; `@me` leaves.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
+    operation_id = "remove_room_member",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
         (status = 204, description = "No member any more"),

@@ -58,6 +58,17 @@ fn the_interface_describes_itself_as_openapi_3_1() {
     assert!(api["components"]["schemas"]["Refusal"].is_object());
 }
 
+/// Generators of clients name their functions by it. A handler with a common name sets `operation_id`.
+#[test]
+fn no_two_operations_share_an_id() {
+    let api = serde_json::to_value(openapi()).expect("plain data");
+    let mut seen = BTreeSet::new();
+    for (method, path) in described() {
+        let id = api["paths"][&path][method.to_lowercase()]["operationId"].as_str().expect("an id");
+        assert!(seen.insert(id), "{method} {path} is called {id}, as another operation is");
+    }
+}
+
 #[test]
 fn every_reference_of_the_description_leads_somewhere() {
     fn references(value: &Value, found: &mut BTreeSet<String>) {

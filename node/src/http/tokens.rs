@@ -62,6 +62,7 @@ async fn token_page(app: &App, user: Option<UserId>, query: &PageQuery) -> ApiRe
 /// The tokens that were made for programs of one's own, oldest first.
 #[utoipa::path(
     get, path = "/v1/auth/tokens", tag = "auth", params(PageQuery),
+    operation_id = "list_tokens",
     responses(
         (status = 200, description = "One's tokens, without what opens anything", body = Page<rest::Token>),
         (status = 400, description = "`bad_request`", body = ErrorBody),
@@ -163,6 +164,7 @@ async fn all(
 /// Revokes a token of anyone: it is refused from the next request on, on every node.
 #[utoipa::path(
     post, path = "/v1/admin/tokens/{id}/revoke", tag = "admin", params(("id" = DeviceId, Path)),
+    operation_id = "admin_revoke_token",
     responses(
         (status = 200, description = "The token as it was", body = rest::Token),
         (status = 403, description = "`forbidden`", body = ErrorBody),
