@@ -21,6 +21,7 @@ mod ephemeral;
 mod fan_out;
 mod following;
 mod message;
+mod news;
 mod people;
 mod ring;
 mod unread;
@@ -37,7 +38,7 @@ use hubbub_protocol::{
 };
 use ractor::{Actor, ActorProcessingErr, ActorRef, ActorRuntime};
 
-use self::unread::{News, UnreadFollower};
+use self::news::{News, UnreadFollower};
 pub use self::{
     delivery::Delivery,
     message::{Follower, RelayMessage, RelayStatus, Reply, Subscription},

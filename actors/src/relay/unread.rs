@@ -3,58 +3,12 @@
 //! A relay knows the messages that it has delivered. Whether a deletion or an import leaves anything unread also depends on
 //! older ones, so only then it reads the newest messages from the store.
 
-use std::{sync::Arc, time::Duration};
+use std::time::Duration;
 
-use hubbub_protocol::{
-    frame::Frame,
-    ids::{Seq, UserId},
-    op::Intents,
-    push::Push,
-};
+use hubbub_protocol::{ids::Seq, push::Push};
 use hubbub_storage::NewestMessage;
 
-use super::{Follower, RelayMessage, RelayState, UNREAD_EVERY};
-
-/// A follower that is sent how much is unread instead of events.
-pub(super) struct UnreadFollower {
-    pub(super) follower: Box<Follower>,
-    /// The newest seq that it was told.
-    pub(super) head_told: Seq,
-    /// Up to where it was told that nothing is unread.
-    pub(super) read_told: Seq,
-    /// The number of mentions that it was told.
-    pub(super) mentions: u64,
-}
-
-impl UnreadFollower {
-    fn push(&self, push: &Push) {
-        if self.follower.intents.has(Intents::UNREAD) {
-            self.follower.connection.ephemeral(&Arc::new(Frame::of(push)));
-        }
-    }
-}
-
-/// What a relay knows of the messages that can make its room unread.
-#[derive(Debug, Default)]
-pub(super) struct News {
-    newest: NewestMessage,
-    /// Whether `newest` is that of the whole log, and not only of what was delivered.
-    is_complete: bool,
-    /// The highest seq that a client may take for news although it is none.
-    discounted: Seq,
-    /// While the store is being read: `newest` as it was before.
-    reading: Option<NewestMessage>,
-}
-
-impl News {
-    pub(super) fn add(&mut self, seq: Seq, by: UserId) {
-        self.newest = self.newest.merge(NewestMessage { seq, by, by_others: Seq(0) });
-    }
-
-    pub(super) fn discount(&mut self, seq: Seq) {
-        self.discounted = self.discounted.max(seq);
-    }
-}
+use super::{RelayMessage, RelayState, UNREAD_EVERY, news::News};
 
 impl RelayState {
     pub(super) fn unread_soon(&mut self) {

@@ -1,0 +1,54 @@
+//! What a relay keeps for followers in mode `unread`: what each was told, and which messages are news.
+
+use std::sync::Arc;
+
+use hubbub_protocol::{
+    frame::Frame,
+    ids::{Seq, UserId},
+    op::Intents,
+    push::Push,
+};
+use hubbub_storage::NewestMessage;
+
+use super::message::Follower;
+
+/// A follower that is sent how much is unread instead of events.
+pub(super) struct UnreadFollower {
+    pub(super) follower: Box<Follower>,
+    /// The newest seq that it was told.
+    pub(super) head_told: Seq,
+    /// Up to where it was told that nothing is unread.
+    pub(super) read_told: Seq,
+    /// The number of mentions that it was told.
+    pub(super) mentions: u64,
+}
+
+impl UnreadFollower {
+    pub(super) fn push(&self, push: &Push) {
+        if self.follower.intents.has(Intents::UNREAD) {
+            self.follower.connection.ephemeral(&Arc::new(Frame::of(push)));
+        }
+    }
+}
+
+/// What a relay knows of the messages that can make its room unread.
+#[derive(Debug, Default)]
+pub(super) struct News {
+    pub(super) newest: NewestMessage,
+    /// Whether `newest` is that of the whole log, and not only of what was delivered.
+    pub(super) is_complete: bool,
+    /// The highest seq that a client may take for news although it is none.
+    pub(super) discounted: Seq,
+    /// While the store is being read: `newest` as it was before.
+    pub(super) reading: Option<NewestMessage>,
+}
+
+impl News {
+    pub(super) fn add(&mut self, seq: Seq, by: UserId) {
+        self.newest = self.newest.merge(NewestMessage { seq, by, by_others: Seq(0) });
+    }
+
+    pub(super) fn discount(&mut self, seq: Seq) {
+        self.discounted = self.discounted.max(seq);
+    }
+}
