@@ -10,8 +10,10 @@ use super::{interface, lines, play::Replay, recorded, releases, write_lines};
 /// How long nothing must come before all has.
 const SILENT: Duration = Duration::from_secs(2);
 
-/// Answers that were wrong and have been corrected: how the difference begins, and what is right.
-const CORRECTED: [(&str, &str); 7] = [
+/// For each release, its answers that were wrong and have been corrected: how the difference begins, and what is right.
+const CORRECTED: [(&str, &[(&str, &str)]); 1] = [("de5f073", &CORRECTED_SINCE_DE5F073)];
+
+const CORRECTED_SINCE_DE5F073: [(&str, &str); 7] = [
     ("hubbub.v1.json.limits.frame_bytes", "a text of the longest may be written in escapes"),
     ("hubbub.v1.msgpack.limits.frame_bytes", "the same"),
     (r#"{"device":"laptop"#, "a mention that an edit took away does not count"),
@@ -89,7 +91,8 @@ async fn every_call_of_earlier_releases_is_answered_as_it_was() {
     }
     for release in releases("calls.jsonl") {
         let mut found = differences(&lines(&release.join("calls.jsonl"))).await;
-        for (begin, why) in CORRECTED {
+        let corrected = CORRECTED.iter().filter(|(name, _)| release.ends_with(name)).flat_map(|(_, list)| *list);
+        for (begin, why) in corrected {
             let before = found.len();
             found.retain(|difference| !difference.starts_with(begin));
             assert!(found.len() < before, "{begin:?} ({why}) is as it was: take it from the list");
