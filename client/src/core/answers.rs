@@ -40,7 +40,8 @@ impl Core {
         let ok = ok_of(answer)?;
         let mut effects = vec![Effect::Notify(Update::Connected)];
         if self.session.is_some() {
-            let Resumed { session, rooms, .. } = serde_json::from_value(ok).map_err(|_| RequestError::Unreadable)?;
+            let Resumed { session, rooms, .. } =
+                serde_json::from_value(ok).map_err(|_| RequestError::Unreadable)?;
             self.session = Some(session);
             self.resumed(&rooms, &mut effects);
         } else {

@@ -33,6 +33,7 @@ impl Pace {
     }
 
     /// Rests, unless the index is in a hurry.
+    #[expect(clippy::disallowed_methods, reason = "only threads of the index rest, never those of the runtime")]
     pub(super) fn rest(&self) {
         if !self.is_hurried.load(Ordering::Relaxed) {
             thread::sleep(REST);

@@ -144,7 +144,7 @@ mod tests {
     #[test]
     fn a_mention_matches_whatever_the_text_that_readers_see_would_match() {
         let (bob, desk) = (UserId::from_raw(7), RoomId::from_raw(9));
-        let aliases = vec![Alias::person(bob, "Bob Müller"), Alias::room(desk, "help-desk")];
+        let aliases = [Alias::person(bob, "Bob Müller"), Alias::room(desk, "help-desk")];
         let stored = tokens(&format!("ask <@{bob}> in <#{desk}> today"));
         let seen = tokens("ask @Bob Müller in #help-desk today");
         let found = "bob|@Bob|muller|bob müller|#help-desk|helpdesk|desks|mül*|eve OR bob|\"bob\"|\"ask bob\"|\

@@ -64,6 +64,7 @@ fn a_backup_without_a_folder_is_made_as_the_schedule_makes_it() {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
 fn a_backup_elsewhere_does_not_postpone_the_schedule_and_none_at_all_is_a_warning() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);

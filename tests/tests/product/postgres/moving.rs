@@ -105,6 +105,7 @@ fn a_node_that_changes_its_store_without_a_move_says_so() {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
 fn init_is_refused_while_a_node_runs_over_the_database() {
     let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
     let (service, shell) = (folder.path().join("service"), folder.path().join("shell"));

@@ -188,6 +188,7 @@ fn dump_in_progress(url: &str) -> Running {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
 fn an_upgrade_waits_for_a_dump_without_holding_anybody_up() {
     let store = OldStore::database();
     let old = store.schema();
