@@ -160,10 +160,12 @@ impl SessionState {
         }
         let members = self.deps.directory.member_count(&access.room).await?;
         let marker = self.deps.markers.of(self.caller.user, room);
-        // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened, or that was never
-        // read and may hold nothing but imported messages.
-        let asks = mode == Mode::Live || marker.0 == Seq(0);
-        let without_news = if asks { self.without_news(room, marker).await } else { marker.0 };
+        // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened or was never read.
+        let without_news = match mode {
+            Mode::Live => self.without_news(room, marker).await,
+            Mode::Unread if marker.0 == Seq(0) => self.end_of_import(room, marker).await,
+            Mode::Unread => marker.0,
+        };
         let permissions = access.permissions;
         let may_count = self.deps.directory.may_count_people(self.caller.user, &access.room).await.unwrap_or(false);
         let answer: Answer<Subscribed> = answer_to(connection.clone(), id);
@@ -188,6 +190,16 @@ impl SessionState {
         let Some(head) = head.filter(|head| *head > marker.0) else { return marker.0 };
         let newest = directory.newest(&[room]).await.ok().and_then(|newest| newest.first().copied());
         newest.map_or(marker.0, |newest| read_up_to(self.caller.user, marker, head, newest))
+    }
+
+    /// The same for a room that has messages, which may all be imported; otherwise the marker.
+    async fn end_of_import(&self, room: RoomId, marker: (Seq, u64)) -> Seq {
+        let end = self.without_news(room, marker).await;
+        if end == marker.0 {
+            return end;
+        }
+        let counts = self.deps.env.store.counts(&[room]).await.unwrap_or_default();
+        if counts.first().is_some_and(|(messages, _)| *messages > 0) { end } else { marker.0 }
     }
 
     pub(super) fn follower(&self, connection: Arc<dyn Connection>, access: Access, mode: Mode) -> Box<Follower> {
