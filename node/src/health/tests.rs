@@ -50,7 +50,10 @@ fn starting() -> Arc<Readiness> {
 #[tokio::test]
 async fn a_node_that_starts_says_what_it_waits_for_and_one_that_stops_that_it_does() {
     let readiness = starting();
-    assert_eq!(readiness.findings().await.reasons, ["the node is starting: it opens its store"]);
+    assert_eq!(
+        readiness.findings().await.reasons,
+        ["the node is starting: it opens its store, or upgrades it, as its log says"]
+    );
     readiness.stop(Some(&Failure::Refused("nobody knows it".into())));
     let reasons = readiness.findings().await.reasons;
     assert_eq!((reasons.len(), reasons[0].as_str()), (2, "the node is stopping: nobody knows it"));

@@ -50,6 +50,7 @@ export const byEveryWay = (journey) =>
         await keys.type(`${REPLY}\n`);
         await has(1, REPLY);
         // Replying to the message above a thread is replying in the thread.
+        await article(pane(page), "Paint").waitFor();
         await act(page, "Paint", "Reply");
         await keys.type("above\n");
         await has(1, "above");

@@ -35,9 +35,10 @@ enum PagedList {
     Tokens,
     AllTokens,
     AllCommunities,
+    Directory,
 }
 
-const ALL: [(PagedList, &str, &str); 14] = [
+const ALL: [(PagedList, &str, &str); 15] = [
     (PagedList::Communities, "/v1/communities", "id"),
     (PagedList::Rooms, "/v1/communities/{c}/rooms", "id"),
     (PagedList::Members, "/v1/communities/{c}/members", "user.id"),
@@ -52,6 +53,7 @@ const ALL: [(PagedList, &str, &str); 14] = [
     (PagedList::Tokens, "/v1/auth/tokens", "id"),
     (PagedList::AllTokens, "/v1/admin/tokens", "id"),
     (PagedList::AllCommunities, "/v1/admin/communities", "id"),
+    (PagedList::Directory, "/v1/directory", "id"),
 ];
 
 /// Lists of what never comes or goes while a node runs.
@@ -197,8 +199,9 @@ impl<'a> ListUnderTest<'a> {
                 let by = if self.listed == PagedList::Tokens { ada } else { &self.cast.owner };
                 self.ask("POST", "/v1/auth/tokens", by, Some(json!({"name": "backup"}))).await["id"].clone()
             }
-            PagedList::AllCommunities => {
-                self.ask("POST", "/v1/communities", ada, Some(json!({"name": "club"}))).await["id"].clone()
+            PagedList::AllCommunities | PagedList::Directory => {
+                let club = json!({"name": "club", "public": self.listed == PagedList::Directory});
+                self.ask("POST", "/v1/communities", ada, Some(club)).await["id"].clone()
             }
             PagedList::Sessions => {
                 let (app, store) = (&self.cast.world.app, &self.cast.world.store);
@@ -225,7 +228,7 @@ impl<'a> ListUnderTest<'a> {
             PagedList::Sessions => (format!("{}/{key}", self.path), &self.cast.owner),
             PagedList::Tokens => (format!("{}/{key}", self.path), ada),
             PagedList::AllTokens => (format!("/v1/auth/tokens/{key}"), &self.cast.owner),
-            PagedList::AllCommunities => (format!("/v1/communities/{key}"), ada),
+            PagedList::AllCommunities | PagedList::Directory => (format!("/v1/communities/{key}"), ada),
         };
         self.ask("DELETE", &path, by, None).await;
         true
