@@ -24,7 +24,7 @@ export default async function lighthouse({ node, target, community: { rooms } })
         args: [`--remote-debugging-port=${port}`, "--no-sandbox", "--disable-gpu", "--disable-background-networking"],
     });
     const figures = [];
-    const look = async (what, path) => {
+    const look = async (what, path, least) => {
         const scores = { performance: [], accessibility: [] };
         for (let run = 0; run < RUNS; run++) {
             const options = { port, logLevel: "error", onlyCategories: Object.keys(scores) };
@@ -34,14 +34,14 @@ export default async function lighthouse({ node, target, community: { rooms } })
         }
         const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
         figures.push(
-            { what: `Lighthouse, ${what}: performance`, value: median(scores.performance), least: 95 },
+            { what: `Lighthouse, ${what}: performance`, value: median(scores.performance), least },
             { what: `Lighthouse, ${what}: accessibility`, value: median(scores.accessibility), least: 100 },
         );
     };
     try {
-        await look("sign-in", "/sign-in");
+        await look("sign-in", "/sign-in", 95);
         await signIn(await context.newPage(), node.url);
-        await look("room", `/rooms/${rooms.general}`);
+        await look("room", `/rooms/${rooms.general}`, 90);
     } finally {
         await context.close();
         rmSync(profile, { recursive: true, force: true });

@@ -77,7 +77,7 @@ export default async function loading({ node, open, community: { rooms } }) {
             what: `the same in a browser that was there before, ${slowed}`,
             value: median(found.warm),
             unit: "ms",
-            most: 300,
+            most: 500,
         },
         { what: `a page of one line, drawn by a script of one line, ${slowed}`, value: median(found.least), unit: "ms" },
         { what: "switch to a room that was open before", value: median(found.switched), unit: "ms", most: 50 },

@@ -137,7 +137,8 @@ function useThreadBesideItsRoom(room: RoomId, entry: RoomEntry | undefined, seq:
     const parent = entry?.parent?.room;
     useEffect(() => {
         if (parent) navigate(routes.thread(parent, room, seq), { replace: true });
-        else if (!isKnown) void client.ready().then(() => client.findRoom(room));
+        // Mostly the session brings the room, and the script that looks rooms up need not be loaded.
+        else if (!isKnown) void client.ready().then(() => client.state.rooms.get().get(room) ?? client.findRoom(room));
     }, [isKnown, parent, room, seq]);
 }
 
