@@ -11,7 +11,6 @@ export default async function threadMentions(journey) {
         const thread = await room.threadOf((await room.say("ana", "The **jib** is torn")).seq);
         const mention = () => room.say("ana", `Can you **sew**, <@${people.dmitri.id}>?`, thread);
         const page = await blankPage(journey.open, "dmitri");
-        await page.clock.install();
         await page.addInitScript(() => {
             globalThis.Notification = class {
                 static permission = "granted";
@@ -52,8 +51,12 @@ export default async function threadMentions(journey) {
         const summary = article(page, "jib").getByRole("link", { name: /2 replies/ });
         await summary.getByText(/^\d mentions?$/).waitFor();
         await roomLink(page, /^sail-loft.*mention/).waitFor();
-        await page.clock.fastForward("03:00");
-        await summary.getByText(/Last reply [34] minutes ago/).waitFor();
+        // In real time: the client corrects a faked clock by the server's.
+        const age = () => summary.getByText(/Last reply/).textContent();
+        for (let tick = 0; tick < 2; tick++) {
+            const shown = await age();
+            await until(async () => (await age()) !== shown);
+        }
 
         await page.visit(`/rooms/${thread}/${second.seq}`);
         await isAt(second);
