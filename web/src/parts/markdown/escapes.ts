@@ -1,50 +1,43 @@
 /**
- * Which backslashes vanish: those that keep a sign from formatting. Paths and regular expressions keep theirs.
+ * Hides a backslash only if it prevents formatting, so that paths and regular expressions keep theirs.
  *
- * A sign behind an odd number of backslashes never formats. Whether it could have is known only once the whole run of
- * words has been read. `protocol/src/markdown/escapes.rs` applies the same rules.
+ * A character after an odd number of backslashes never formats. Whether it would have without them is known only after
+ * the whole text has been read. `protocol/src/markdown/escapes.rs` applies the same rules.
  */
 
 import { beginsBlock } from "./blocks.ts";
 import { after, before, type Run, runOf } from "./emphasis.ts";
-import type { Piece } from "./inline.ts";
 import { angleLink } from "./links.ts";
+import type { Escape, Piece } from "./pieces.ts";
 
-/** A run of backslashes. */
-export interface Escape {
-    /** What is shown of it: all, or every second one. */
-    words: string;
-    readonly slashes: number;
-}
-
-/** Equal marks that would be one run without the backslashes among them. */
+/** Identical marks that would form one run without the backslashes between them. */
 interface Group {
     readonly char: string;
     readonly end: number;
     canOpen: boolean;
     canClose: boolean;
-    /** Some mark of it formats nothing, so it could pair up with another such group. */
+    /** One of its marks is unpaired, so it could pair up with another such group. */
     isFree: boolean;
-    /** Some mark of it formats. */
+    /** One of its marks is paired. */
     isPaired: boolean;
-    /** It stands between a pair of the same mark. */
+    /** It lies inside a pair of the same mark. */
     readonly isEnclosed: boolean;
     readonly escapes: Escape[];
 }
 
 const LINK_END = /\]\\*\((?:https?:\/\/|mailto:)/gi;
-/** Signs whose meaning depends on their neighbours alone: an emoji's name, a link's address. */
+/** Escapes that depend only on the adjacent characters: before an emoji's name or a link's address. */
 const LOCAL = /(?<![\p{L}\p{N}\\])\\+:[\w+-]{1,64}:|(?<=\])\\+\((?:[Hh][Tt][Tt][Pp][Ss]?:\/\/|mailto:)/uy;
 
 function vanish(escaped: Escape): void {
     escaped.words = "\\".repeat(escaped.slashes >> 1);
 }
 
-/** Shortens the escapes among the pieces that prevent formatting. `end` is the piece that ends a link. */
+/** Halves each run of backslashes that prevents formatting. `end` is the piece that ends a link. */
 export function settleEscapes(text: string, pieces: readonly Piece[], starts: readonly number[], end: Piece): void {
     const ends = new Set(starts.filter((_, index) => pieces[index] === end));
     const links = new Set(starts.filter((_, index) => "link" in (pieces[index] as Piece)));
-    // Brackets before this place could still become a link.
+    // Brackets before this position could still become a link.
     const lastEnd = [...text.matchAll(LINK_END)].findLast(({ index }) => !ends.has(index))?.index ?? -1;
     const hasBackticks = text.indexOf("`") < text.lastIndexOf("`");
     let [depth, lineEnd, markEnd] = [0, -1, 0];
@@ -90,7 +83,7 @@ function groupsOf(text: string, pieces: readonly Piece[], starts: readonly numbe
             group.escapes.push(piece);
             group.isFree ||= piece.slashes % 2 === 1;
             if (piece.slashes > 1 && piece.slashes % 2) {
-                // A backslash that is shown is a neighbour, and marks on both sides of it could enclose it.
+                // A visible backslash counts as text, which the marks on either side could enclose.
                 group.canOpen = group.canClose = true;
                 group.isPaired ||= group.escapes.length > 1;
             }
@@ -99,7 +92,7 @@ function groupsOf(text: string, pieces: readonly Piece[], starts: readonly numbe
         const run = piece as Run;
         depths[char] = (depths[char] ?? 0) + run.opens.length - run.closes;
         group.isPaired ||= run.left < run.length;
-        // Marks that open a pair would rather close an earlier one if they could.
+        // An opening run that can also close would prefer to close an earlier pair.
         group.isFree ||= run.left > 0 || (run.canClose && run.opens.length > 0);
         group.canOpen ||= run.canOpen;
         group.canClose ||= run.canClose;

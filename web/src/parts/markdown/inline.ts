@@ -1,39 +1,40 @@
-/** A run of words as a tree: emphasis, links, code, mentions, emoji. Looks at each character a fixed number of times. */
+/** Parses inline Markdown into a tree, in linear time: emphasis, links, code, mentions and emoji. */
 
 import { codeOf, codeSpans } from "./code-spans.ts";
 import { after, before, Chain, type Run, runOf } from "./emphasis.ts";
-import { type Escape, settleEscapes } from "./escapes.ts";
+import { settleEscapes } from "./escapes.ts";
 import { angleLink, bareLink, destination, emailAt, everyoneAt, type Found } from "./links.ts";
+import type { Piece } from "./pieces.ts";
 import type { Inline } from "./tree.ts";
 
-/** Marks within each other; those that are deeper are left out. */
+/** Formatting that is nested deeper than this is ignored. */
 const DEPTH_MAX = 12;
 
 const SPECIAL = /[\\`*_~|<@:[\]]|!\[|(?<![a-z0-9])(?:https?:\/\/|mailto:|www\.)/gi;
 const MENTION = /<(@&?|#)([0-7][0-9A-HJKMNP-TV-Z]{12})>/y;
 const EMOJI = /(?<![\p{L}\p{N}]):([A-Za-z0-9_+-]{1,64}):/uy;
 const PUNCTUATION = /[!-/:-@[-`{-~]/;
-/** A backslash and underscores that are no escape: the arm of a shrug, and a path such as `pkg\__init__.py`. */
+/** A backslash before underscores is not an escape in the shrug emoticon or in a path such as `pkg\__init__.py`. */
 const VERBATIM = /\\_\(ツ\)_\/¯|(?<=[\p{L}\p{N}])\\_+(?=[\p{L}\p{N}])/uy;
 
 interface Opener {
-    /** Its place among the pieces. */
+    /** Its index in the pieces. */
     readonly at: number;
     readonly floor: Run | null;
 }
 
+/** The piece that ends a link. */
 export const END = { words: "" };
-export type Piece = { words: string } | Escape | Exclude<Inline, string> | Run | { link: string };
 
 export interface Pieces {
     readonly pieces: readonly Piece[];
-    /** Where each begins in the text; it ends where the next one begins. */
+    /** The offset of each piece in the text. A piece ends where the next one starts. */
     readonly starts: readonly number[];
 }
 
 export const readInline = (text: string): Inline[] => nested(readPieces(text).pieces);
 
-/** The text from begin to end, cut where something else begins. */
+/** Cuts the whole text into consecutive pieces. */
 export const readPieces = (text: string): Pieces => new Words(text).read();
 
 class Words {
@@ -41,7 +42,7 @@ class Words {
     private readonly starts: number[] = [];
     private readonly chain = new Chain();
     private openers: Opener[] = [];
-    /** Where the words begin that are not among the pieces yet. */
+    /** The start of the plain text that has not been added as a piece yet. */
     private from = 0;
 
     constructor(private readonly text: string) {}
@@ -69,7 +70,7 @@ class Words {
         return { pieces: this.pieces, starts: this.starts };
     }
 
-    /** Deals with what may stand at `at`; gives where to go on. */
+    /** Reads the markup at `at`, if there is any, and returns the offset to continue from. */
     private special(mark: string, at: number): number {
         switch (mark) {
             case "\\":
@@ -106,7 +107,7 @@ class Words {
         this.starts.push(at);
     }
 
-    /** Puts the words up to `end` among the pieces. */
+    /** Adds the plain text up to `end` as a piece. */
     private words(end: number): void {
         if (end > this.from) this.add(this.from, { words: this.text.slice(this.from, end) });
         this.from = end;
@@ -127,7 +128,7 @@ class Words {
         const verbatim = matches(VERBATIM, text, at);
         if (verbatim) return at + verbatim[0].length;
         this.put(at, end, { words: text.slice(at, end), slashes });
-        // Whoever is mentioned is notified, so the mention is shown; a backslash does not change that.
+        // A backslash does not stop a mention from notifying, so it must not hide the mention either.
         const isMention = everyoneAt(text, end) || matches(MENTION, text, end);
         return slashes % 2 && PUNCTUATION.test(text[end] ?? "") && !isMention ? end + 1 : end;
     }
@@ -175,7 +176,7 @@ class Words {
         this.words(at);
         if (this.pieces.length === opener.at + 1) this.add(at, { words: found.href });
         this.chain.join(opener.floor);
-        // There is no link within a link, but there may be an image.
+        // A link cannot contain another link, but it can contain an image.
         if (this.text[this.starts[opener.at] as number] !== "!") this.openers = [];
         this.pieces[opener.at] = { link: found.href };
         this.add(at, END);
@@ -194,7 +195,7 @@ interface Frame {
     readonly isLink: boolean;
 }
 
-/** The pieces as a tree: what begins and ends does so in pairs, one within the other. */
+/** Builds the tree. Opening and closing pieces are already paired and properly nested. */
 function nested(pieces: readonly Piece[]): Inline[] {
     const root: Frame = { children: [], isLink: false };
     const frames: Frame[] = [root];
