@@ -1,15 +1,15 @@
 /**
- * Which modules come together in one file, besides those that the page begins with.
+ * Groups the modules outside the first script into files.
  *
- * Left to itself, the bundler makes a file of each module that two views share. A room would ask for forty of them while
- * its messages wait.
+ * By default the bundler makes a file of each module that two views share, and a room would request forty of them.
  */
 
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** The files' names, and the modules that are loaded for what is in them. */
+/** Each file's name and its root modules. A shared module goes into the first file that imports it. */
 const CHUNKS = {
+    /** Also holds the shared form controls and the English texts (`src/lib/text/en.ts`), which all later views import. */
     "sign-in": ["features/sign-in/sign-in.tsx"],
     /** What a room shows a moment after its messages (`src/lib/soon.ts`). */
     soon: [
@@ -18,6 +18,7 @@ const CHUNKS = {
         "app/later.tsx",
         "app/side-pane.tsx",
         "features/messages/later.ts",
+        "features/messages/start-thread.ts",
         "features/people/my-card.tsx",
         "features/rooms/menus.ts",
         "parts/composer/open-composer.tsx",
@@ -28,7 +29,7 @@ const CHUNKS = {
 
 const web = fileURLToPath(new URL("..", import.meta.url));
 const ICONS = `${web}node_modules/lucide-react/dist/esm/`;
-/** The SDK names everything it has in one module. What only some views use of it is in `api`. */
+/** The SDK's index imports all of its modules, so only those in `api` can be assigned to a view. */
 const isShared = (id: string) => /\/sdk\/src\/(?!api\/)/.test(id);
 
 interface Graph {
@@ -45,7 +46,7 @@ export function chunkOf(id: string, graph: Graph): string | null {
 
 function withImports(roots: readonly string[], graph: Graph): Set<string> {
     const modules = new Set(roots.map((file) => `${web}src/${file}`));
-    // The set grows while it is gone through.
+    // The loop also visits the modules that it adds.
     for (const id of modules) {
         const module = graph.getModuleInfo(id);
         for (const next of module?.importedIds ?? []) if (!next.startsWith(ICONS)) modules.add(next);
@@ -56,7 +57,7 @@ function withImports(roots: readonly string[], graph: Graph): Set<string> {
 
 let iconFiles: Map<string, string> | null = null;
 
-/** The files of the icons that a module imports by name, some of which are names of before. */
+/** The files of the icons that a module imports by name, including names that are aliases. */
 function iconsOf(code: string): string[] {
     iconFiles ??= readIconFiles();
     const lists = [...code.matchAll(/import \{([^}]*)\} from "lucide-react"/g)].map(([, list = ""]) => list.split(","));

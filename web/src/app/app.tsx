@@ -1,11 +1,11 @@
-/** Who is signed in sees the shell, others what leads there. Everything but the room is loaded when it is needed. */
+/** The top-level routes: the shell when signed in, otherwise the sign-in pages. Only the room page is loaded up front. */
 
 import { lazy } from "react";
 import { Redirect, Route, Switch, useSearch } from "wouter";
 import { routes } from "@/lib/routes.ts";
 import { useSession } from "@/lib/session.ts";
 import { soon } from "@/lib/soon.ts";
-import { useLanguage } from "@/lib/text/text.ts";
+import { useLanguage } from "@/lib/text/language.ts";
 import { Part } from "@/ui/part.tsx";
 import { Toasts } from "@/ui/toasts.tsx";
 import { Shell } from "./shell.tsx";
@@ -20,7 +20,7 @@ const Tooltips = soon(() => import("@/ui/tooltips.tsx").then(({ Tooltips }) => (
 export function App() {
     useLanguage();
     const isSignedIn = useSession() === "signed-in";
-    // Links to invites as the plain page makes them.
+    // The plain page's format for invite links.
     const oldInvite = new URLSearchParams(useSearch()).get("invite");
     return (
         <>

@@ -1,21 +1,18 @@
-/** What holds for the whole page, in one sentence and with a way on. */
+/** Page-wide notices, each one sentence with an action. */
 
 import { useEffect, useState } from "react";
 import { client, useConnection } from "@/lib/client.ts";
 import { isKept } from "@/lib/storage.ts";
-import { banners } from "@/lib/text/en/banners.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import css from "./banners.module.css";
 
-learnWords(banners);
-
-/** Most lines come back before anybody has to know. */
+/** Most connections recover before a banner is worth showing. */
 const CALM_MS = 2_000;
-/** After so long, and up to as much again, it is asked whether only the socket is missing. */
+/** After this delay, plus up to as much at random, check whether only the WebSocket is blocked. */
 const DOUBT_MS = 15_000;
-/** A socket that is let through is open by then. */
+/** A WebSocket that is not blocked has opened by then. */
 const OPEN_MS_MAX = 5_000;
-/** When the page was connected last, by `performance.now()`. It begins without a line. */
+/** When the page was last connected, by `performance.now()`. It starts disconnected. */
 let connectedAt = 0;
 
 export function Banners() {
@@ -74,7 +71,7 @@ function useIsLost(): boolean {
     return isLost;
 }
 
-/** Whether the server answers and its socket does not open. Many a proxy has to be told to let it through. */
+/** Whether the server answers while its WebSocket does not open. Many proxies must be configured to pass it. */
 function useIsBlocked(isLost: boolean): boolean {
     const [isBlocked, setBlocked] = useState(false);
     useEffect(() => {
@@ -86,7 +83,7 @@ function useIsBlocked(isLost: boolean): boolean {
                 () => false,
             );
             if (isThere) client.wake();
-            // Whoever is connected by then has taken this timer back.
+            // Connecting in the meantime cancels this timer.
             timer = isThere ? setTimeout(() => setBlocked(true), OPEN_MS_MAX) : lookLater();
         };
         const lookLater = () => setTimeout(look, DOUBT_MS * (1 + Math.random()));

@@ -1,4 +1,4 @@
-/** Where no room is named: leads to the one that was open last, or to the first steps of a newcomer. */
+/** For addresses without a room: redirects to the last open room, or shows a newcomer's first steps. */
 
 import type { CommunityId } from "@hubbub/sdk";
 import { lazy } from "react";
@@ -11,7 +11,7 @@ import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useIsPhone } from "@/lib/media.ts";
 import { recentRooms } from "@/lib/recent-rooms.ts";
 import { routes } from "@/lib/routes.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Button } from "@/ui/button.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";
@@ -19,7 +19,7 @@ import { Empty, Loading } from "@/ui/states.tsx";
 const Welcome = lazy(() => import("@/features/rooms/welcome.tsx"));
 const JoinOffer = lazy(() => import("@/features/rooms/join-offer.tsx"));
 
-/** `community` is what the address names: `null` for direct messages. */
+/** `community` comes from the address; it is `null` for direct messages. */
 export function Home({ community }: { community?: CommunityId | null }) {
     const isLoaded = useMe() !== null;
     const communities = useCommunities();
@@ -28,7 +28,7 @@ export function Home({ community }: { community?: CommunityId | null }) {
     const isPhone = useIsPhone();
     if (!isLoaded) return <Loading />;
 
-    // Links to rooms as the plain page makes them.
+    // The plain page's format for room links.
     const linked = rooms.get(location.hash.slice(1));
     if (linked) return <Redirect to={routes.room(linked.id)} replace />;
 

@@ -1,10 +1,7 @@
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { SHORTCUTS } from "@/parts/shortcuts/shortcuts.ts";
 import { Dialog } from "@/ui/dialog.tsx";
 import css from "./keyboard-help.module.css";
-
-learnWords(beside);
 
 export default function KeyboardHelp({ onClose }: { onClose: () => void }) {
     return (

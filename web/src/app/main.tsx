@@ -8,16 +8,16 @@ import { areAsking } from "@/lib/asked.ts";
 import { client } from "@/lib/client.ts";
 import { session } from "@/lib/session.ts";
 import { isReadable } from "@/lib/soon.ts";
-import { chooseLanguage } from "@/lib/text/text.ts";
+import { chooseLanguage } from "@/lib/text/language.ts";
 import { App } from "./app.tsx";
 
 const page = document.getElementById("app");
 if (!page) throw new Error("index.html has the element #app");
 
-/** Asked for now: the room takes them over when it is drawn. */
+/** Requests the room's messages early, so that they are on their way before the room is drawn. */
 const [, room] = /^\/rooms\/(\w+)$/.exec(location.pathname) ?? [];
 if (room && session.get() === "signed-in" && !client.timelines.get(room).loaded) {
-    // The room asks again for what fails here, and says why it does.
+    // The room repeats a failed request and shows the error.
     client.timelines.loadNewest(room).catch(() => {});
 }
 void Promise.all([chooseLanguage(), areAsking()]).finally(() => createRoot(page).render(<App />));

@@ -1,4 +1,4 @@
-/** Tells of what is about the reader: in the page, or by the browser while the page is not looked at. */
+/** Notifies the reader: in the page while it is visible, otherwise through the browser. */
 
 import { type NotifyReason, type Push, type RoomEntry, type RoomId, readMessage, type Seq } from "@hubbub/sdk";
 import { useEffect } from "react";
@@ -8,19 +8,16 @@ import { levelOf } from "@/lib/notification-levels.ts";
 import { preferences } from "@/lib/preferences.ts";
 import { routes } from "@/lib/routes.ts";
 import { load, save } from "@/lib/storage.ts";
-import { messageTools } from "@/lib/text/en/message-tools.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { myStatus } from "@/parts/person/my-status.ts";
 import { allowNotifications } from "@/parts/room/allow-notifications.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { toast } from "@/ui/toasts.tsx";
 
-learnWords(messageTools);
-
 type Reason = NotifyReason | "news";
 
-/** How long it may take to hear that the person reads the room elsewhere. */
+/** How long to wait for a sign that the person is reading the room on another device. */
 const READ_MS_MAX = 500;
 /** Characters shown of a message, and of a thread's title. */
 const BODY_MAX = 140;
@@ -37,18 +34,18 @@ export function useNotifications(): void {
     }, []);
 }
 
-/** Rooms of which every message is told. */
+/** Notifies of every message in rooms whose level is `all`. */
 function onPush(push: Push): void {
     const isUnread = push.ev === "unread";
-    // The open room tells its messages one by one, also while the page is in the background.
+    // The open room pushes each message, even while the page is in the background.
     const isMessage = push.ev === "room" && push.type === "message.created";
     if ((!isUnread && !isMessage) || levelOf(push.room) !== "all") return;
     void tell(push.room, isUnread ? push.head : push.seq, "news");
 }
 
-/** Told already: a mention in a room of which everything is told comes twice. */
+/** Messages already notified of: a mention in a room with the level `all` is reported twice. */
 const told = new Set<string>();
-/** The oldest are forgotten; the two reports of a message come moments apart. */
+/** Old entries can be dropped, since the two reports of a message arrive moments apart. */
 const TOLD_MAX = 500;
 
 const isLookedAt = () => document.visibilityState === "visible" && document.hasFocus();
@@ -70,7 +67,7 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     if (message?.imported || message?.deleted || (parent && levelOf(parent) === "none")) return;
     if (reason === "news" && message?.by === client.state.me.get()?.id) return;
     await learnNames(message ? [message.by, ...message.mentions.users] : []);
-    // In another tab, or on another device.
+    // It may have been read in another tab or on another device.
     if (!isLookedAt()) await new Promise((resolve) => setTimeout(resolve, READ_MS_MAX));
     // An edit can add a mention to a message that was read long ago.
     const isRead = (entryOf(id)?.read ?? 0) >= seq && !(message?.edited_at && entryOf(id)?.mentions);
@@ -104,7 +101,7 @@ function titleOf(room: string, name: string, reason: Reason): string {
 
 const nameNow = (user: string): string => client.state.users.get(user)?.display ?? text("common.someone");
 
-/** Waits up to a second for the names that are not known. */
+/** Waits up to a second for unknown names to load. */
 async function learnNames(users: readonly string[]): Promise<void> {
     for (const user of users) client.people.need(user);
     for (let tries = 0; tries < 10 && users.some((user) => !client.state.users.get(user)); tries++) {
@@ -123,7 +120,7 @@ function show(tag: string, title: string, body: string, path: string): boolean {
             notification.close();
         };
     } catch {
-        // Phones show them for a service worker alone, which opens `data` after a touch.
+        // Phones only show notifications from a service worker, which opens `data` on a tap.
         void navigator.serviceWorker?.ready.then((worker) =>
             worker.showNotification(title, { body, tag, icon: "/icon-192.png", data: path }),
         );
@@ -131,7 +128,7 @@ function show(tag: string, title: string, body: string, path: string): boolean {
     return true;
 }
 
-/** After the first mention, and never again: notifications while the page is in the background. */
+/** Offers browser notifications once, after the first mention. */
 function offerOnce(): void {
     const isAsked = load("notify-offered", { yes: false }).yes;
     if (isAsked || !("Notification" in globalThis) || Notification.permission !== "default") return;

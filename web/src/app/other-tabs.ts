@@ -1,11 +1,11 @@
-/** What another tab of this browser has changed holds here as well: who is signed in, and how things are shown. */
+/** Applies changes made in other tabs of this browser: the session and the preferences. */
 
 import { client } from "@/lib/client.ts";
 import { levels } from "@/lib/notification-levels.ts";
 import { setPreferences } from "@/lib/preferences.ts";
 import { session } from "@/lib/session.ts";
 import { load } from "@/lib/storage.ts";
-import { chooseLanguage } from "@/lib/text/text.ts";
+import { chooseLanguage } from "@/lib/text/language.ts";
 
 const changes: Record<string, () => void> = {
     "hubbub.session": followSession,
@@ -20,7 +20,7 @@ export function followOtherTabs(): void {
     addEventListener("storage", ({ key }) => changes[key ?? ""]?.());
 }
 
-/** They share the cookie, so nobody can be somebody else in each. */
+/** Tabs share the cookie, so they are always signed in as the same person. */
 function followSession(): void {
     const isIn = load("session", { signedIn: false }).signedIn;
     if (isIn === (session.get() === "signed-in")) return;

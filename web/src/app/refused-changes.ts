@@ -1,11 +1,8 @@
 import type { RefusedChange } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
-
-learnWords(beside);
 
 const KEYS = {
     react: "notSent.reaction",

@@ -1,4 +1,4 @@
-/** The frame of a signed-in person: communities, rooms, and what is open beside them. */
+/** The layout for a signed-in person: communities, the room list and the open page. */
 
 import { lazy, useEffect } from "react";
 import { Route, Switch, useLocation } from "wouter";
@@ -9,7 +9,7 @@ import { focusWriting } from "@/lib/focus-writing.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { keepOpeningKey } from "@/lib/opening-keys.ts";
 import { soon } from "@/lib/soon.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { Part } from "@/ui/part.tsx";
 import { RoomPage } from "./room-page.tsx";
 import css from "./shell.module.css";
@@ -68,7 +68,7 @@ function Chat() {
                 </Part>
             </RoomList>
             <div className={css.main}>
-                {/* Another room is another try. */}
+                {/* The key clears a failure when another room is opened. */}
                 <Part key={id}>
                     <Switch>
                         <Route path="/rooms/:room/*?">

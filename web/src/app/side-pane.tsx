@@ -1,12 +1,11 @@
-/** What stands beside a room: one thing at a time, as the address says. */
+/** The pane beside a room. The address selects its content. */
 
 import type { RoomId } from "@hubbub/sdk";
 import { lazy } from "react";
 import { useRoom } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { seqOf } from "@/lib/seq-of.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Part } from "@/ui/part.tsx";
 import { PaneResizer } from "./pane-resizer.tsx";
 import css from "./room-page.module.css";
@@ -15,8 +14,6 @@ const ThreadPane = lazy(() => import("@/features/messages/thread-pane.tsx"));
 const PinsPane = lazy(() => import("@/features/messages/pins-pane.tsx"));
 const MembersPane = lazy(() => import("@/features/people/members-pane.tsx"));
 const SearchPane = lazy(() => import("@/features/search/search-pane.tsx"));
-
-learnWords(beside);
 
 const LABELS = {
     thread: "rooms.threads",
@@ -27,18 +24,18 @@ const LABELS = {
 
 interface SidePaneProps {
     room: RoomId;
-    /** What follows the room in the address. */
+    /** The part of the address after the room. */
     path: readonly string[];
 }
 
 export default function SidePane({ room, path: [pane = "", second = "", third] }: SidePaneProps) {
     const label = LABELS[pane as keyof typeof LABELS];
-    // Its members are others when it turns private, or open.
+    // The member list changes when the room becomes private or public.
     const isPrivate = useRoom(room)?.private;
     return (
         <>
             {pane === "search" && third && (
-                // A reply that was found is read where messages are, and the results stay beside it.
+                // A reply found by search opens in the message area, so that the results stay visible.
                 <main className={css.thread} data-region="messages">
                     <Part key={second}>
                         <ThreadPane

@@ -1,8 +1,8 @@
 import type { Timestamp } from "@hubbub/sdk";
 import { client } from "./client.ts";
-import { locale } from "./text/text.ts";
+import { locale } from "./text/language.ts";
 
-/** "3 minutes ago", by the clock of the server, which `ts` mostly comes from. */
+/** "3 minutes ago", by the server's clock, since that is where most timestamps come from. */
 export function agoOf(ts: Timestamp | number, now = client.serverNow()): string {
     const seconds = (new Date(ts).getTime() - now) / 1000;
     const steps = [

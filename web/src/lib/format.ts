@@ -2,7 +2,8 @@
 
 import type { Timestamp } from "@hubbub/sdk";
 import { client } from "./client.ts";
-import { locale, text } from "./text/text.ts";
+import { text } from "./text/core.ts";
+import { locale } from "./text/language.ts";
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 
@@ -16,7 +17,7 @@ function format(ts: Timestamp | number, name: string, options: Intl.DateTimeForm
     return made.format(new Date(ts));
 }
 
-/** Making the first of the browser's formats takes as long as drawing a room: the commonest times need none. */
+/** Creating the first `Intl` formatter takes as long as drawing a room, so the most common formats avoid it. */
 export function timeOf(ts: Timestamp, tag = locale()): string {
     const date = new Date(ts);
     const hours = date.getHours();
@@ -28,7 +29,7 @@ export function timeOf(ts: Timestamp, tag = locale()): string {
 export const momentOf = (ts: Timestamp) => format(ts, "moment", { dateStyle: "full", timeStyle: "short" });
 export const shortDateOf = (ts: Timestamp) => format(ts, "short", { dateStyle: "medium" });
 
-/** The day, as a reader would say it: with the year only when it is another one. */
+/** A date, with the year only if it is not the current one. */
 export function dayOf(ts: Timestamp, now = Date.now()): string {
     const isThisYear = new Date(ts).getFullYear() === new Date(now).getFullYear();
     const day = { weekday: "long", day: "numeric", month: "long" } as const;
@@ -40,14 +41,14 @@ export const isSameDay = (one: Timestamp, other: Timestamp): boolean =>
 
 const DAY_MS = 86_400_000;
 
-/** The day as a heading: today and yesterday by these names. */
+/** A date as a heading, or "Today" or "Yesterday". */
 export function dayLabel(ts: Timestamp, now = client.serverNow()): string {
     const at = (ms: number) => new Date(ms).toISOString();
     if (isSameDay(ts, at(now))) return text("messages.today");
     return isSameDay(ts, at(now - DAY_MS)) ? text("messages.yesterday") : dayOf(ts, now);
 }
 
-/** The day in little space, "20 Apr 2020"; today and yesterday by these names. */
+/** A short date such as "20 Apr 2020", or "Today" or "Yesterday". */
 export function shortDayLabel(ts: Timestamp, now = client.serverNow()): string {
     const isRecent = [now, now - DAY_MS].some((ms) => isSameDay(ts, new Date(ms).toISOString()));
     return isRecent ? dayLabel(ts, now) : format(ts, "short day", { day: "numeric", month: "short", year: "numeric" });

@@ -1,26 +1,23 @@
-/** One form: checks what was typed, sends it once, and puts what is wrong beside its field. */
+/** Validates a form, submits it once, and shows each error beside its field. */
 
 import { asRefusal, type Refusal } from "@hubbub/sdk";
 import { type FormEvent, useEffect, useRef, useState } from "react";
-import { forms } from "./text/en/forms.ts";
-import { learnWords, text } from "./text/text.ts";
+import { text } from "./text/text.ts";
 import { why } from "./why.ts";
 
-learnWords(forms);
-
 export type Values = Readonly<Record<string, string>>;
-/** What is wrong, by the name of the field; `form` is for what no single field can mend. */
+/** Errors by field name; `form` holds an error that belongs to no single field. */
 export type Mistakes = Readonly<Record<string, string | undefined>>;
 
 interface FormOptions {
-    /** Looks at what was typed before it is sent. Empty required fields are found without it. */
+    /** Validates the values before they are sent. Empty required fields are detected without it. */
     check?: (values: Values) => Mistakes;
     run: (values: Values) => Promise<unknown>;
-    /** Says a refusal in words that fit here; nothing for the usual ones. */
+    /** Words a refusal for this form. Returns nothing to use the default wording. */
     explain?: (refusal: Refusal, values: Values) => Mistakes | undefined;
 }
 
-/** After so long people are told that it is being worked on. */
+/** After this long the form says that it is still working. */
 const SLOW_MS = 4_000;
 
 export function useForm({ check, run, explain }: FormOptions) {
@@ -29,7 +26,7 @@ export function useForm({ check, run, explain }: FormOptions) {
     const [state, setState] = useState<"idle" | "busy" | "slow">("idle");
     const hasFailed = useRef(false);
 
-    // The first field that is wrong has the focus, once after each try.
+    // Focus the first invalid field, once after each attempt.
     useEffect(() => {
         if (!hasFailed.current || state !== "idle") return;
         hasFailed.current = false;
@@ -62,7 +59,7 @@ export function useForm({ check, run, explain }: FormOptions) {
         }
     };
 
-    /** A field that is being mended is no longer called wrong. */
+    /** Editing a field clears its error. */
     const onInput = (event: FormEvent<HTMLFormElement>) => {
         const { name } = event.target as HTMLInputElement;
         if (mistakes[name] || mistakes.form) setMistakes({ ...mistakes, [name]: undefined, form: undefined });
@@ -92,7 +89,7 @@ function gapsOf(form: HTMLFormElement): Mistakes {
     return gaps;
 }
 
-/** Beside the field that the server names, if the form has it. */
+/** Puts the error beside the field that the server names, if the form has it. */
 function placed(refusal: Refusal, values: Values): Mistakes {
     const { field } = refusal;
     return { [field !== undefined && field in values ? field : "form"]: why(refusal) };

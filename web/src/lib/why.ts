@@ -1,7 +1,7 @@
 import type { Refusal } from "@hubbub/sdk";
-import { text } from "./text/text.ts";
+import { text } from "./text/core.ts";
 
-/** Why something was refused, as a sentence for the reader. What only the server can explain stays in its words. */
+/** A refusal as a sentence for the reader. Codes without a text of their own use the server's message. */
 export function why(refusal: Refusal): string {
     switch (refusal.code) {
         case "offline":
@@ -23,7 +23,7 @@ export function why(refusal: Refusal): string {
     }
 }
 
-/** The server writes "there is no such room": as a sentence of its own it begins and ends like one. */
+/** Capitalises a server message such as "there is no such room" and ends it with a full stop. */
 export function asSentence(message: string): string {
     const words = message.trim();
     const begun = words.charAt(0).toLocaleUpperCase() + words.slice(1);

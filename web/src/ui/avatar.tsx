@@ -1,16 +1,16 @@
 import type { Status } from "@hubbub/sdk";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import css from "./avatar.module.css";
 
 interface AvatarProps {
-    /** Decides the colour, so that a new name keeps it. */
+    /** Determines the colour, which therefore survives a rename. */
     id: string;
     name: string;
     size?: 16 | 24 | 32 | 36 | 48 | 80;
     status?: Status | undefined;
 }
 
-/** Initials on a hue of their own; the status by shape as well as colour. */
+/** Initials on a colour derived from the id. The status is shown by shape as well as colour. */
 export function Avatar({ id, name, size = 36, status }: AvatarProps) {
     return (
         <span className={css.avatar} style={{ "--size": `${size}px`, "--hue": hueOf(id) } as object}>
@@ -34,7 +34,7 @@ export function initialsOf(name: string): string {
     return letters.toLocaleUpperCase();
 }
 
-/** Ids that were given out one after the other get hues that are far apart. */
+/** Consecutive ids get very different hues. */
 export function hueOf(id: string): number {
     let hash = 0x811c9dc5;
     for (let at = 0; at < id.length; at++) hash = Math.imul(hash ^ id.charCodeAt(at), 0x01000193);

@@ -1,16 +1,16 @@
 import { Component, type ReactNode, Suspense } from "react";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { Button } from "./button.tsx";
 import { Empty, Loading } from "./states.tsx";
 
 interface PartProps {
     children: ReactNode;
-    /** Stands there until the part is loaded, and when it has failed: for what the page does without. */
+    /** Shown while the part loads and if it fails. For parts that the page can do without. */
     instead?: ReactNode;
     onFail?: () => void;
 }
 
-/** A part of the page that may be loaded later, and that fails alone: the others stay usable. */
+/** A loading and error boundary: if this part of the page fails, the others stay usable. */
 export class Part extends Component<PartProps, { failure: unknown }> {
     override state = { failure: null };
 
@@ -37,5 +37,5 @@ export class Part extends Component<PartProps, { failure: unknown }> {
     }
 }
 
-/** Whether its script or style could not be loaded, which each browser says in its own words. */
+/** Whether a script or style failed to load. Each browser words that error differently. */
 const isMissing = (failure: unknown): boolean => /import|module script|preload/i.test(String(failure));

@@ -1,8 +1,8 @@
-/** What a view shows while it has nothing to show. */
+/** Loading and empty states. */
 
 import type { Refusal } from "@hubbub/sdk";
 import type { ReactNode } from "react";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { why } from "@/lib/why.ts";
 import { Button } from "./button.tsx";
 import css from "./states.module.css";

@@ -1,7 +1,7 @@
 /** A change to a message that the server has not confirmed yet. Pure. */
 
 import { withOwnReaction, withoutSelectors } from "./message.ts";
-import type { Refusal } from "./refusal.ts";
+import type { ErrorBody, Refusal } from "./refusal.ts";
 import type { Timeline, TimelineMessage } from "./timeline.ts";
 import type { RoomEvent, RoomId, Seq, Timestamp, UserId } from "./types.ts";
 
@@ -30,6 +30,9 @@ export interface QueuedChange {
     /** Set by the first try: if that arrived, its event comes after this seq. */
     triedAfter?: Seq;
 }
+
+/** A message between tabs: a change is waiting, or has finished. */
+export type ChangeNews = { waiting: QueuedChange } | { over: string; why?: ErrorBody | undefined };
 
 const EVENTS = {
     react: "reaction.added",

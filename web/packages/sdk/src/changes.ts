@@ -11,7 +11,7 @@
 
 import type { Api } from "./api.ts";
 import { backoffMs } from "./backoff.ts";
-import { type Change, type QueuedChange, subjectOf, withChanges } from "./change.ts";
+import { type Change, type ChangeNews, type QueuedChange, subjectOf, withChanges } from "./change.ts";
 import { ChangeSender } from "./change-sender.ts";
 import type { Clock } from "./clock.ts";
 import type { Connection } from "./connection.ts";
@@ -33,9 +33,6 @@ const TURN_MS_MAX = 20_000;
 /** A storage that takes longer holds nothing up. */
 const STORAGE_MS_MAX = 1_000;
 const REFUSED_MAX = 20;
-
-/** What tabs tell each other: a change has to wait, or is over. */
-export type ChangeNews = { waiting: QueuedChange } | { over: string; why?: ErrorBody | undefined };
 
 interface Entry {
     readonly queued: QueuedChange;

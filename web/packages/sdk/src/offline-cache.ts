@@ -8,7 +8,7 @@
  * Failure: a storage that is missing, full or forbidden makes a client that forgets, and nothing else.
  */
 
-import type { ChangeNews } from "./changes.ts";
+import type { ChangeNews } from "./change.ts";
 import type { Connection } from "./connection.ts";
 import { type AccountStorage, KeptRooms, type KeptRoomsOptions } from "./kept-rooms.ts";
 import type { Outbox } from "./outbox.ts";

@@ -3,8 +3,7 @@ import { Crown, DoorOpen, Link2, SlidersHorizontal, UsersRound } from "lucide-re
 import type { ComponentType, ReactNode } from "react";
 import { useCommunities, useConnection } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { community as words } from "@/lib/text/en/community.ts";
-import { type Key, learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { SidePage } from "@/parts/side-page/side-page.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";
@@ -13,14 +12,8 @@ import { Members } from "./members.tsx";
 import { Overview } from "./overview.tsx";
 import { Ownership } from "./ownership.tsx";
 import { Rooms } from "./rooms.tsx";
+import type { SectionProps } from "./section-props.ts";
 import { type CommunityRights, useCommunityRights } from "./use-community-rights.ts";
-
-learnWords(words);
-
-export interface SectionProps {
-    id: CommunityId;
-    rights: CommunityRights;
-}
 
 interface Section {
     view: ComponentType<SectionProps>;
@@ -28,15 +21,16 @@ interface Section {
     isFor: (rights: CommunityRights) => boolean;
 }
 
-const SECTIONS: Record<string, Section> = {
+const SECTIONS = {
     overview: { view: Overview, icon: <SlidersHorizontal />, isFor: () => true },
     rooms: { view: Rooms, icon: <DoorOpen />, isFor: ({ may }) => may("manageRoom") },
     members: { view: Members, icon: <UsersRound />, isFor: () => true },
     invites: { view: Invites, icon: <Link2 />, isFor: ({ may }) => may("invite") || may("manageInvites") },
     ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
-};
+} satisfies Record<string, Section>;
+const NAMES = Object.keys(SECTIONS) as (keyof typeof SECTIONS)[];
 
-/** A community as its members and those who run it see it; each is offered what they may do. */
+/** A community's settings, limited to the sections that the person has the rights for. */
 export default function CommunitySettings({ id, section: asked }: { id: CommunityId; section: string }) {
     const community = useCommunities().get(id);
     const isReady = useConnection().phase === "ready";
@@ -44,21 +38,22 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
     if (!community || !rights) {
         return community || !isReady ? <Loading /> : <Empty title={text("community.gone")} />;
     }
-    const offered = Object.entries(SECTIONS).filter(([, { isFor }]) => isFor(rights));
-    const [name, { view: View }] = offered.find(([section]) => section === asked) ?? ["overview", { view: Overview }];
+    const offered = NAMES.filter((section) => SECTIONS[section].isFor(rights));
+    const name = offered.find((section) => section === asked) ?? "overview";
+    const View = SECTIONS[name].view;
     return (
         <SidePage
             title={community.name}
             picture={<Avatar id={id} name={community.name} size={32} />}
             root={routes.communitySettings(id)}
             section={name}
-            lead={text(`community.${name}Lead` as Key)}
+            lead={text(`community.${name}Lead`)}
             groups={[
                 {
-                    items: offered.map(([section, { icon }]) => ({
+                    items: offered.map((section) => ({
                         section,
-                        icon,
-                        label: text(`community.${section}` as Key),
+                        icon: SECTIONS[section].icon,
+                        label: text(`community.${section}`),
                     })),
                 },
             ]}

@@ -15,12 +15,12 @@ import { Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
-import type { SectionProps } from "./community-settings.tsx";
+import type { SectionProps } from "./section-props.ts";
 
 export function Invites({ id }: SectionProps) {
     const { value, refusal, reload, change } = useLoaded(id, () => listInvites(client.api, id));
     const [asked, ask] = useState<Invite | null>(null);
-    // A link is made in a dialog; once that is closed it stands in the list.
+    // Links are created in a dialog, so the list is reloaded when that closes.
     const isMaking = useValue(openedDialog) !== null;
     useEffect(() => {
         if (!isMaking) void reload();

@@ -12,7 +12,7 @@ import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
-import type { SectionProps } from "./community-settings.tsx";
+import type { SectionProps } from "./section-props.ts";
 
 export function Members({ id, rights }: SectionProps) {
     const me = useMe()?.id;

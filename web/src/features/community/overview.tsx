@@ -3,8 +3,8 @@ import { client, useCommunities } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { useDraft } from "@/lib/use-draft.ts";
 import { useForm } from "@/lib/use-form.ts";
+import { useFormDraft } from "@/lib/use-form-draft.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
@@ -16,7 +16,7 @@ import { SaveBar } from "@/ui/save-bar.tsx";
 import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
-import type { SectionProps } from "./community-settings.tsx";
+import type { SectionProps } from "./section-props.ts";
 
 const ABOUT_CHARS_MAX = 1_024;
 
@@ -44,7 +44,7 @@ export function Overview({ id, rights }: SectionProps) {
     );
 }
 
-/** The community as it is shown with an invite. */
+/** The community as it appears on an invite. */
 function Card({
     community,
 }: {
@@ -69,7 +69,7 @@ function Card({
 
 function Facts({ community }: { community: Community }) {
     const { id, name, description } = community;
-    const draft = useDraft(`community ${id}`, { name, description, public: community.public });
+    const draft = useFormDraft(`community ${id}`, { name, description, public: community.public });
     const { value, change } = draft;
     const form = useForm({
         run: async ({ name = "", description = "" }) => {

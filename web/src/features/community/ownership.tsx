@@ -10,7 +10,7 @@ import { Confirm } from "@/ui/confirm.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
-import type { SectionProps } from "./community-settings.tsx";
+import type { SectionProps } from "./section-props.ts";
 
 export function Ownership({ id }: SectionProps) {
     const name = useCommunities().get(id)?.name ?? "";

@@ -3,8 +3,8 @@ import { useId, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client, useCommunities, useMe, useRoom, useRooms } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { community } from "@/lib/text/en/community.ts";
-import { learnWords, locale, text } from "@/lib/text/text.ts";
+import { locale } from "@/lib/text/language.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -15,9 +15,7 @@ import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
 
-learnWords(community);
-
-/** Seconds between two messages of a member. */
+/** The choices for slow mode, in seconds between a member's messages. */
 const SLOW = [0, 5, 15, 30, 60, 300, 900, 3_600, 21_600];
 
 /** One room's settings, opened from its menu or from the list in its community's settings. */

@@ -11,8 +11,8 @@ import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { toast } from "@/ui/toasts.tsx";
-import type { SectionProps } from "./community-settings.tsx";
 import { RoomOrder } from "./room-order-list.tsx";
+import type { SectionProps } from "./section-props.ts";
 
 export function Rooms({ id }: SectionProps) {
     const all = [...useRooms().values()].filter((room) => room.community === id && room.kind !== "thread");

@@ -1,4 +1,4 @@
-/** What can be done with a message, by the rights that the person has in its room. */
+/** Actions on a message, and which of them the person's rights in its room allow. */
 
 import { asRefusal, can, type Message, type RoomId, type Seq } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
@@ -8,7 +8,7 @@ import { setReply } from "@/lib/reply.ts";
 import { routes } from "@/lib/routes.ts";
 import { openStandIn } from "@/lib/stand-in.ts";
 import { createStore } from "@/lib/store.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { why } from "@/lib/why.ts";
 import { awaitThreadField } from "@/parts/composer/thread-field.ts";
 import { toast } from "@/ui/toasts.tsx";
@@ -40,7 +40,7 @@ export function allowedOn({ room, by, deleted, thread }: Message): Allowed {
     };
 }
 
-/** What is open over the list: one thing at a time, for one message. */
+/** The menu or dialog that is open over the list. There is at most one. */
 export type Tool =
     | { kind: "menu"; room: RoomId; seq: Seq; at: DOMRect; list: RoomId }
     | { kind: "delete" | "edits" | "reactions"; room: RoomId; seq: Seq }
@@ -49,12 +49,12 @@ export type Tool =
 export const openedTool = createStore<Tool | null>(null);
 client.on("restored", () => openedTool.set(null));
 
-/** Says what was refused, where an action has no place of its own for it. */
+/** Shows a refusal as a toast, for actions that have no place for an error. */
 export function attempt(action: Promise<unknown>): void {
     action.catch((error) => toast(why(asRefusal(error))));
 }
 
-/** `list` is the room or thread in whose list it was chosen: above a thread, a room's message is answered in the thread. */
+/** `list` is the room or thread where the action was chosen. A thread's root message is answered in the thread. */
 export function answer(room: RoomId, seq: Seq, list: RoomId): void {
     if (list === room) setReply(room, seq);
     focusComposer(list);
@@ -64,7 +64,7 @@ export function react(room: RoomId, seq: Seq, emoji: string, on = true): void {
     attempt(client.react(room, seq, emoji, on));
 }
 
-/** Typing goes to the thread from this moment on, although the server may have yet to make it. */
+/** Typing goes to the thread at once, even if the server has yet to create it. */
 export function openThread({ room, seq, thread }: Message): void {
     if (thread) {
         awaitThreadField(thread.room);
@@ -72,10 +72,10 @@ export function openThread({ room, seq, thread }: Message): void {
         return;
     }
     const held = openStandIn(`${room} ${seq}`, text("composer.thread"));
-    attempt(import("./later.ts").then(({ startThread }) => startThread(room, seq, held)));
+    attempt(import("./start-thread.ts").then(({ startThread }) => startThread(room, seq, held)));
 }
 
-/** The room beside which a thread is open now. */
+/** The parent room of `room`, if that is the thread open in the side pane. */
 export function parentOf(room: RoomId): RoomId | null {
     const [, parent, thread] = location.pathname.match(/^\/rooms\/([^/]+)\/(?:thread|search)\/([^/]+)/) ?? [];
     return parent && thread === room ? parent : null;

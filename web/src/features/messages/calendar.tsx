@@ -1,7 +1,8 @@
 import { asRefusal } from "@hubbub/sdk";
 import { ChevronLeft, ChevronRight } from "lucide-react";
 import { type KeyboardEvent, useLayoutEffect, useRef, useState } from "react";
-import { language, text } from "@/lib/text/text.ts";
+import { language } from "@/lib/text/language.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { readingKey } from "@/ui/reading-key.ts";
@@ -21,7 +22,7 @@ function firstWeekday(): number {
     return locale.getWeekInfo?.().firstDay ?? 1;
 }
 
-/** A month of days to go to. None is ahead of today. */
+/** A month view for jumping to a date. Future days cannot be chosen. */
 export function Calendar({ shown, onPick }: { shown: Date; onPick: (day: Date) => Promise<void> }) {
     const [chosen, choose] = useState(() => plus(shown, 0));
     const [failure, setFailure] = useState("");

@@ -1,9 +1,4 @@
-/** What a list of messages needs after its first look: one file, so that it is there before anybody asks for it. */
-
-import { messageTools } from "@/lib/text/en/message-tools.ts";
-import { learnWords } from "@/lib/text/text.ts";
-
-learnWords(messageTools);
+/** The parts of a message list that load together, right after the first paint. */
 
 export { Announcer } from "./announcer.tsx";
 export { DayPill } from "./day-pill.tsx";
@@ -11,6 +6,5 @@ export { LastReply } from "./last-reply.tsx";
 export { RoomNotices } from "./notices.tsx";
 export { OutgoingNote } from "./outgoing-note.tsx";
 export { PresentPill, UnreadPill } from "./pills.tsx";
-export { startThread } from "./start-thread.ts";
 export { TypingWords } from "./typing-words.tsx";
 export { whoReacted } from "./who-reacted.ts";

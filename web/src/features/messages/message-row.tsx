@@ -5,7 +5,7 @@ import { client, useUser, useValue } from "@/lib/client.ts";
 import { stopEditing } from "@/lib/editing.ts";
 import { focusComposer } from "@/lib/focus-writing.ts";
 import { momentOf, timeOf } from "@/lib/format.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
@@ -26,19 +26,19 @@ interface MessageRowProps {
     room: RoomId;
     me: UserId;
     entry: Entry;
-    /** With the author's name and picture; others go on below one that has them. */
+    /** Shows the author's name and avatar. Other rows continue the group above them. */
     isFirst: boolean;
-    /** What happened in the room before it. */
+    /** The room's notices that precede this message. */
     notices?: ReactNode;
     isFirstOfDay?: boolean;
     isFirstUnread?: boolean;
     isFlashed?: boolean;
     isEditing?: boolean;
-    /** Above its own thread, which it does not have to lead to. */
+    /** The message is shown above its own thread, so it needs no link to it. */
     isInThread?: boolean;
 }
 
-/** One message, or one on its way. Drawn anew only when something about it changed. */
+/** A message, sent or still outgoing. It is redrawn only when its props change. */
 export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
     const { room, me, entry, isFirst, isFirstOfDay = false, isFirstUnread = false, isFlashed } = props;
     const message = isMessage(entry) ? entry : null;
@@ -103,7 +103,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
 const isAbout = ({ mentions, by }: TimelineMessage, me: UserId): boolean =>
     by !== me && (mentions.everyone || mentions.users.includes(me));
 
-/** With a mark for those who are there, as far as that is known: the list follows those who wrote last. */
+/** Shows presence if it is known: the list only watches the most recent authors. */
 function AuthorPicture({ id, name = "", room }: { id: UserId; name: string | undefined; room: RoomId }) {
     const status = useValue(client.state.presence.of(id))?.status;
     return (

@@ -1,4 +1,4 @@
-/** Quiet lines between the messages: who came and went, what was renamed, what was pinned. */
+/** Notices between messages: joins, departures, renames and pins. */
 
 import { Notices, type RoomId, type Seq, type Timeline, type Timestamp, type UserId } from "@hubbub/sdk";
 import { Archive, type LucideIcon, Pencil, Pin, UserMinus, UserPlus } from "lucide-react";
@@ -9,9 +9,9 @@ import { isSameDay, momentOf, timeOf } from "@/lib/format.ts";
 import { jumpTo } from "@/lib/jump.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
-import { notices as words } from "@/lib/text/en/notices.ts";
+import { language } from "@/lib/text/language.ts";
 import { rich } from "@/lib/text/rich.tsx";
-import { type Key, language, learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { type Entry, isMessage, timeOfEntry } from "./entries.ts";
@@ -19,11 +19,9 @@ import { linesOf, type NoticeLine } from "./notice-lines.ts";
 import css from "./notices.module.css";
 import { Separator } from "./separator.tsx";
 
-learnWords(words);
-
-/** Rooms whose notices are kept for a quick return. */
+/** How many rooms' notices are cached. */
 const KEPT_MAX = 30;
-/** People named in a line; beyond it the last ones are counted. */
+/** How many people a line names; the rest are counted. */
 const NAMED_MAX = 3;
 
 const kept = new Map<RoomId, Notices>();
@@ -39,11 +37,11 @@ function noticesOf(room: RoomId): Notices {
 
 export interface Between {
     readonly node: ReactNode;
-    /** When the last of it happened. */
+    /** The time of the last event. */
     readonly ts: Timestamp;
 }
 
-/** What happened after one row of the list and before the next. */
+/** The events between two rows of the list. */
 export type NoticesBetween = (before: Entry | undefined, next: Entry | undefined, from: Seq) => Between | null;
 
 interface RoomNoticesProps {
@@ -52,7 +50,7 @@ interface RoomNoticesProps {
     onChange: (change: () => NoticesBetween | null) => void;
 }
 
-/** Draws nothing itself: each line stands above the message that came after it. */
+/** Renders nothing itself: each notice is drawn above the message that follows it. */
 export function RoomNotices({ room, line, onChange }: RoomNoticesProps) {
     const notices = useMemo(() => noticesOf(room), [room]);
     const { phase } = useConnection();
@@ -62,7 +60,7 @@ export function RoomNotices({ room, line, onChange }: RoomNoticesProps) {
         if (phase === "ready") notices.follow(line);
     }, [notices, line, phase]);
     useLayoutEffect(() => {
-        // That two people talk with each other needs no words.
+        // Joining a direct conversation is not worth a notice.
         const shown = isDirect ? known.filter(({ type }) => !type.startsWith("member.")) : known;
         const drawn = new Map<string, Between>();
         const between: NoticesBetween = (before, next, from) => {
@@ -92,7 +90,7 @@ interface LinesProps {
 }
 
 function Lines({ room, lines, before, next }: LinesProps) {
-    // A day leads to a calendar, which opens at a message.
+    // A day heading opens the calendar, which needs a message to start from.
     const near = [next, before].find((entry) => entry && isMessage(entry));
     const seq = near && isMessage(near) ? near.seq : null;
     return (
@@ -139,7 +137,7 @@ function Line({ room, line }: { room: RoomId; line: NoticeLine }) {
         <p className={css.line}>
             <Icon size={16} aria-hidden="true" />
             <span>
-                {rich(`notices.${what}` as Key, elements, { count: seconds || who.length })}{" "}
+                {rich(`notices.${what}`, elements, { count: seconds || who.length })}{" "}
                 <time dateTime={ts} title={momentOf(ts)}>
                     {timeOf(ts)}
                 </time>
@@ -148,7 +146,7 @@ function Line({ room, line }: { room: RoomId; line: NoticeLine }) {
     );
 }
 
-/** One message is gone to; of several, the room's pins are shown. */
+/** A single pin links to its message; several open the room's pins. */
 function Pinned({ room, targets }: { room: RoomId; targets: readonly Seq[] }) {
     const [first = 0] = targets;
     if (targets.length > 1) {
@@ -161,7 +159,7 @@ function Pinned({ room, targets }: { room: RoomId; targets: readonly Seq[] }) {
     );
 }
 
-/** Names that lead to people's cards; many are counted until one asks for them. */
+/** Names that open people's cards. A long list is collapsed to a count until it is expanded. */
 function People({ room, ids }: { room: RoomId; ids: readonly UserId[] }) {
     const [isWhole, showAll] = useState(false);
     const shown = isWhole || ids.length <= NAMED_MAX ? ids : ids.slice(0, NAMED_MAX - 1);

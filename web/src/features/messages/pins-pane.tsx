@@ -4,8 +4,7 @@ import { useCallback, useEffect, useState } from "react";
 import { client, useAccess } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
 import { routes } from "@/lib/routes.ts";
-import { messageTools } from "@/lib/text/en/message-tools.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Pane } from "@/ui/pane.tsx";
@@ -14,9 +13,7 @@ import { allowedOn, attempt } from "./actions.ts";
 import { Excerpt } from "./excerpt.tsx";
 import css from "./pins-pane.module.css";
 
-learnWords(messageTools);
-
-/** What a room keeps at hand. It follows what others pin and unpin. */
+/** A room's pinned messages, updated as others pin and unpin. */
 export default function PinsPane({ room }: { room: RoomId }) {
     const [pins, setPins] = useState<readonly Message[] | null>(null);
     const [failure, setFailure] = useState<Refusal | null>(null);

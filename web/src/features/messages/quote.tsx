@@ -1,14 +1,14 @@
 import type { Message, RoomId, Seq } from "@hubbub/sdk";
 import { useUser } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import css from "./quote.module.css";
 import { useMessage } from "./use-message.ts";
 
-/** The first words of the message that is answered; they lead there. */
+/** The start of the message being replied to, as a link to it. */
 export function Quote({ room, seq }: { room: RoomId; seq: Seq }) {
     const message = useMessage(room, seq);
     if (!message || message.deleted) {

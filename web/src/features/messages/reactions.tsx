@@ -2,7 +2,7 @@ import type { Message, Reaction, RoomId, Seq } from "@hubbub/sdk";
 import { SmilePlus } from "lucide-react";
 import { useRef } from "react";
 import { useAccess } from "@/lib/client.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { allowedOn, openedTool, react } from "./actions.ts";
 import css from "./reactions.module.css";
 
@@ -46,7 +46,7 @@ interface ChipProps {
 function Chip({ room, seq, reaction, isAllowed }: ChipProps) {
     const { emoji, count, me } = reaction;
     const chip = useRef<HTMLButtonElement>(null);
-    /** Reads who it was while the pointer rests; the tooltip shows it after that. */
+    /** Loads who reacted on hover, in time for the tooltip. */
     const learn = async () => {
         const { whoReacted } = await import("./later.ts");
         const who = await whoReacted(room, seq, reaction);
@@ -69,7 +69,7 @@ function Chip({ room, seq, reaction, isAllowed }: ChipProps) {
             <span className={css.emoji} aria-hidden="true">
                 {emoji}
             </span>
-            {/* A new number slides in its place: the key draws it anew. */}
+            {/* The key remounts the number, which restarts its animation. */}
             <span key={count} className={css.count} aria-hidden="true">
                 {count}
             </span>

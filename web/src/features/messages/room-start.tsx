@@ -1,7 +1,7 @@
 import { isConversation, type Refusal, type RoomId } from "@hubbub/sdk";
 import { Hash, Lock, Megaphone, MessagesSquare } from "lucide-react";
 import { useRoomFacts } from "@/lib/room-facts.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { why } from "@/lib/why.ts";
 import { ConversationAvatar } from "@/parts/room/conversation-avatar.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
@@ -12,7 +12,7 @@ import { Skeleton } from "./skeleton.tsx";
 interface RoomStartProps {
     room: RoomId;
     isEmpty: boolean;
-    /** Older messages are still to come: their place is as high as what stands here in the end. */
+    /** Older messages have yet to load. The placeholder has the same height as the final content. */
     isLoading: boolean;
     failure: Refusal | null;
     onRetry: () => void;

@@ -2,18 +2,18 @@ import type { RoomId, Seq, Timestamp } from "@hubbub/sdk";
 import { ChevronDown } from "lucide-react";
 import { useAging } from "@/lib/aging.ts";
 import { dayLabel } from "@/lib/format.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { openedTool } from "./actions.ts";
 import css from "./separator.module.css";
 
 interface DayProps {
     room: RoomId;
-    /** The message at whose month the calendar opens. */
+    /** The calendar opens at this message's month. */
     seq: Seq;
     ts: Timestamp;
 }
 
-/** Begins a day, what is unread, or both in one line. */
+/** Marks a new day, the first unread message, or both. */
 export function Separator({ isDay, isNew, ...day }: DayProps & { isDay: boolean; isNew: boolean }) {
     return (
         <div className={css.separator} data-new={isNew || undefined} data-day={isDay || undefined}>

@@ -1,7 +1,7 @@
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import css from "./skeleton.module.css";
 
-/** Widths in percent: names and lines as they come in a real room, always the same so that nothing flickers. */
+/** Widths of names and lines in percent. They are fixed, so that nothing flickers. */
 const ROWS = [
     [18, 72],
     [14, 46, 31],
@@ -14,7 +14,7 @@ const ROWS = [
     [15, 33, 61],
 ];
 
-/** What stands where messages will, in their geometry. */
+/** A placeholder in the shape of messages. */
 export function Skeleton({ rows = ROWS.length }: { rows?: number }) {
     return (
         <div className={css.skeleton} role="status">

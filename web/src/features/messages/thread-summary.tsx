@@ -5,13 +5,13 @@ import { focusComposer } from "@/lib/focus-writing.ts";
 import { useThreadMentions } from "@/lib/listed-rooms.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { Part } from "@/ui/part.tsx";
 import css from "./thread-summary.module.css";
 
 const LastReply = soon(() => import("./later.ts").then((later) => ({ default: later.LastReply })));
 
-/** That a message was answered beside the room: how often, and when last. */
+/** A thread's number of replies and the time of the last one. */
 export function ThreadSummary({ room, thread }: { room: RoomId; thread: Summary }) {
     const mentions = useThreadMentions(thread.room);
     if (!thread.replies) return null;

@@ -1,4 +1,4 @@
-/** What opens over the messages: loaded when a pointer or the keyboard first gets to one. */
+/** The toolbar, menus and dialogs of messages. Loaded when a message is first hovered or focused. */
 
 import type { RoomId } from "@hubbub/sdk";
 import { lazy, Suspense } from "react";
@@ -6,8 +6,7 @@ import { createPortal } from "react-dom";
 import { client, useValue } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
 import type { Store } from "@/lib/store.ts";
-import { messageTools } from "@/lib/text/en/message-tools.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Floating } from "@/ui/floating.tsx";
 import { Loading } from "@/ui/states.tsx";
 import { openedTool, react } from "./actions.ts";
@@ -19,8 +18,6 @@ import { MessageMenu } from "./message-menu.tsx";
 import { ReactionsDialog } from "./reactions-dialog.tsx";
 import { Toolbar } from "./toolbar.tsx";
 import { useMessage } from "./use-message.ts";
-
-learnWords(messageTools);
 
 const EmojiPicker = lazy(() => import("@/parts/emoji/emoji-picker.tsx"));
 

@@ -1,6 +1,7 @@
 import type { UserId } from "@hubbub/sdk";
 import { isolated } from "@/lib/isolated.ts";
-import { language, text } from "@/lib/text/text.ts";
+import { language } from "@/lib/text/language.ts";
+import { text } from "@/lib/text/text.ts";
 import css from "./typing-line.module.css";
 import { useNames } from "./use-names.ts";
 

@@ -1,10 +1,10 @@
-/** Going to a message of a room that may not be in memory: from its address, a quoted line, a pin, a date. */
+/** Jumps to a message that may not be loaded yet, from the address, a quote, a pin or a date. */
 
 import { asRefusal, type RoomId, type Seq, type Timeline } from "@hubbub/sdk";
 import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { type Jump, jumpers } from "@/lib/jump.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { covers, type Entry, indexOfSeq } from "./entries.ts";
@@ -36,7 +36,7 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
 
     useEffect(() => {
         const go = (to: Jump) => {
-            // A list that is not drawn, behind a pane on a phone, has no place to go to.
+            // On a phone a pane can hide the list, which then cannot scroll.
             if (!scroller.current?.offsetParent) return false;
             setJump(to);
             return true;
@@ -67,7 +67,7 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
         const index = Math.min(indexOfSeq(entries, jump.seq), entries.length - 1);
         if (index >= 0) rows.jump(index, jump.align);
         const found = entries[index]?.seq ?? null;
-        // The list goes to where it stood, and no neighbour is passed off as it.
+        // Scroll to where the message was, without highlighting a neighbour.
         const isDeleted = found !== jump.seq && line.messages.some(({ seq }) => seq === jump.seq);
         if (jump.align === "center") {
             if (isDeleted) toast(text("messages.deleted"));
@@ -83,6 +83,6 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
         return () => clearTimeout(timer);
     }, [flashed]);
 
-    /** Until the message of the address is there, nothing else is shown. */
+    /** Nothing is shown until the message named in the address has loaded. */
     return { flashed, isWaiting: isFirst && jump !== null && !covers(line, jump.seq) };
 }

@@ -1,7 +1,8 @@
 import { listReacted, type Reaction, type RoomId, type Seq } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { isolated } from "@/lib/isolated.ts";
-import { language, text } from "@/lib/text/text.ts";
+import { language } from "@/lib/text/language.ts";
+import { text } from "@/lib/text/text.ts";
 
 /** Names in the tooltip; the others are counted. */
 const NAMED_MAX = 12;

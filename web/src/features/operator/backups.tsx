@@ -5,7 +5,7 @@ import { Aging } from "@/lib/aging.ts";
 import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
 import { momentOf } from "@/lib/format.ts";
-import { type Key, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { asSentence } from "@/lib/why.ts";
@@ -19,7 +19,7 @@ import { bytesOf } from "./figures.ts";
 import pageCss from "./operator.module.css";
 
 const EVERY_MS = 10_000;
-/** While one is being made. */
+/** The polling interval while a backup is running. */
 const OFTEN_MS = 1_000;
 const SCHEDULE = `[backup]
 folder = "/var/lib/hubbub/backups"
@@ -116,7 +116,7 @@ function LastBackup({ standing: { last, running }, onStart }: LastBackupProps) {
     );
 }
 
-/** What this node can reach. In a cluster another one may have others. */
+/** The files that this node can reach. Other nodes of a cluster may have different ones. */
 function Files({ everyMs }: { everyMs: number }) {
     const { value, refusal, reload } = useLoaded("files", () => listBackups(client.api), everyMs);
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
@@ -141,24 +141,25 @@ function Files({ everyMs }: { everyMs: number }) {
     );
 }
 
-/** States that somebody has to know of, by what they are for the eye. */
-const KINDS: Partial<Record<BackupFile["state"], "plain" | "warn" | "danger">> = {
+/** The badge for each state that needs attention. */
+const KINDS = {
     sealed: "plain",
     newer: "warn",
     cut_short: "danger",
     damaged: "danger",
     unreadable: "danger",
-};
+} as const;
 
 function FileRow({ file: { file, cut, bytes, events, state } }: { file: BackupFile }) {
-    const kind = KINDS[state];
     const facts = [bytesOf(bytes), events && text("backups.events", { count: events })];
     return (
         <Row
             title={
                 <>
                     {momentOf(cut)}
-                    {kind && <Badge kind={kind}>{text(`backups.${state}` as Key)}</Badge>}
+                    {state !== "complete" && state in KINDS && (
+                        <Badge kind={KINDS[state]}>{text(`backups.${state}`)}</Badge>
+                    )}
                 </>
             }
             hint={[...facts, file.slice(file.lastIndexOf("/") + 1)].filter(Boolean).join(" · ")}

@@ -1,7 +1,7 @@
-/** Figures as an operator reads them. */
+/** Calculates and formats the figures on the operator's pages. */
 
 import type { Nodes } from "@hubbub/sdk";
-import { locale } from "@/lib/text/text.ts";
+import { locale } from "@/lib/text/language.ts";
 
 export interface Sample {
     /** When, in milliseconds. */
@@ -10,7 +10,7 @@ export interface Sample {
     readonly deliveries: number;
 }
 
-/** What was done in a second between two looks at the nodes. One that came or began anew meanwhile tells with the next. */
+/** Rates per second between two samples. A node that joined or restarted in between counts from the next sample. */
 export function rateBetween(before: Nodes, now: Nodes): Sample | null {
     let [events, deliveries, known, at] = [0, 0, 0, 0];
     for (const node of now.items) {
@@ -25,7 +25,7 @@ export function rateBetween(before: Nodes, now: Nodes): Sample | null {
     return known ? { at, events, deliveries } : null;
 }
 
-/** Share of one core that a node took between two looks, from 0; beyond 1 with several. */
+/** A node's CPU use between two samples, where 1 is one full core. */
 export function coresBetween(before: Nodes | undefined, now: Nodes, node: number): number | null {
     const [last, next] = [before, now].map((nodes) => nodes?.items.find((one) => one.node === node));
     if (!last || !next) return null;
@@ -33,7 +33,7 @@ export function coresBetween(before: Nodes | undefined, now: Nodes, node: number
     return ms > 0 && next.cpu_ms >= last.cpu_ms ? (next.cpu_ms - last.cpu_ms) / ms : null;
 }
 
-/** The end of an axis: the next of 1, 2, 5, 10, 20 and so on. */
+/** The maximum of an axis: the next of 1, 2, 5, 10, 20 and so on. */
 export function niceTop(value: number): number {
     const power = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
     return [1, 2, 5, 10].map((step) => step * power).find((top) => top >= value) ?? 10 * power;
@@ -45,7 +45,7 @@ export const rateOf = (value: number): string =>
         notation: value >= 100_000 ? "compact" : "standard",
     }).format(value);
 
-/** What is there and too little for a digit is told as less than the least that can be told. */
+/** A value above zero that would round to zero is shown as less than the smallest step. */
 export function percentOf(share: number): string {
     const format = new Intl.NumberFormat(locale(), { style: "percent", maximumFractionDigits: share < 0.1 ? 1 : 0 });
     return share > 0 && share < 0.000_5 ? `< ${format.format(0.001)}` : format.format(share);
@@ -58,7 +58,7 @@ const SPANS = [
     ["second", 1_000],
 ] as const;
 
-/** A time in its largest unit: "14 days". */
+/** A duration in its largest unit: "14 days". */
 export function spanOf(ms: number): string {
     const [unit, size] = SPANS.find(([, size]) => ms >= size) ?? SPANS[3];
     return new Intl.NumberFormat(locale(), { style: "unit", unit, unitDisplay: "long" }).format(Math.floor(ms / size));

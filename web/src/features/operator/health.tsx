@@ -2,7 +2,7 @@ import { type Finding, readDoctor, type Health as State } from "@hubbub/sdk";
 import { ChevronRight, CircleCheck, CircleX, RefreshCw, TriangleAlert } from "lucide-react";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
-import { type Key, text } from "@/lib/text/text.ts";
+import { isKey, text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { asSentence } from "@/lib/why.ts";
 import { Button } from "@/ui/button.tsx";
@@ -15,7 +15,7 @@ const ICONS: Record<State, typeof CircleCheck> = { ok: CircleCheck, warning: Tri
 const KINDS = { ok: "ok", warning: "warn", fault: "danger" } as const;
 const ORDER: readonly State[] = ["fault", "warning", "ok"];
 
-/** What `hubbub doctor` finds, the worst first, each with what to do about it. */
+/** The findings of `hubbub doctor`, worst first, each with its remedy. */
 export function Health() {
     const { value, refusal, reload } = useLoaded("doctor", () => readDoctor(client.api), EVERY_MS);
     const [isLooking, setLooking] = useState(false);
@@ -61,12 +61,11 @@ export function Health() {
 
 function FindingRow({ finding: { check, state, found, remedy } }: { finding: Finding }) {
     const Icon = ICONS[state];
-    const key = `health.${check}` as Key;
-    const name = text(key);
+    const key = `health.${check}`;
     return (
         <div className={css.finding} data-state={state}>
             <Icon size={18} aria-hidden="true" />
-            <b>{name === key ? check : name}</b>
+            <b>{isKey(key) ? text(key) : check}</b>
             <div>
                 <p>{withCode(asSentence(found))}</p>
                 {remedy && <p className={css.remedy}>{withCode(asSentence(remedy))}</p>}
@@ -75,7 +74,7 @@ function FindingRow({ finding: { check, state, found, remedy } }: { finding: Fin
     );
 }
 
-/** What stands between backticks is to be typed. */
+/** Renders text between backticks as code. */
 function withCode(words: string) {
     return words.split("`").map((part, at) => (at % 2 ? <code key={at}>{part}</code> : part));
 }

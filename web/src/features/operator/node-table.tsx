@@ -3,7 +3,8 @@ import { Ellipsis } from "lucide-react";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
 import { numberOf } from "@/lib/format.ts";
-import { locale, text } from "@/lib/text/text.ts";
+import { locale } from "@/lib/text/language.ts";
+import { text } from "@/lib/text/text.ts";
 import { asSentence } from "@/lib/why.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -151,7 +152,7 @@ interface AskNodeProps extends Asked {
     onClose: () => void;
 }
 
-/** Each wish is begun and goes on by itself; the table tells how far it has got. */
+/** Each operation continues in the background; the table shows its progress. */
 function AskNode({ what, member, cluster, onChange, onClose }: AskNodeProps) {
     const { name: node, shards, votes } = member;
     const wish = { drain: drainNode, undrain: undrainNode, remove: removeNode }[what];

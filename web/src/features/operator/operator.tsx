@@ -3,8 +3,7 @@ import { type ComponentType, type ReactNode, useRef } from "react";
 import { useMe } from "@/lib/client.ts";
 import { timeOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
-import { operator } from "@/lib/text/en/operator.ts";
-import { type Key, learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { SidePage } from "@/parts/side-page/side-page.tsx";
 import { Empty, Failed, Loading } from "@/ui/states.tsx";
@@ -16,27 +15,26 @@ import { Overview } from "./overview.tsx";
 import { Rooms } from "./rooms.tsx";
 import { type NodesNow, useNodes } from "./use-nodes.ts";
 
-learnWords(operator);
-
-const SECTIONS: Record<string, { view: ComponentType<{ now: NodesNow }>; icon: ReactNode }> = {
+const SECTIONS = {
     overview: { view: Overview, icon: <Gauge /> },
     nodes: { view: NodeList, icon: <Server /> },
     rooms: { view: Rooms, icon: <LayoutGrid /> },
     accounts: { view: Accounts, icon: <UsersRound /> },
     backups: { view: Backups, icon: <DatabaseBackup /> },
-};
+} satisfies Record<string, { view: ComponentType<{ now: NodesNow }>; icon: ReactNode }>;
+const NAMES = Object.keys(SECTIONS) as (keyof typeof SECTIONS)[];
 
-/** The installation, for the accounts that own it. */
+/** The operator's pages, for owners of the installation. */
 export default function Operator({ section }: { section: string }) {
     const me = useMe();
     if (!me || !("owner" in me)) return <Loading />;
     if (!me.owner) return <Empty title={text("operator.notYours")} />;
-    return <Pages section={section in SECTIONS ? section : "overview"} />;
+    return <Pages section={NAMES.find((name) => name === section) ?? "overview"} />;
 }
 
-function Pages({ section }: { section: string }) {
+function Pages({ section }: { section: keyof typeof SECTIONS }) {
     const { now, refusal, reload } = useNodes();
-    const View = SECTIONS[section]?.view ?? Overview;
+    const View = SECTIONS[section].view;
     const at = now.nodes?.items[0]?.at;
     const lastAt = useRef(at);
     if (at) lastAt.current = at;
@@ -45,14 +43,14 @@ function Pages({ section }: { section: string }) {
             title={text("operator.title")}
             root={routes.operator()}
             section={section}
-            lead={text(`operator.${section}Lead` as Key)}
+            lead={text(`operator.${section}Lead`)}
             isWide={section !== "accounts" && section !== "backups"}
             groups={[
                 {
-                    items: Object.entries(SECTIONS).map(([name, { icon }]) => ({
+                    items: NAMES.map((name) => ({
                         section: name,
-                        icon,
-                        label: text(`operator.${name}` as Key),
+                        icon: SECTIONS[name].icon,
+                        label: text(`operator.${name}`),
                     })),
                 },
             ]}

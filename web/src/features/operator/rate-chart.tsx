@@ -1,5 +1,6 @@
 import { type PointerEvent, useState } from "react";
-import { locale, text } from "@/lib/text/text.ts";
+import { locale } from "@/lib/text/language.ts";
+import { text } from "@/lib/text/text.ts";
 import { niceTop, rateOf } from "./figures.ts";
 import css from "./rate-chart.module.css";
 import { SPAN_MS } from "./use-nodes.ts";
@@ -10,11 +11,11 @@ interface Point {
 }
 
 const [WIDTH, HEIGHT] = [1_000, 200];
-/** Further away from any figure, none is told. */
+/** No value is shown when the pointer is further than this from every sample. */
 const APART_MS = 10_000;
 const MINUTES = [5, 4, 3, 2, 1, 0];
 
-/** One rate over the last five minutes. It says the same in words for who does not see it. */
+/** One rate over the last five minutes, with a text alternative for screen readers. */
 export function RateChart({ name, points }: { name: string; points: readonly Point[] }) {
     const [pointed, setPointed] = useState<Point | null>(null);
     const last = points.at(-1);

@@ -2,16 +2,13 @@ import { addRoomMember, asRefusal, listRoomMembers, type Refusal, type RoomId, t
 import { useEffect, useState } from "react";
 import { client, useCommunities } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import css from "./dialog-actions.module.css";
-
-learnWords(beside);
 
 const AT_ONCE_MAX = 50;
 
@@ -28,7 +25,7 @@ export default function AddPeopleDialog({ room: id, onClose }: { room: RoomId; o
         listRoomMembers(client.api, id).then(
             ({ items }) => setMembers(new Set(items.map(({ user }) => user.id))),
             () => {
-                // Whoever is there already can be added again without harm.
+                // Adding an existing member again is harmless.
             },
         );
     }, [id]);

@@ -6,8 +6,7 @@ import { useAccess, useCommunities, useMe, usePresence } from "@/lib/client.ts";
 import { numberOf } from "@/lib/format.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { useRights } from "@/parts/room/rights.ts";
@@ -22,9 +21,7 @@ import css from "./members-pane.module.css";
 import { useFoundMembers, useMembers } from "./use-members.ts";
 import { usePresences } from "./use-presences.ts";
 
-learnWords(beside);
-
-/** Who is in the room, and who of them is there. */
+/** The room's members and their presence. */
 export default function MembersPane({ room: id }: { room: RoomId }) {
     const room = useRoomFacts(id);
     const may = useRights(room?.community ?? null);
@@ -99,7 +96,7 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
 interface MemberProps {
     user: User;
     community: string;
-    /** Somebody else is called the same. */
+    /** Another member has the same name. */
     hasNamesake: boolean;
 }
 

@@ -4,8 +4,7 @@ import { useEffect } from "react";
 import { useLocation } from "wouter";
 import { useMe, usePresence } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { hearMyStatus, type MyStatus, setMyStatus, useMyStatus } from "@/parts/person/my-status.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
@@ -16,11 +15,9 @@ import { toast } from "@/ui/toasts.tsx";
 import css from "./my-card.module.css";
 import { StatusMark } from "./status-mark.tsx";
 
-learnWords(beside);
-
 const STATUSES = ["online", "idle", "dnd", "invisible"] as const;
 
-/** The person's own name and status, and the way to their settings. */
+/** The person's own name and status, with a link to their settings. */
 export function MyCard() {
     const me = useMe();
     return me ? <Card id={me.id} name={me.display} /> : <div className={css.card} />;

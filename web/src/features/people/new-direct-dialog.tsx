@@ -3,17 +3,14 @@ import { useState } from "react";
 import { useLocation } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import css from "./dialog-actions.module.css";
 
-learnWords(beside);
-
-/** A group has ten people, and one of them is the reader. */
+/** A group has at most ten people, including the reader. */
 const OTHERS_MAX = 9;
 
 export default function NewDirectDialog({ onClose }: { onClose: () => void }) {

@@ -1,6 +1,5 @@
 import { useState } from "react";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { myStatus, setMyStatus } from "@/parts/person/my-status.ts";
 import { Button } from "@/ui/button.tsx";
@@ -9,8 +8,6 @@ import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import actions from "./dialog-actions.module.css";
 import css from "./status-dialog.module.css";
-
-learnWords(beside);
 
 const EMOJI = ["💬", "🎧", "☕", "🍜", "🚲", "🏠", "🌴", "🤒", "🔕"];
 

@@ -6,7 +6,7 @@ import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
 import { hueOf, initialsOf } from "@/ui/avatar.tsx";
 import { Part } from "@/ui/part.tsx";

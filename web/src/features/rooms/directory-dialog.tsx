@@ -1,6 +1,5 @@
 import { useState } from "react";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -8,8 +7,6 @@ import { Empty, Failed, Loading } from "@/ui/states.tsx";
 import css from "./open-communities.module.css";
 import { OpenCommunities } from "./open-communities.tsx";
 import { useOpenCommunities } from "./use-open-communities.ts";
-
-learnWords(beside);
 
 /** Browses and searches the communities that anyone may join. */
 export default function DirectoryDialog({ onClose }: { onClose: () => void }) {

@@ -3,16 +3,13 @@ import { PenLine, Settings, UserPlus } from "lucide-react";
 import { useLocation } from "wouter";
 import { focusWriting } from "@/lib/focus-writing.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { type Key, learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import css from "./first-steps.module.css";
 
-learnWords(beside);
-
-/** What a new community needs, in place of messages that nobody has written yet. */
+/** First steps for a new community, shown while its room has no messages. */
 export default function FirstSteps({ community: { id, name } }: { community: Community }) {
     const [, navigate] = useLocation();
     const steps = [
@@ -34,7 +31,7 @@ export default function FirstSteps({ community: { id, name } }: { community: Com
                             <p>{text(`first.${key}Note`)}</p>
                         </div>
                         <Button kind={key === "invite" ? "primary" : "plain"} onClick={run}>
-                            {text(`first.${key}Do` as Key)}
+                            {text(`first.${key}Do`)}
                         </Button>
                     </li>
                 ))}

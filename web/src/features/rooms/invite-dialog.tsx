@@ -6,15 +6,12 @@ import { agoOf } from "@/lib/ago.ts";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import { Field, Select } from "@/ui/field.tsx";
 import { Failed } from "@/ui/states.tsx";
 import css from "./dialogs.module.css";
-
-learnWords(beside);
 
 const HOUR = 3_600;
 const DAY = 24 * HOUR;
@@ -22,7 +19,7 @@ const ENDS = [HOUR, DAY, 7 * DAY, 30 * DAY] as const;
 const USES = [1, 5, 25, 100] as const;
 const COPIED_MS = 2_000;
 
-/** A link to send, there at once; its end and its uses can be chosen. */
+/** Shows an invite link at once; its expiry and number of uses can be changed. */
 export default function InviteDialog({ community: id, onClose }: { community: CommunityId; onClose: () => void }) {
     const name = useCommunities().get(id)?.name ?? "";
     const { invite, refusal, make, retry } = useInvite(id);
@@ -111,7 +108,7 @@ function lengthOf(seconds: number): string {
     return new Intl.NumberFormat(document.documentElement.lang, style).format(value);
 }
 
-/** An invite of one's own that is still good for most of a day, or else a new one. */
+/** Reuses one of the person's invites that is valid for most of a day, or creates a new one. */
 function useInvite(community: CommunityId) {
     const me = useMe()?.id;
     const [invite, setInvite] = useState<Invite | null>(null);

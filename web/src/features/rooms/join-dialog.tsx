@@ -2,16 +2,13 @@ import { acceptInvite } from "@hubbub/sdk";
 import { useLocation } from "wouter";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import css from "./dialogs.module.css";
-
-learnWords(beside);
 
 /** The code at the end of a link, or the code itself. */
 const codeOf = (link: string): string =>

@@ -4,8 +4,7 @@ import { Link } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
 import { usePageTitle } from "@/lib/page-title.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { why } from "@/lib/why.ts";
 import { Avatar } from "@/ui/avatar.tsx";
@@ -14,14 +13,12 @@ import { Empty, Failed, Loading } from "@/ui/states.tsx";
 import css from "./first-steps.module.css";
 import { join } from "./join-community.ts";
 
-learnWords(beside);
-
 interface JoinOfferProps {
     /** The community, room or thread that the address names. */
     id: CommunityId | RoomId;
     /** What to say if it is not part of an open community. */
     otherwise: string;
-    /** The reader has just lost it, by leaving or being removed: that is said first, and the offer is a link away. */
+    /** The reader has just left or been removed. The page says so first and links to the offer. */
     isLost?: boolean;
 }
 

@@ -3,15 +3,12 @@ import { useState } from "react";
 import { useLocation } from "wouter";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import css from "./dialogs.module.css";
-
-learnWords(beside);
 
 export default function LeaveDialog({ community: id, onClose }: { community: CommunityId; onClose: () => void }) {
     const [, navigate] = useLocation();

@@ -1,9 +1,4 @@
-/** One file to load for all that opens a menu: the lists and the header are drawn without waiting for it. */
-
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords } from "@/lib/text/text.ts";
-
-learnWords(beside);
+/** The menus of the lists and the header, in one file that loads after they are drawn. */
 
 export { AddMenu } from "./add-menu.tsx";
 export { CommunityMenu } from "./community-menu.tsx";

@@ -4,8 +4,7 @@ import { useLocation } from "wouter";
 import { client } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { routes } from "@/lib/routes.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Button } from "@/ui/button.tsx";
@@ -13,8 +12,6 @@ import { Dialog } from "@/ui/dialog.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import css from "./dialogs.module.css";
-
-learnWords(beside);
 
 interface NewRoomDialogProps {
     community: CommunityId;

@@ -2,8 +2,7 @@ import { asRefusal } from "@hubbub/sdk";
 import { Search } from "lucide-react";
 import { type KeyboardEvent, useEffect, useId, useLayoutEffect, useRef, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
@@ -12,20 +11,18 @@ import { find, isCertain, isStrong } from "./quick-search.ts";
 import css from "./quick-switcher.module.css";
 import { useLookup } from "./use-lookup.ts";
 
-learnWords(beside);
-
 const SHOWN_MAX = 12;
 
-/** Goes to rooms and people and does things, all by a few letters. */
+/** Finds rooms, people and actions by a few letters. */
 export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
     const dialog = useRef<HTMLDialogElement>(null);
     const list = useRef<HTMLDivElement>(null);
-    // What was typed while this was on its way: the query, and what followed an Enter.
+    // Input typed while this was loading: the query, and any text after Enter.
     const [[first = "", ...entered]] = useState(() => takeTyped().split("\n"));
     const [query, setQuery] = useState(first);
-    /** The key of the target that was pointed at: answers that arrive later do not move the choice. */
+    /** The key of the selected target, so that late results do not move the selection. */
     const [pointed, point] = useState<string | null>(null);
-    /** Set while an Enter waits, for the server's answer or for its target. A change of the query withdraws it. */
+    /** Set while Enter waits for the server's results or for its target. Changing the query cancels it. */
     const [enter, setEnter] = useState(first && entered.length ? { after: entered.join("\n") } : null);
     const going = useRef<object | null>(null);
     const id = useId();
@@ -51,7 +48,7 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
     }, [chosen]);
     useLayoutEffect(() => {
         if (!enter || going.current || (!isDecided && lookup.state === "waiting")) return;
-        // Without a whole answer, a poor match may not be what was meant: the reader gets to see it first.
+        // While results are incomplete, a poor match is shown rather than opened.
         const isSafe = isDecided || lookup.state === "complete" || (named[0] && isStrong(query, named[0]));
         if (target && isSafe) void go(target, enter.after);
         else withdraw();
@@ -66,7 +63,7 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
         takeTyped();
         setEnter(null);
     };
-    /** The switcher stays until the place is known, so that no key reaches the room behind it. */
+    /** The switcher stays open until the destination is known, so that no key reaches the room behind it. */
     const go = async ({ path, run }: Target, after = "") => {
         const attempt = {};
         going.current = attempt;
@@ -177,7 +174,7 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
     );
 }
 
-/** Opens a place. `words` that were typed on the way go into its field, unsent: their writer has not seen it yet. */
+/** Opens a destination. `words` typed meanwhile go into its composer unsent, since the writer has not seen the room. */
 function goTo(address: string, words: string): void {
     navigate(address);
     if (!words) return;

@@ -4,7 +4,7 @@ import { useRef, useState } from "react";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { goUp } from "@/lib/trail.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
@@ -12,14 +12,14 @@ import { IconButton } from "@/ui/button.tsx";
 import { Part } from "@/ui/part.tsx";
 import css from "./room-header.module.css";
 
-/** Conversations are opened from the list of a community, too. */
+/** Conversations can also be opened from a community's list. */
 const LISTS = /^\/(communities\/[^/]+|direct)$/;
 
 const RoomActions = soon(() => import("./menus.ts").then((menus) => ({ default: menus.RoomActions })));
 const OtherPerson = soon(() => import("./menus.ts").then((menus) => ({ default: menus.OtherPerson })));
 const WholeTopic = soon(() => import("./menus.ts").then((menus) => ({ default: menus.WholeTopic })));
 
-/** What room this is, and what stands beside it. */
+/** The room's name and topic, and the buttons for its panes. */
 export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | undefined }) {
     const room = useRoomFacts(id);
     const list = room?.community ? routes.community(room.community) : routes.direct;
@@ -49,7 +49,7 @@ export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | u
     );
 }
 
-/** The topic, cut to the space there is; all of it after a click. Beside a person, how they are. */
+/** The topic, truncated until it is clicked. A direct conversation shows the other person's status instead. */
 function About({ room }: { room: RoomEntry }) {
     const [other] = room.people;
     if (room.kind !== "dm") return room.topic ? <Topic room={room} /> : null;

@@ -5,7 +5,7 @@ import { useUser } from "@/lib/client.ts";
 import { useThreadMentions } from "@/lib/listed-rooms.ts";
 import type { Level } from "@/lib/notification-levels.ts";
 import { routes } from "@/lib/routes.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { Name } from "@/parts/person/person-name.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { CutName } from "./cut-name.tsx";
@@ -15,11 +15,11 @@ interface RoomLinkProps {
     room: RoomEntry;
     isOpen: boolean;
     level: Level;
-    /** Another conversation of the list is called the same. */
+    /** Another conversation in the list has the same name. */
     hasNamesake: boolean;
 }
 
-/** A room in its list: bold when there is news, with a number when it is about the reader. */
+/** A room in the list: bold when unread, with a count of mentions. */
 export const RoomLink = memo(function RoomLink({ room, isOpen, level, hasNamesake }: RoomLinkProps) {
     const isMuted = level === "none";
     const isNews = isUnread(room) && !isOpen;

@@ -6,7 +6,7 @@ import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
 import { usePreferences } from "@/lib/preferences.ts";
 import { soon } from "@/lib/soon.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { useRights } from "@/parts/room/rights.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
@@ -21,12 +21,12 @@ import { RoomSection } from "./room-section.tsx";
 const CommunityMenu = soon(() => import("./menus.ts").then((menus) => ({ default: menus.CommunityMenu })));
 const ListResizer = soon(() => import("./menus.ts").then((menus) => ({ default: menus.ListResizer })));
 
-/** Conversations shown below the rooms of a community; all of them have a list of their own. */
+/** How many conversations are shown below a community's rooms. The full list has its own page. */
 const DIRECT_SHOWN = 6;
 
 const COMMAND = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘K" : "Ctrl K";
 
-/** The rooms of the chosen community, or direct messages. `children` stands at its end. */
+/** The rooms of the chosen community, or direct messages. `children` is rendered below them. */
 export function RoomList({ children }: { children: ReactNode }) {
     const chosen = useChosen();
     const isLoading = useMe() === null;
@@ -77,7 +77,7 @@ function Sections({ chosen }: { chosen: Chosen }) {
     const levels = useLevels();
     const may = useRights(chosen === DIRECT ? null : chosen);
     const [path] = useLocation();
-    /** A thread stands beside its room: both are open. */
+    /** A thread opens beside its room, so both count as open. */
     const [, , open = "", pane, thread = ""] = path.split("/");
     const direct = useDirect().filter((room) => room.id === open || isListed(room));
     const { groups, archived, threads } = useMemo(() => groupRooms(rooms.values(), chosen), [rooms, chosen]);

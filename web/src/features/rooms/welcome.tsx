@@ -1,14 +1,11 @@
 import { Plus, Ticket } from "lucide-react";
 import { useMe } from "@/lib/client.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Button } from "@/ui/button.tsx";
 import css from "./first-steps.module.css";
 import { OpenCommunities } from "./open-communities.tsx";
 import { useOpenCommunities } from "./use-open-communities.ts";
-
-learnWords(beside);
 
 const OPEN_SHOWN = 3;
 

@@ -1,10 +1,9 @@
-/** Finding messages: the field, what was found, and each result in its room beside them. */
+/** The search pane: the field and the results, each of which opens in its room. */
 
 import type { RoomId, SearchedThread, SearchHit } from "@hubbub/sdk";
 import { useId, useMemo, useRef } from "react";
 import { useLocation, useSearch } from "wouter";
-import { search as words } from "@/lib/text/en/search.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { fieldAsked } from "@/parts/search/open-search.ts";
 import { readSearch, type Sort, searchPath, shownIn, withoutSearch } from "@/parts/search/search-address.ts";
 import { isAsked, placeIn, type Query, readQuery, withFilters, writeQuery } from "@/parts/search/search-text.ts";
@@ -20,8 +19,6 @@ import { SearchField } from "./search-field.tsx";
 import { countOf, Summary } from "./summary.tsx";
 import { isOffline, useSearchFor } from "./use-search.ts";
 
-learnWords(words);
-
 export default function SearchPane({ room }: { room: RoomId }) {
     const [path, navigate] = useLocation();
     const asked = readSearch(useSearch());
@@ -36,7 +33,7 @@ export default function SearchPane({ room }: { room: RoomId }) {
     const begin = useRef<(words: string) => void>(() => {});
     const id = useId();
 
-    /** What was found before stays until there is an answer. */
+    /** The previous results stay visible until new ones arrive. */
     const last = useRef<{ search: Search; results: Results } | null>(null);
     if (results) last.current = { search, results };
     else if (refusal || !isSearch) last.current = null;
@@ -49,7 +46,7 @@ export default function SearchPane({ room }: { room: RoomId }) {
             return;
         }
         if (order === sort && isAsked(next)) rememberSearch(words, next.words === query.words ? written : undefined);
-        // "Back" leads to what was searched for before, and not through every order of it.
+        // "Back" returns to the previous search, not to each sort order of this one.
         const isStep = isSearch && words !== written;
         navigate(searchPath(room, words, order, shownIn(path)), { replace: !isStep });
     };

@@ -1,11 +1,12 @@
 import { type Preferences, setPreferences, usePreferences } from "@/lib/preferences.ts";
-import { chooseLanguage, languages, text } from "@/lib/text/text.ts";
+import { chooseLanguage, languages } from "@/lib/text/language.ts";
+import { text } from "@/lib/text/text.ts";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { Segments } from "@/ui/segments.tsx";
 import css from "./appearance.module.css";
 
 const THEMES = ["system", "light", "dark"] as const;
-/** Percent. What is offered of sizes lies between what stays readable and what still fits a phone. */
+/** Text sizes in percent, from the smallest readable one to the largest that fits a phone. */
 const SIZES = [87, 100, 112, 125, 137, 150];
 
 export function Appearance() {
@@ -103,7 +104,7 @@ function nameOf(tag: string): string {
         const name = new Intl.DisplayNames([tag], { type: "language" }).of(tag) ?? tag;
         return name.charAt(0).toLocaleUpperCase(tag) + name.slice(1);
     } catch {
-        // WebKit calls a system without a language "C", which no other part of it understands.
+        // WebKit reports the language "C" on a system without one, and its own `Intl` rejects that.
         return tag;
     }
 }

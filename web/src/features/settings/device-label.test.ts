@@ -1,9 +1,5 @@
 import { expect, test } from "vitest";
-import { settings } from "@/lib/text/en/settings.ts";
-import { learnWords } from "@/lib/text/text.ts";
 import { deviceLabel } from "./device-label.ts";
-
-learnWords(settings);
 
 test("browsers are known by what they say of themselves, also by the start of it", () => {
     const names = [

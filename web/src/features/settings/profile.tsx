@@ -2,8 +2,8 @@ import { type Me, type User, updateMe } from "@hubbub/sdk";
 import { client, useMe } from "@/lib/client.ts";
 import { timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
-import { useDraft } from "@/lib/use-draft.ts";
 import { useForm } from "@/lib/use-form.ts";
+import { useFormDraft } from "@/lib/use-form-draft.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
@@ -27,7 +27,7 @@ export function Profile() {
 
 function ProfileForm({ me }: { me: User | Me }) {
     const email = ("email" in me && me.email) || "";
-    const draft = useDraft("profile", { display: me.display, email });
+    const draft = useFormDraft("profile", { display: me.display, email });
     const form = useForm({
         run: async ({ display = "", email = "" }) => {
             const now = await updateMe(client.api, { display: display.trim(), email: email.trim() });

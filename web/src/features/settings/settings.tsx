@@ -14,9 +14,8 @@ import { Link } from "wouter";
 import { useMe } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { signOut } from "@/lib/sign-out.ts";
-import { settings } from "@/lib/text/en/settings.ts";
-import { type Key, learnWords, text } from "@/lib/text/text.ts";
-import { forgetDrafts } from "@/lib/use-draft.ts";
+import { text } from "@/lib/text/text.ts";
+import { forgetDrafts } from "@/lib/use-form-draft.ts";
 import { type SideItem, SidePage } from "@/parts/side-page/side-page.tsx";
 import { Appearance } from "./appearance.tsx";
 import { Devices } from "./devices.tsx";
@@ -27,9 +26,7 @@ import css from "./settings.module.css";
 import { Shortcuts } from "./shortcuts.tsx";
 import { Tokens } from "./tokens.tsx";
 
-learnWords(settings);
-
-const SECTIONS: Record<string, ComponentType> = {
+const SECTIONS = {
     profile: Profile,
     password: Password,
     devices: Devices,
@@ -37,16 +34,17 @@ const SECTIONS: Record<string, ComponentType> = {
     appearance: Appearance,
     notifications: Notifications,
     shortcuts: Shortcuts,
-};
+} satisfies Record<string, ComponentType>;
+type SectionName = keyof typeof SECTIONS;
 
-/** What a person decides for themselves: about the account on the server, and about this browser. */
+/** Personal settings, for the account and for this browser. */
 export default function Settings({ section: asked }: { section: string }) {
     const me = useMe();
-    const section = asked in SECTIONS ? asked : "profile";
-    const Section = SECTIONS[section] ?? Profile;
-    const item = (name: string, icon: SideItem["icon"]): SideItem => ({
+    const section = Object.hasOwn(SECTIONS, asked) ? (asked as SectionName) : "profile";
+    const Section = SECTIONS[section];
+    const item = (name: SectionName, icon: SideItem["icon"]): SideItem => ({
         section: name,
-        label: text(`settings.${name}` as Key),
+        label: text(`settings.${name}`),
         icon,
     });
     return (
@@ -54,7 +52,7 @@ export default function Settings({ section: asked }: { section: string }) {
             title={text("settings.title")}
             root={routes.settings()}
             section={section}
-            lead={text(`${section}.lead` as Key)}
+            lead={text(`${section}.lead`)}
             groups={[
                 {
                     title: text("settings.account"),

@@ -1,10 +1,7 @@
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { SHORTCUTS } from "@/parts/shortcuts/shortcuts.ts";
 import { Panel, Row } from "@/ui/panel.tsx";
 import css from "./settings.module.css";
-
-learnWords(beside);
 
 export function Shortcuts() {
     return SHORTCUTS.map(({ title, keys }) => (

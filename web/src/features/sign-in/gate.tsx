@@ -1,9 +1,5 @@
 import { lazy, type ReactNode, Suspense, useEffect, useRef } from "react";
-import { signIn } from "@/lib/text/en/sign-in.ts";
-import { learnWords } from "@/lib/text/text.ts";
 import css from "./gate.module.css";
-
-learnWords(signIn);
 
 const Harbour = lazy(() => import("./harbour.tsx"));
 
@@ -16,10 +12,10 @@ interface GateProps {
     children?: ReactNode;
 }
 
-/** The frame of all that leads in: what there is to do on one side, the harbour on the other. */
+/** The layout of the sign-in pages: the form on one side, the harbour picture on the other. */
 export function Gate({ title, lead, eyebrow, picture, children }: GateProps) {
     const side = useRef<HTMLElement>(null);
-    // Whoever has a keyboard types at once; on a phone that would cover half of the page.
+    // Focus the field only with a physical keyboard: an on-screen one would cover half the page.
     useEffect(() => {
         if (document.activeElement !== document.body) return;
         const hasKeyboard = matchMedia("(pointer: fine)").matches;

@@ -4,8 +4,7 @@ import { navigate } from "wouter/use-browser-location";
 import { client, useCommunities } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { useSession } from "@/lib/session.ts";
-import { entering } from "@/lib/text/en/entering.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { why } from "@/lib/why.ts";
@@ -17,9 +16,7 @@ import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { withNext } from "./next-address.ts";
 
-learnWords(entering);
-
-/** `/invite/CODE`: shows where it leads, to everybody; who is signed in joins with one click. */
+/** `/invite/CODE`: shows the community to anyone, and lets a signed-in person join with one click. */
 export default function Invite({ params: { code } }: { params: { code: string } }) {
     const { value, refusal, reload } = useLoaded(code, () => client.api.previewInvite(code));
     if (refusal?.code === "not_found") {

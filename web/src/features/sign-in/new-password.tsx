@@ -3,8 +3,7 @@ import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { signedIn } from "@/lib/session.ts";
-import { entering } from "@/lib/text/en/entering.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { charsLeft } from "@/parts/account/account-rules.ts";
 import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
@@ -13,9 +12,7 @@ import { FormNote } from "@/ui/form-note.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 
-learnWords(entering);
-
-/** `/reset#NAME:PASSWORD`, a link that an operator hands over. Its password is good once, for choosing the next. */
+/** `/reset#NAME:PASSWORD`, a link from an operator. Its one-time password is only good for choosing a new one. */
 export default function NewPassword() {
     const [, name = "", password = ""] = /^#([^:]+):(.+)$/.exec(location.hash) ?? [];
     const form = useForm({

@@ -5,8 +5,7 @@ import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { signedIn } from "@/lib/session.ts";
-import { entering } from "@/lib/text/en/entering.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { AccountNameField } from "@/parts/account/account-name-field.tsx";
 import { accountMistakes, accountName, inviteCode, nameIsTaken } from "@/parts/account/account-rules.ts";
@@ -19,8 +18,6 @@ import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { nextAddress, withNext } from "./next-address.ts";
 import { useDestination } from "./use-destination.ts";
-
-learnWords(entering);
 
 export default function Register() {
     const given = new URLSearchParams(location.search).get("invite") ?? "";
@@ -95,7 +92,7 @@ export default function Register() {
     );
 }
 
-/** What an invite leads to, to greet people with. Whether it is good is told when it is used. */
+/** The community of an invite, for the greeting. The invite is validated when it is used. */
 function usePreview(code: string): InvitePreview | null {
     const [preview, setPreview] = useState<InvitePreview | null>(null);
     useEffect(() => {

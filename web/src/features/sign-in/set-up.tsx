@@ -5,8 +5,7 @@ import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { signedIn } from "@/lib/session.ts";
-import { entering } from "@/lib/text/en/entering.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { AccountNameField } from "@/parts/account/account-name-field.tsx";
 import { accountMistakes, accountName } from "@/parts/account/account-rules.ts";
@@ -17,8 +16,6 @@ import { FormNote } from "@/ui/form-note.tsx";
 import { DisplayNameField } from "./display-name-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
-
-learnWords(entering);
 
 /** `/setup#TOKEN`, the link that a new server prints: the owner's account, then a first community. */
 export default function SetUp() {

@@ -1,7 +1,7 @@
 import { Fragment, type ReactNode } from "react";
 import { type Key, text } from "./text.ts";
 
-/** A text with elements for some of its values, in the order that the language gives them. */
+/** A text in which some placeholders are filled with elements, in the language's word order. */
 export function rich(key: Key, elements: Record<string, ReactNode>, values: Record<string, number> = {}): ReactNode[] {
     const names = Object.keys(elements);
     const marks = Object.fromEntries(names.map((name, at) => [name, `\u0000${at}\u0000`]));

@@ -1,10 +1,7 @@
-import { signIn } from "@/lib/text/en/sign-in.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Field } from "@/ui/field.tsx";
 
-learnWords(signIn);
-
-/** The name that somebody signs in with, for a new account. */
+/** The username field for a new account. */
 export function AccountNameField({ error }: { error: string | undefined }) {
     return (
         <Field

@@ -1,4 +1,4 @@
-/** All emoji: to search, to walk through with the arrows, or to pick with a click. */
+/** The emoji picker, with search and arrow-key navigation. */
 
 import {
     Apple,
@@ -17,8 +17,7 @@ import {
 import { type KeyboardEvent, useId, useLayoutEffect, useMemo, useRef, useState } from "react";
 import { VList, type VListHandle } from "virtua";
 import { useValue } from "@/lib/client.ts";
-import { composing } from "@/lib/text/en/composing.ts";
-import { type Key, learnWords, text } from "@/lib/text/text.ts";
+import { type Key, text } from "@/lib/text/text.ts";
 import { readingKey } from "@/ui/reading-key.ts";
 import { drawableEmoji } from "./drawable.ts";
 import css from "./emoji-picker.module.css";
@@ -28,8 +27,6 @@ import { moved, type Row, rowAt, rowsOf } from "./rows.ts";
 import { findEmoji } from "./search.ts";
 import { ToneChooser } from "./tone-chooser.tsx";
 import { chosenTone, withTone } from "./tones.ts";
-
-learnWords(composing);
 
 const GROUPS: readonly (readonly [Key, LucideIcon])[] = [
     ["emoji.recent", Clock],
@@ -44,7 +41,7 @@ const GROUPS: readonly (readonly [Key, LucideIcon])[] = [
     ["emoji.flags", Flag],
 ];
 const ROW_HEIGHT = 36;
-/** Two rows of what one uses most. */
+/** Two rows of the most used emoji. */
 const RECENT_ROWS = 2;
 
 interface EmojiPickerProps {
@@ -67,7 +64,7 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
     const chosen = shown[place] ?? (query ? shown[0] : undefined);
 
     useLayoutEffect(() => {
-        // The keyboard of a phone would cover what there is to choose from.
+        // A phone's keyboard would cover the emoji.
         if (!isTouch) field.current?.focus();
     }, [isTouch]);
 
@@ -80,7 +77,7 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
         if (event.nativeEvent.isComposing) return;
         if (event.key.startsWith("Arrow")) {
             const next = moved(rows, place, readingKey(event.key));
-            // Sideways the caret moves, until somebody has gone down to the emoji.
+            // Left and right move the caret until the selection has moved down into the grid.
             if (place < 0 && (event.key === "ArrowLeft" || event.key === "ArrowRight")) return;
             setPlace(next);
             if (next >= 0) list.current?.scrollToIndex(rowAt(rows, next), { align: "nearest" });
@@ -188,7 +185,7 @@ function sectionsOf(query: string, recent: number) {
     }
     const used = recentEmoji(recent).map((used): Emoji => {
         const known = drawable.find(({ emoji }) => emoji === used);
-        // One with a tone stays as it was picked.
+        // An emoji that already has a tone keeps it.
         return known ?? { emoji: used, label: used, names: ["…"], hasTones: false, since: 0, group: 0 };
     });
     return GROUPS.map(([title], at) => ({

@@ -1,13 +1,13 @@
 import { type KeyboardEvent, useRef, useState } from "react";
 import { useValue } from "@/lib/client.ts";
-import { type Key, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import css from "./emoji-picker.module.css";
 import type { Emoji } from "./list.ts";
 import { chooseTone, chosenTone, TONES, withTone } from "./tones.ts";
 
 const HAND = { emoji: "✋", hasTones: true } as Emoji;
 
-/** A hand in the chosen tone; it unfolds to all six. */
+/** A hand in the chosen skin tone, which expands to all six. */
 export function ToneChooser() {
     const tone = useValue(chosenTone);
     const [isOpen, open] = useState(false);
@@ -22,7 +22,7 @@ export function ToneChooser() {
                 ref={opener}
                 type="button"
                 className={css.tone}
-                aria-label={`${text("emoji.tone")}: ${text(`emoji.tone.${tone}` as Key)}`}
+                aria-label={`${text("emoji.tone")}: ${text(`emoji.tone.${tone}`)}`}
                 data-tip={text("emoji.tone")}
                 onClick={() => open(true)}
             >
@@ -45,7 +45,7 @@ export function ToneChooser() {
                     ref={one === tone ? (element) => element?.focus() : undefined}
                     type="button"
                     className={css.tone}
-                    aria-label={text(`emoji.tone.${one}` as Key)}
+                    aria-label={text(`emoji.tone.${one}`)}
                     aria-pressed={one === tone}
                     onClick={() => {
                         chooseTone(one);

@@ -1,23 +1,20 @@
-/** What a block of code gets after its first paint: colours, the name of its language, and a button to copy it. */
+/** Additions to a code block after its first paint: highlighting, the language's name and a copy button. */
 
 import { Check, Copy } from "lucide-react";
 import { createElement, Fragment, type ReactNode, useEffect, useState } from "react";
 import { copy } from "@/lib/copy.ts";
-import { composing } from "@/lib/text/en/composing.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./code-block.module.css";
 import type { Token } from "./highlight.ts";
 
-learnWords(composing);
-
-/** Code that was coloured before, so that a message that comes back into view is not drawn twice. */
+/** Caches highlighted code, so that a message that scrolls back into view is not drawn twice. */
 const coloured = new Map<string, readonly Token[]>();
 const COLOURED_MAX = 100;
 const COPIED_MS = 2_000;
 
-/** Plain at once, coloured when the rules of its language have been loaded. */
+/** Shows plain code at once, and highlights it when the language's grammar has loaded. */
 export function ColouredCode({ code, language }: { code: string; language: string }) {
     const tokens = useTokens(code, language);
     return createElement(Fragment, null, ...(tokens ? draw(tokens) : [code]));

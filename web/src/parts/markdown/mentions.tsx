@@ -2,11 +2,11 @@ import { Link } from "wouter";
 import { useMe, useUser } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
 import css from "./markdown.module.css";
 
-/** Somebody by name; a click shows who it is. */
+/** A mentioned person; a click opens their card. */
 export function PersonMention({ id, isQuiet }: { id: string; isQuiet: boolean }) {
     const name = `@${useUser(id)?.display ?? "…"}`;
     const className = useMe()?.id === id ? css.mine : css.mention;
@@ -18,7 +18,7 @@ export function PersonMention({ id, isQuiet }: { id: string; isQuiet: boolean })
     );
 }
 
-/** Roles have no names yet that a client could ask for. */
+/** The server does not provide role names yet. */
 export function RoleMention() {
     return <span className={css.mention}>{text("markdown.role")}</span>;
 }

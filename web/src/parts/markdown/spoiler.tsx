@@ -1,8 +1,8 @@
 import { type ReactNode, useState } from "react";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import css from "./markdown.module.css";
 
-/** Words that are covered until somebody wants to read them. */
+/** Text that is hidden until the reader reveals it. */
 export function Spoiler({ isQuiet, children }: { isQuiet: boolean; children: ReactNode }) {
     const [isShown, show] = useState(false);
     if (isShown) return <span className={css.shown}>{children}</span>;

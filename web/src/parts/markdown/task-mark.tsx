@@ -1,5 +1,5 @@
 import { Square, SquareCheckBig } from "lucide-react";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import css from "./markdown.module.css";
 
 export function TaskMark({ checked }: { checked: boolean }) {

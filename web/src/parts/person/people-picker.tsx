@@ -2,33 +2,30 @@ import type { CommunityId, User, UserId } from "@hubbub/sdk";
 import { X } from "lucide-react";
 import { type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { useMe } from "@/lib/client.ts";
-import { beside } from "@/lib/text/en/beside.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Field } from "@/ui/field.tsx";
 import { Loading } from "@/ui/states.tsx";
 import { findPeople, isFoundBy, nameIn, type Person } from "./find-people.ts";
 import css from "./people-picker.module.css";
 
-learnWords(beside);
-
 const AFTER_MS = 150;
 const SHOWN_MAX = 50;
 
 interface PeoplePickerProps {
     label: string;
-    /** Whose members can be chosen. */
+    /** The communities whose members can be chosen. */
     communities: readonly CommunityId[];
     chosen: readonly User[];
     onChange: (chosen: readonly User[]) => void;
     max: number;
-    /** People who are there already. */
+    /** People who are already members. */
     without?: ReadonlySet<UserId>;
-    /** Told whether a name that was entered is still being looked up, so that `chosen` is not final. */
+    /** Reports whether an entered name is still being looked up, in which case `chosen` is not final. */
     onPending?: (isPending: boolean) => void;
 }
 
-/** Chooses people by name: those found below the field, those chosen above it. */
+/** Chooses people by name. Matches appear below the field, chosen people above it. */
 export function PeoplePicker({ label, communities, chosen, onChange, max, without, onPending }: PeoplePickerProps) {
     const me = useMe()?.id;
     const [query, setQuery] = useState("");
@@ -46,7 +43,7 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
     latest.current = { chosen, onChange };
     const [entered] = useState(() => ({ last: Promise.resolve(), count: 0, gone: new AbortController() }));
     useEffect(() => () => entered.gone.abort(), []);
-    /** Enter takes the best match of exactly these letters, however late it comes. Names are taken in their order. */
+    /** Enter picks the best match for the text at that moment, however late it arrives. Names are resolved in order. */
     const onKeyDown = (event: KeyboardEvent<HTMLInputElement>) => {
         if (event.key !== "Enter" || event.nativeEvent.isComposing) return;
         event.preventDefault();
@@ -125,7 +122,7 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
     );
 }
 
-/** Members whose name begins so; `null` while none of an earlier answer fit and the answer is awaited. */
+/** Members whose name starts with the query; `null` while waiting if no earlier result matches. */
 function useFound(communities: readonly CommunityId[], word: string): readonly Person[] | null {
     const [found, setFound] = useState<{ word: string; people: readonly Person[] } | null>(null);
     useEffect(() => {

@@ -1,6 +1,6 @@
 import { isConversation, type RoomEntry, type RoomId } from "@hubbub/sdk";
 import { useRoomFacts } from "@/lib/room-facts.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 
 /** How a sentence names a room: "#general", or the people of a conversation. */
 export function nameOfRoom(room: RoomEntry | undefined): string {

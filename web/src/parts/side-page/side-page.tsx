@@ -2,11 +2,8 @@ import { ArrowLeft, ChevronLeft } from "lucide-react";
 import { type ReactNode, useEffect, useRef } from "react";
 import { Link, useLocation } from "wouter";
 import { routes } from "@/lib/routes.ts";
-import { forms } from "@/lib/text/en/forms.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import css from "./side-page.module.css";
-
-learnWords(forms);
 
 export interface SideItem {
     section: string;
@@ -23,14 +20,14 @@ interface SidePageProps {
     title: string;
     /** A picture before the title. */
     picture?: ReactNode;
-    /** The address of the page, which its sections add their name to. On a phone it shows the list alone. */
+    /** The page's base address, to which each section appends its name. On a phone it shows only the list. */
     root: string;
     groups: readonly SideGroup[];
     section: string;
     /** A line below the section's heading. */
     lead?: ReactNode;
     isWide?: boolean;
-    /** What stands below the list. */
+    /** Content below the list. */
     footer?: ReactNode;
     children: ReactNode;
 }

@@ -1,21 +1,21 @@
-/** What was changed in a form and is not saved yet. It outlives the view, so that nothing is lost by looking elsewhere. */
+/** A form's unsaved changes. They outlive the view, so navigating away loses nothing. */
 
 import { useEffect, useState } from "react";
 
 const drafts = new Map<string, object>();
 
-/** Forgets all drafts: they are one person's. */
+/** Called on sign-out, since drafts belong to one person. */
 export const forgetDrafts = (): void => drafts.clear();
 
-export interface Draft<T> {
-    /** What is saved, with the changes on top. */
+export interface FormDraft<T> {
+    /** The saved values with the changes applied. */
     value: T;
     isChanged: boolean;
     change: (changes: Partial<T>) => void;
     discard: () => void;
 }
 
-export function useDraft<T extends Record<string, string | boolean>>(name: string, saved: T): Draft<T> {
+export function useFormDraft<T extends Record<string, string | boolean>>(name: string, saved: T): FormDraft<T> {
     const [changes, setChanges] = useState<Partial<T>>(() => (drafts.get(name) ?? {}) as Partial<T>);
     const isChanged = Object.entries(changes).some(([field, value]) => value !== saved[field]);
     const keep = (next: Partial<T>) => {
