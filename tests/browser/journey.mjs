@@ -1,363 +1,283 @@
 /**
- * From an empty node to two people who talk: the first minutes of every installation, in a real browser.
+ * The plain page in a real browser, from an empty node to two people talking.
  *
- * Things are found by role and name, as a person with a screen reader finds them. Every wait is for a state.
- * A console error, a page error or a content policy violation fails the journey.
+ * Elements are found by role and label. A page error, a console error or a content policy violation fails the journey.
  */
 import assert from "node:assert/strict";
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
+import { Node } from "./node.mjs";
 
-const [base, token] = process.argv.slice(2);
-const shots = process.env.SHOTS;
-const WAIT_MS = 10_000;
+const WAIT_MS = 20_000;
 const PASSWORD = "correct horse battery";
 
+const folder = mkdtempSync(join(tmpdir(), "hubbub-plain-"));
+const node = new Node(folder);
+const errors = [];
 const browser = await chromium.launch({
     executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
     args: ["--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
         "--disable-background-networking", "--disable-component-update", "--disable-sync",
-        // A name that is not this machine's own: over plain http a browser gives its pages less than on localhost.
+        // Over plain HTTP, browsers withhold locks, the clipboard and more from any host but localhost.
         "--host-resolver-rules=MAP hubbub.test 127.0.0.1"],
 });
-const complaints = [];
 
-async function person(name, options = {}) {
+async function openPage(name, options) {
     const context = await browser.newContext({ viewport: { width: 1180, height: 760 }, ...options });
     context.setDefaultTimeout(WAIT_MS);
     const page = await context.newPage();
-    page.on("pageerror", (error) => complaints.push(`${name}: ${error.stack}`));
+    page.on("pageerror", (error) => errors.push(`${name}: ${error.stack}`));
     page.on("console", (line) => {
-        // A cut connection and a refused request are part of the story; the browser logs both as errors.
-        if (line.type() === "error" && !/net::ERR_|Failed to load resource|WebSocket connection/.test(line.text())) complaints.push(`${name}: ${line.text()}`);
+        // The journey causes failed requests on purpose, and the browser logs them as errors.
+        if (line.type() === "error" && !/Failed to load resource/.test(line.text())) errors.push(`${name}: ${line.text()}`);
     });
-    return { context, page };
+    return page;
 }
 
-/** Puts a switch into the page's WebSockets: `cut` drops them and refuses new ones until `mend`. */
-async function withSwitch(page) {
-    const sockets = new Set();
-    let off = false;
-    await page.routeWebSocket(/\/v1\/ws$/, (socket) => {
-        if (off) return void socket.close({ code: 4012 });
-        const server = socket.connectToServer();
-        sockets.add(() => (server.close(), socket.close({ code: 4012 })));
-    });
-    return {
-        async cut() {
-            off = true;
-            for (const drop of sockets) await drop();
-            sockets.clear();
-        },
-        /** The browser tells its pages that the network is back; they need not sit out their wait. */
-        async mend() {
-            off = false;
-            await page.evaluate(() => window.dispatchEvent(new Event("online")));
-        },
-    };
-}
-const step = async (name, run) => {
+async function step(name, run) {
     const start = performance.now();
     await run();
     console.log(`ok - ${name} (${Math.round(performance.now() - start)} ms)`);
-};
-async function login(name) {
-    const body = JSON.stringify({ name, password: PASSWORD });
-    const answer = await fetch(`${base}/v1/auth/login`, { method: "POST", body, headers: { "content-type": "application/json" } });
-    return answer.json();
 }
-const shot = (page, name) => page.screenshot({ path: join(shots, `${name}.png`) });
+
+const screenshot = (page, name) => page.screenshot({ path: join(folder, `${name}.png`) });
+const button = (scope, name) => scope.getByRole("button", { name, exact: true });
+const heading = (page, name) => page.getByRole("heading", { name, exact: true });
+const alert = (page, text) => page.getByRole("alert").filter({ hasText: text });
 const log = (page) => page.getByRole("log", { name: "Messages" });
 const composer = (page) => page.getByRole("textbox", { name: "Message" });
-const sees = (page, text) => log(page).getByText(text, { exact: true }).waitFor();
+const message = (page, text) => log(page).getByRole("article").filter({ has: page.getByText(text, { exact: true }) });
+const texts = (page) => log(page).locator(".text").allTextContents();
+const insecure = (url) => url.replace("127.0.0.1", "hubbub.test");
+
+async function submitAccount(page, name, password, submit) {
+    await page.getByLabel("Name").fill(name);
+    await page.getByLabel("Password").fill(password);
+    await button(page, submit).click();
+}
+
 async function write(page, text) {
     await composer(page).fill(text);
     await composer(page).press("Enter");
 }
-const article = (page, text) => log(page).getByRole("article").filter({ hasText: text });
-async function act(page, text, name) {
-    await article(page, text).hover();
-    await page.getByRole("toolbar", { name: "Message actions" }).getByRole("button", { name }).click();
+
+async function isInView(page, text) {
+    const [frame, box] = await Promise.all([log(page).boundingBox(), message(page, text).boundingBox()]);
+    return box.y >= frame.y && box.y + box.height <= frame.y + frame.height;
 }
 
-try {
-    const { page: ana, context: anas } = await person("ana", { colorScheme: "light" });
-    const { page: bob, context: bobs } = await person("bob", { colorScheme: "dark" });
-    const network = await withSwitch(bob);
-    let link;
+async function journey() {
+    const setUpLink = await node.start(/http\S+\/setup#\S+(?=\s)/);
+    const ana = await openPage("ana", { colorScheme: "light" });
+    const bob = await openPage("bob", { colorScheme: "dark" });
+    let token, general, harbour, inviteLink;
+    const asAna = (...request) => node.call(token, ...request);
+    const post = (room, text) => asAna("POST", `/rooms/${room}/messages`, { text });
 
-    await step("the set-up link makes the owner's account", async () => {
-        await ana.goto(`${base}/setup#${token}`);
-        await shot(ana, "1-setup");
-        await ana.getByLabel("Name").fill("ana");
-        await ana.getByLabel("Password").fill(PASSWORD);
-        await ana.getByRole("button", { name: "Create the owner account" }).click();
-        await ana.getByRole("heading", { name: "Welcome", exact: true }).waitFor();
-        await shot(ana, "2-welcome");
-    });
-
-    await step("a used set-up link says so", async () => {
-        await bob.goto(`${base}/setup#${token}`);
-        await bob.getByLabel("Name").fill("mallory");
-        await bob.getByLabel("Password").fill(PASSWORD);
-        await bob.getByRole("button", { name: "Create the owner account" }).click();
-        await bob.getByRole("alert").filter({ hasText: /\w/ }).waitFor();
-    });
-
-    await step("the owner makes a community and a second room", async () => {
-        await ana.getByRole("main").getByRole("button", { name: "New community" }).click();
+    await step("the set-up link leads the owner to a room", async () => {
+        const response = await ana.goto(setUpLink);
+        assert.match(response.headers()["content-security-policy"], /^default-src 'self'/);
+        await heading(ana, "Welcome to Hubbub").waitFor();
+        await screenshot(ana, "set-up");
+        await submitAccount(ana, "ana", PASSWORD, "Create the owner account");
+        await heading(ana, "Welcome").waitFor();
+        assert.equal(ana.url(), `${node.url}/`);
+        await screenshot(ana, "welcome");
+        await button(ana.getByRole("main"), "New community").click();
         await ana.getByRole("dialog").getByLabel("Name").fill("Rivermouth");
-        await ana.getByRole("dialog").getByRole("button", { name: "Create" }).click();
-        await ana.getByRole("heading", { name: "# general" }).waitFor();
-        await ana.getByRole("button", { name: "New room in Rivermouth" }).click();
-        await ana.getByRole("dialog").getByLabel("Name").fill("harbour");
-        await ana.getByRole("dialog").getByLabel("Topic").fill("Ships and their news");
-        await ana.getByRole("dialog").getByRole("button", { name: "Create" }).click();
-        await ana.getByRole("heading", { name: "# harbour" }).waitFor();
-        await ana.getByRole("link", { name: "general" }).click();
-        await ana.getByRole("heading", { name: "# general" }).waitFor();
+        await ana.keyboard.press("Enter");
+        await heading(ana, "# general").waitFor();
+        await ana.keyboard.type("First words");
+        await ana.keyboard.press("Enter");
+        await message(ana, "First words").waitFor();
+        await ana.getByText(/full client.*Node\.js/).waitFor();
+        general = new URL(ana.url()).hash.slice(1);
+        token = (await node.call(null, "POST", "/auth/login", { name: "ana", password: PASSWORD })).access_token;
+        const { community } = await asAna("GET", `/rooms/${general}`);
+        harbour = (await asAna("POST", `/communities/${community}/rooms`, { name: "<i>harbour</i>" })).id;
     });
 
-    await step("an invite link brings a second person in", async () => {
-        await ana.getByRole("button", { name: "Invite people to Rivermouth" }).click();
-        link = await ana.getByLabel("Invite link").inputValue();
-        await ana.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
-        await bob.goto(link);
-        await bob.getByLabel("Name").fill("bob");
-        await bob.getByLabel("Password").fill(PASSWORD);
-        await shot(bob, "3-register-dark");
-        await bob.getByRole("button", { name: "Create account" }).click();
-        await bob.getByRole("link", { name: "general" }).click();
-        await bob.getByRole("heading", { name: "# general" }).waitFor();
-        await log(bob).getByText("This is #general.").waitFor();
+    await step("an incomplete or used set-up link shows an explanation", async () => {
+        await bob.goto(`${node.url}/setup`);
+        await heading(bob, "Incomplete link").waitFor();
+        await bob.goto(setUpLink);
+        await submitAccount(bob, "bob", PASSWORD, "Create the owner account");
+        await alert(bob, "already used").waitFor();
     });
 
-    await step("two people talk, live and in order", async () => {
-        await write(ana, "Welcome to the **river**, see https://example.org/map");
-        await bob.getByRole("link", { name: "https://example.org/map" }).waitFor();
-        assert.equal(await log(bob).locator("strong", { hasText: "river" }).count(), 1);
-        await composer(bob).pressSequentially("Hi");
-        await ana.getByText("bob is typing").waitFor();
-        await write(bob, "Hi <b>ana</b>");
-        await sees(ana, "Hi <b>ana</b>");
-        for (let n = 1; n <= 20; n++) await write(n % 2 ? ana : bob, `line ${n}`);
-        for (const page of [ana, bob]) {
-            await sees(page, "line 20");
-            await sees(page, "line 19");
-        }
-        const order = (page) => log(page).getByRole("article").locator(".text").allTextContents();
-        assert.deepEqual(await order(ana), await order(bob), "both see one order");
+    await step("an invite link registers a second person, also over plain HTTP", async () => {
+        await button(ana, "Invite people to Rivermouth").click();
+        inviteLink = await ana.getByLabel("Invite link").inputValue();
+        await screenshot(ana, "invite");
+        await button(ana, "Copy and close").click();
+        await composer(ana).press("Control+V");
+        assert.equal(await composer(ana).inputValue(), inviteLink);
+        await bob.goto(insecure(`${node.url}/?invite=unknown`));
+        await submitAccount(bob, "bob", PASSWORD, "Create account");
+        await alert(bob, "valid invite").waitFor();
+        await screenshot(bob, "register-dark");
+        await bob.goto(insecure(inviteLink));
+        await submitAccount(bob, "bob", PASSWORD, "Create account");
+        await message(bob, "First words").getByText("ana", { exact: true }).waitFor();
     });
 
-    await step("replies, reactions, edits and deletions reach the other", async () => {
-        await act(bob, "Welcome to the", "Reply");
-        await write(bob, "What a view");
-        await article(ana, "What a view").getByRole("button", { name: "In reply to" }).waitFor();
-        await act(ana, "What a view", "React with 👍");
-        await article(bob, "What a view").getByRole("button", { name: "👍, 1" }).click();
-        await article(ana, "What a view").getByRole("button", { name: "👍, 2" }).click();
-        await article(bob, "What a view").getByRole("button", { name: "👍, 1" }).waitFor();
-        await composer(bob).press("ArrowUp");
-        await write(bob, "What a view!");
-        await article(ana, "What a view!").getByText("(edited)").waitFor();
-        await act(ana, "line 19", "Delete");
-        await ana.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
-        await log(bob).getByText("This message was deleted.").waitFor();
+    await step("messages, edits and deletions appear by themselves, and only as text", async () => {
+        const markup = '<img src="x" onerror="alert(1)"> **hi**';
+        const [edited, deleted] = [await post(general, "Low tide"), await post(general, "A mistake")];
+        await write(bob, markup);
+        await message(ana, markup).getByText("bob", { exact: true }).waitFor();
+        await message(bob, "A mistake").waitFor();
+        await asAna("PATCH", `/rooms/${general}/messages/${edited.seq}`, { text: "High tide" });
+        await asAna("DELETE", `/rooms/${general}/messages/${deleted.seq}`);
+        await message(bob, "High tide").getByText("(edited)").waitFor();
+        await message(bob, "This message was deleted.").waitFor();
+        assert.deepEqual(await texts(bob), ["First words", "High tide", "This message was deleted.", markup]);
     });
 
-    await step("rooms that others make, one by one or by an import, show in an open page", async () => {
-        const { page: cat, context: cats } = await person("cat");
-        const call = async (path, init) => {
-            const { access_token: access } = await login("ana");
-            const answer = await fetch(base + path, { method: "POST", ...init, headers: { authorization: `Bearer ${access}`, ...init.headers } });
-            assert.ok(answer.ok, `${path}: ${answer.status}`);
-            return answer.text();
+    await step("a retry after a lost answer stores the message once", async () => {
+        const loseAnswer = async (route) => {
+            await route.fetch();
+            await route.abort();
         };
-        await cat.goto(link);
-        await cat.getByLabel("Name").fill("cat");
-        await cat.getByLabel("Password").fill(PASSWORD);
-        await cat.getByRole("button", { name: "Create account" }).click();
-        await cat.getByRole("link", { name: "general" }).waitFor();
-        const rooms = Array.from({ length: 120 }, (_, at) => `dock ${at + 1}`);
-        const line = (room, at) => JSON.stringify({ id: `m${at}`, room, user: "old hand", ts: "2020-01-01T00:00:00Z", text: `from ${room}` });
-        await call("/v1/admin/import?community=Rivermouth", { body: rooms.map(line).join("\n"), headers: { "content-type": "application/x-ndjson" } });
-        await cat.getByRole("link", { name: "dock 120" }).click();
-        await sees(cat, "from dock 120");
-        await shot(cat, "3b-imported-rooms");
-        await ana.getByRole("button", { name: "New room in Rivermouth" }).click();
-        await ana.getByRole("dialog").getByLabel("Name").fill("lighthouse");
-        await ana.getByRole("dialog").getByRole("button", { name: "Create" }).click();
-        await cat.getByRole("link", { name: "lighthouse" }).waitFor();
-        await ana.getByRole("link", { name: "general" }).click();
-        await cats.close();
+        await ana.route("**/messages", loseAnswer, { times: 1 });
+        await write(ana, "Only once");
+        await alert(ana, "Not sent").waitFor();
+        assert.equal(await composer(ana).inputValue(), "Only once");
+        await button(ana, "Send").click();
+        await write(ana, "Two\nlines");
+        await message(ana, "Two lines").waitFor();
+        assert.equal(await message(ana, "Only once").count(), 1);
     });
 
-    await step("a hidden tab stays connected, though its timers run once a minute", async () => {
-        const { page: tab, context } = await person("ana, in a tab that nobody looks at");
-        // What browsers do to the timers of such a page; nothing in a browser without a window does it for us.
-        await tab.addInitScript(() => {
-            const soon = window.setTimeout.bind(window);
-            window.setTimeout = (run, ms, ...more) => soon(run, ms > 0 ? 60_000 : 0, ...more);
-        });
-        const beaten = new Promise((resolve, reject) => {
-            tab.on("websocket", (socket) => {
-                let beats = 0;
-                socket.on("framesent", ({ payload }) => JSON.parse(payload).op === "heartbeat" && ++beats === 4 && resolve());
-                socket.on("close", () => reject(new Error(`the connection was closed after ${beats} heartbeats`)));
-            });
-        });
-        await tab.goto(base);
-        await tab.getByLabel("Name").fill("ana");
-        await tab.getByLabel("Password").fill(PASSWORD);
-        await tab.getByRole("button", { name: "Sign in", exact: true }).click();
-        await beaten;
-        await context.close();
+    await step("a rejected message stays in the field, also while another room is open", async () => {
+        const tooLong = "x".repeat(8_001);
+        await write(bob, tooLong);
+        await alert(bob, /Not sent.*8/).waitFor();
+        await bob.getByRole("link", { name: "<i>harbour</i>" }).click();
+        await heading(bob, "# <i>harbour</i>").waitFor();
+        assert.equal(await composer(bob).inputValue(), "");
+        await bob.goBack();
+        await heading(bob, "# general").waitFor();
+        assert.equal(await composer(bob).inputValue(), tooLong);
     });
 
-    await step("an invite is copied over plain http too", async () => {
-        const { page, context } = await person("ana, over plain http");
-        await page.goto(base.replace("127.0.0.1", "hubbub.test"));
-        assert.equal(await page.evaluate(() => isSecureContext), false);
-        await page.getByLabel("Name").fill("ana");
-        await page.getByLabel("Password").fill(PASSWORD);
-        await page.getByRole("button", { name: "Sign in", exact: true }).click();
-        await page.getByRole("button", { name: "Invite people to Rivermouth" }).click();
-        const shown = await page.getByLabel("Invite link").inputValue();
-        await shot(page, "3c-invite-plain-http");
-        await page.getByRole("button", { name: "Copy and close" }).click();
-        await page.getByRole("dialog").waitFor({ state: "detached" });
-        await page.getByRole("link", { name: "general" }).click();
-        await composer(page).press("Control+V");
-        assert.equal(await composer(page).inputValue(), shown);
-        await context.close();
-    });
-
-    await step("a message in another room shows as unread, and is read by opening it", async () => {
-        await ana.getByRole("link", { name: "harbour" }).click();
-        await ana.getByRole("heading", { name: "# harbour" }).waitFor();
-        await write(ana, "A ship came in");
-        await bob.getByRole("link", { name: /harbour.*unread/ }).click();
-        await sees(bob, "A ship came in");
-        await bob.getByRole("link", { name: "harbour", exact: true }).waitFor();
-    });
-
-    await step("a reload stays signed in, in the same room, with everything in it", async () => {
-        await ana.getByRole("link", { name: "general" }).click();
-        await sees(ana, "line 20");
+    await step("older messages load on request, and a reload keeps the session and the room", async () => {
+        const lines = Array.from({ length: 60 }, (_, index) => `line ${index}`);
+        const oldest = await post(harbour, "Oldest");
+        for (const line of lines) await post(harbour, line);
+        await ana.getByRole("link", { name: "<i>harbour</i>" }).click();
         await ana.reload();
-        await ana.getByRole("heading", { name: "# general" }).waitFor();
-        await sees(ana, "line 20");
-        await article(ana, "What a view!").getByText("(edited)").waitFor();
+        await message(ana, "line 59").waitFor();
+        assert.deepEqual(await texts(ana), lines.slice(10));
+        assert.ok(await isInView(ana, "line 59"));
+        await button(ana, "Show older messages").click();
+        await message(ana, "Oldest").waitFor();
+        await asAna("PATCH", `/rooms/${harbour}/messages/${oldest.seq}`, { text: "Still the oldest" });
+        await post(harbour, "Newest");
+        await message(ana, "Newest").waitFor();
+        assert.deepEqual(await texts(ana), ["Still the oldest", ...lines, "Newest"]);
+        assert.ok(await isInView(ana, "line 10"), "the reader keeps their place");
     });
 
-    await step("what is written while the network is away is sent once when it is back", async () => {
-        await bob.getByRole("link", { name: "general" }).click();
-        await sees(bob, "line 20");
-        await network.cut();
-        await write(bob, "from the tunnel");
-        await log(bob).getByText("Will be sent when the connection is back.").waitFor();
-        await write(ana, "meanwhile outside");
-        await bob.getByText(/^Reconnecting/).waitFor();
-        await shot(bob, "4-offline-dark");
-        await network.mend();
-        await sees(bob, "meanwhile outside");
-        await sees(ana, "from the tunnel");
-        await log(bob).getByText("Will be sent when the connection is back.").waitFor({ state: "detached" });
-        for (const page of [ana, bob]) assert.equal(await log(page).getByText("from the tunnel", { exact: true }).count(), 1);
+    await step("the page fits a phone", async () => {
+        await write(bob, "See you at the harbour");
+        await message(bob, "See you at the harbour").waitFor();
+        await screenshot(bob, "chat-dark");
+        await bob.setViewportSize({ width: 360, height: 720 });
+        await button(bob, "Sign out").waitFor({ state: "hidden" });
+        await screenshot(bob, "phone-dark");
+        await button(bob, "Rooms").click();
+        await screenshot(bob, "phone-rooms-dark");
+        await bob.getByRole("link", { name: "<i>harbour</i>" }).click();
+        await button(bob, "Sign out").waitFor({ state: "hidden" });
+        await write(bob, "wide".repeat(40));
+        await message(bob, "wide".repeat(40)).waitFor();
+        assert.ok(await log(bob).evaluate((it) => it.scrollWidth <= innerWidth));
     });
 
-    await step("older messages come as the reader scrolls up", async () => {
-        for (let n = 0; n < 90; n++) await write(ana, `page ${n}`);
-        await sees(bob, "page 89");
-        await bob.reload();
-        await sees(bob, "page 89");
-        assert.equal(await log(bob).getByText("line 2", { exact: true }).count(), 0, "the first page is not the whole room");
-        await log(bob).hover();
-        for (let turn = 0; turn < 60 && !(await log(bob).getByText("The beginning of #general.").count()); turn++) {
-            await bob.mouse.wheel(0, -600);
-            await bob.waitForTimeout(50);
+    await step("reading and writing resume after a restart", async () => {
+        await node.stop();
+        await write(ana, "Written during the outage");
+        await alert(ana, "Not sent").waitFor();
+        await alert(ana, "Reconnecting").waitFor();
+        await alert(bob, "Reconnecting").waitFor();
+        await screenshot(ana, "outage");
+        await node.start(/listening on http/, "--access-ttl", "2");
+        await composer(ana).press("Enter");
+        for (const page of [ana, bob]) {
+            await message(page, "Written during the outage").waitFor();
+            await page.getByRole("alert").first().waitFor({ state: "hidden" });
+            assert.ok(await isInView(page, "Written during the outage"));
         }
-        await sees(bob, "line 2");
     });
 
-    await step("the page is good to look at, wide and narrow, light and dark", async () => {
-        await write(ana, "> The tide table moved\nIt is `tides.csv` now:\n```\nhigh  06:12\nlow   12:31\n```\n*Enjoy* the ~~mud~~ beach");
-        await article(ana, "tides.csv").waitFor();
-        await act(bob, "tides.csv", "React with ❤️").catch(() => {});
-        await shot(ana, "5-chat-light");
-        await shot(bob, "6-scrolled-dark");
-        await bob.reload();
-        await article(bob, "tides.csv").waitFor();
-        await shot(bob, "7-chat-dark");
-        for (const [page, name] of [[ana, "8-narrow-light"], [bob, "9-narrow-dark"]]) {
-            await page.setViewportSize({ width: 390, height: 844 });
-            await article(page, "tides.csv").waitFor();
-            await page.getByRole("button", { name: "Sign out" }).waitFor({ state: "hidden" });
-            await shot(page, name);
-            const wide = await page.evaluate(() => document.documentElement.scrollWidth);
-            assert.ok(wide <= 390, `the page is ${wide} px wide`);
+    await step("the session outlives its access token", async () => {
+        await ana.reload();
+        await message(ana, "Newest").waitFor();
+        await ana.waitForResponse("**/auth/refresh");
+        await write(ana, "With a new token");
+        await message(ana, "With a new token").waitFor();
+    });
+
+    await step("a reset ends the session, and its link works once", async () => {
+        const { path } = await asAna("POST", "/admin/users/bob/reset-password", {});
+        await heading(bob, "Sign in").waitFor();
+        for (const result of [heading(bob, "# <i>harbour</i>"), alert(bob, "already used")]) {
+            await bob.goto(insecure(node.url + path));
+            await bob.getByLabel("New password").fill("a password of bob's own");
+            await button(bob, "Save and sign in").click();
+            await result.waitFor();
         }
-        await ana.getByRole("button", { name: "Rooms", exact: true }).click();
-        await ana.getByRole("link", { name: "harbour" }).waitFor();
-        await ana.waitForFunction(() => document.getAnimations().length === 0);
-        await shot(ana, "10-drawer-light");
-        await ana.getByRole("link", { name: "harbour" }).click();
-        await sees(ana, "A ship came in");
     });
 
-    await step("the keyboard alone reaches a message and its actions", async () => {
-        await bob.setViewportSize({ width: 1180, height: 760 });
-        await log(bob).focus();
-        await bob.keyboard.press("ArrowUp");
-        assert.equal(await bob.evaluate(() => document.activeElement.tagName), "ARTICLE");
-        await bob.keyboard.press("Tab");
-        assert.ok(await bob.evaluate(() => document.activeElement.closest("[role=toolbar]") !== null));
-        await bob.keyboard.press("Shift+Tab");
-        await bob.keyboard.press("r");
-        await bob.getByText(/^Replying to/).waitFor();
-        await bob.keyboard.press("Escape");
+    await step("signing in with a one-time password asks for a new one", async () => {
+        const { one_time_password } = await asAna("POST", "/admin/users/bob/reset-password", {});
+        await bob.goto(`${node.url}/first/`);
+        await submitAccount(bob, "bob", one_time_password, "Sign in");
+        await bob.getByLabel("New password").fill(PASSWORD);
+        await button(bob, "Save and sign in").click();
+        await heading(bob, "# general").waitFor();
+        assert.equal(bob.url(), `${node.url}/first/#${general}`);
     });
 
-    await step("signing out ends the session here", async () => {
-        await bob.getByRole("button", { name: "Sign out" }).click();
-        await bob.getByRole("heading", { name: "Sign in" }).waitFor();
-        await bob.reload();
-        await bob.getByLabel("Name").fill("bob");
-        await bob.getByLabel("Password").fill("not the password");
-        await bob.getByRole("button", { name: "Sign in", exact: true }).click();
-        await bob.getByText("That name and password do not match.").waitFor();
-        await bob.getByLabel("Password").fill(PASSWORD);
-        await bob.getByRole("button", { name: "Sign in", exact: true }).click();
-        await bob.getByRole("heading", { name: /^# / }).waitFor();
+    await step("an invite link adds a signed-in person to a community", async () => {
+        const { id } = await asAna("POST", "/communities", { name: "Cove" });
+        const [room] = (await asAna("GET", `/communities/${id}/rooms`)).items;
+        const { code } = await asAna("POST", `/communities/${id}/invites`, {});
+        await post(room.id, "Welcome to the cove");
+        await bob.goto(`${node.url}/first/?invite=${code}`);
+        await message(bob, "Welcome to the cove").waitFor();
+        await bob.goto(`${node.url}/first/?invite=unknown`);
+        await alert(bob, "no longer valid").waitFor();
     });
 
-    await step("a one-time password leads to choosing the next one", async () => {
-        const post = async (path, body, access) => {
-            const headers = { "content-type": "application/json", ...(access && { authorization: `Bearer ${access}` }) };
-            const answer = await fetch(base + path, { method: "POST", headers, body: JSON.stringify(body) });
-            assert.ok(answer.ok, `${path}: ${answer.status}`);
-            return answer.json();
-        };
-        const { access_token } = await post("/v1/auth/login", { name: "ana", password: PASSWORD });
-        const { one_time_password } = await post("/v1/admin/users/bob/reset-password", {}, access_token);
-        await bob.getByRole("heading", { name: "Sign in" }).waitFor();
-        await bob.getByLabel("Name").fill("bob");
-        await bob.getByLabel("Password").fill(one_time_password);
-        await bob.getByRole("button", { name: "Sign in", exact: true }).click();
-        await bob.getByText("Choose a new password for bob.").waitFor();
-        await bob.getByLabel("New password").fill("a password of bob's own");
-        await bob.getByRole("button", { name: "Save and sign in" }).click();
-        await bob.getByRole("heading", { name: /^# / }).waitFor();
+    await step("signing out ends the session, and signing in needs the right password", async () => {
+        const refreshToken = () => ana.evaluate(() => localStorage.getItem("hubbub.refresh"));
+        const loggedOut = ana.waitForResponse((it) => it.url().endsWith("/auth/logout") && it.status() === 204);
+        await button(ana, "Sign out").click();
+        await loggedOut;
+        await submitAccount(ana, "ana", "not the password", "Sign in");
+        await alert(ana, "That name and password do not match.").waitFor();
+        assert.equal(await refreshToken(), null);
+        await submitAccount(ana, "ana", PASSWORD, "Sign in");
+        await message(ana, "With a new token").waitFor();
     });
 
-    assert.deepEqual(complaints, []);
-    await Promise.all([anas.close(), bobs.close()]);
+    assert.deepEqual(errors, []);
+}
+
+console.log(`screenshots in ${folder}`);
+try {
+    await journey();
     console.log("the journey is complete");
 } catch (error) {
-    for (const context of browser.contexts())
-        for (const [at, page] of context.pages().entries()) await shot(page, `failed-${browser.contexts().indexOf(context)}-${at}`).catch(() => {});
-    console.error(complaints.join("\n"));
+    const pages = browser.contexts().flatMap((context) => context.pages());
+    for (const [index, page] of pages.entries()) await screenshot(page, `failed-${index}`).catch(() => {});
+    console.error([...errors, node.output.slice(-4_000)].join("\n"));
     throw error;
 } finally {
     await browser.close();
+    await node.stop();
 }

@@ -1,63 +1,72 @@
-/** Tokens: renewed in time, once, and forgotten when the server says so. */
+/** Token renewal and storage, against a fake server and a fake `localStorage`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeApi } from "../js/api.js";
 
-function world(answer, stored = "r1") {
-    const kept = new Map(stored ? [["hubbub.refresh", stored]] : []);
-    const calls = [];
-    const storage = { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value), removeItem: (key) => kept.delete(key) };
-    const fetch = async (path, { body, headers }) => {
-        calls.push({ path, body: body && JSON.parse(body), auth: headers.authorization });
-        const { status = 200, json = null } = answer(calls.at(-1), calls.length, storage);
-        return { ok: status < 300, status, text: async () => (json ? JSON.stringify(json) : "") };
+const KEY = "hubbub.refresh";
+const tokens = (n, seconds = 900) => Response.json({ access_token: `a${n}`, refresh_token: `r${n}`, expires_in: seconds });
+const unauthorized = () => Response.json({ error: { code: "unauthorized", message: "no" } }, { status: 401 });
+let loads = 0;
+
+/** Loads a fresh copy of the module with the refresh token `r0` stored. The server gives `answers` in order. */
+async function setUp(...answers) {
+    const stored = new Map([[KEY, "r0"]]);
+    const requests = [];
+    const storage = {
+        getItem: (key) => stored.get(key) ?? null,
+        setItem: (key, value) => stored.set(key, value),
+        removeItem: (key) => stored.delete(key),
     };
-    return { calls, storage, api: makeApi({ fetch, storage, locks: null, now: () => 0 }) };
+    Object.defineProperty(globalThis, "localStorage", { value: storage, configurable: true });
+    globalThis.fetch = async (path, { body, headers }) => {
+        requests.push(`${path} ${headers.authorization ?? JSON.parse(body).refresh_token}`);
+        return answers.shift();
+    };
+    return { api: await import(`../js/api.js?${++loads}`), stored, storage, requests };
 }
-const tokens = (n) => ({ json: { access_token: `a${n}`, refresh_token: `r${n}`, expires_in: 900, user: { id: "U" } } });
-const refused = (status, code) => ({ status, json: { error: { code, message: code, retryable: false } } });
 
-test("two callers share one refresh", async () => {
-    const { api, calls, storage } = world(() => tokens(2));
-    assert.deepEqual(await Promise.all([api.token(), api.token()]), ["a2", "a2"]);
-    assert.equal(calls.length, 1);
-    assert.equal(storage.getItem("hubbub.refresh"), "r2");
+test("concurrent calls share one refresh", async () => {
+    const { api, stored, requests } = await setUp(tokens(1), Response.json(1), Response.json(2));
+    await Promise.all([api.call("GET", "/a"), api.call("GET", "/b")]);
+    assert.deepEqual(requests, ["/v1/auth/refresh r0", "/v1/a Bearer a1", "/v1/b Bearer a1"]);
+    assert.equal(stored.get(KEY), "r1");
 });
 
-test("a call with a token that the server no longer takes is made once more with a new one", async () => {
-    const { api, calls } = world(({ path, auth }) => (path.endsWith("refresh") ? tokens(calls.length) : auth === "Bearer a1" ? refused(401, "unauthorized") : { json: { fine: true } }));
-    assert.deepEqual(await api.call("GET", "/v1/users/@me"), { fine: true });
-    assert.deepEqual(calls.map((it) => it.auth), [undefined, "Bearer a1", undefined, "Bearer a3"]);
+test("an expired access token is renewed with the refresh token that another tab stored", async () => {
+    const { api, stored, requests } = await setUp(tokens(1, 0), Response.json(1), tokens(6), Response.json(2));
+    await api.call("GET", "/a");
+    stored.set(KEY, "r5");
+    await api.call("GET", "/b");
+    assert.deepEqual(requests.slice(2), ["/v1/auth/refresh r5", "/v1/b Bearer a6"]);
 });
 
-test("a refused refresh token signs out", async () => {
-    const { api } = world(() => refused(401, "unauthorized"));
-    await assert.rejects(api.token(), { code: "signed_out" });
-    assert.equal(api.signedIn(), false);
+test("a rejected access token is renewed and the call is repeated", async () => {
+    const { api, requests } = await setUp(tokens(1), unauthorized(), tokens(2), Response.json("done"));
+    assert.equal(await api.call("GET", "/a"), "done");
+    assert.equal(requests.at(-1), "/v1/a Bearer a2");
 });
 
-test("a token that another tab replaced meanwhile is followed by its successor", async () => {
-    const { api } = world(({ body }, _, storage) => {
-        if (body.refresh_token === "r1") return storage.setItem("hubbub.refresh", "r5"), refused(401, "unauthorized");
-        return tokens(6);
-    });
-    assert.equal(await api.token(), "a6");
+test("a rejected refresh token signs the user out", async () => {
+    const { api } = await setUp(unauthorized());
+    await assert.rejects(api.call("GET", "/a"), { code: "signed_out" });
+    assert.equal(api.isSignedIn(), false);
 });
 
-test("a server that cannot be reached does not sign out", async () => {
-    const { api } = world(() => { throw new TypeError("failed to fetch"); });
-    await assert.rejects(api.token(), { code: "offline", retryable: true });
-    assert.equal(api.signedIn(), true);
+test("a proxy's error page does not sign the user out", async () => {
+    const { api } = await setUp(new Response("<h1>Bad gateway</h1>", { status: 502 }));
+    await assert.rejects(api.call("GET", "/a"), { code: "offline" });
+    assert.equal(api.isSignedIn(), true);
 });
 
-test("a refusal keeps its code and field, and a proxy's page is no answer", async () => {
-    const { api } = world(({ path }) => (path.endsWith("login") ? { status: 400, json: { error: { code: "bad_request", message: "Too short.", field: "name" } } } : { status: 502 }), null);
-    await assert.rejects(api.login({}), { code: "bad_request", field: "name", status: 400 });
-    await assert.rejects(api.register({}), { code: "internal", status: 502 });
+test("when storage is full, the new refresh token stays in memory and the old one is removed", async () => {
+    const { api, stored, storage } = await setUp(tokens(1), Response.json(1));
+    storage.setItem = () => assert.fail("full");
+    await api.call("GET", "/a");
+    assert.deepEqual([api.load(KEY), stored.has(KEY)], ["r1", false]);
 });
 
-test("signing out forgets the tokens even when the server is away", async () => {
-    const { api } = world(({ path }) => (path.endsWith("refresh") ? tokens(1) : refused(503, "unavailable")));
-    await api.logout();
-    assert.equal(api.signedIn(), false);
+test("a list is read to its last page", async () => {
+    const pages = [{ items: [1], next: "c" }, { items: [2], next: null }].map((page) => Response.json(page));
+    const { api, requests } = await setUp(tokens(1), ...pages);
+    assert.deepEqual(await api.list("/a"), [1, 2]);
+    assert.equal(requests.at(-1), "/v1/a?limit=100&cursor=c Bearer a1");
 });
