@@ -1,58 +1,50 @@
-/** The messages of a room or a thread: a list that draws what is seen, stands at its end and keeps still while anything moves. */
+/** The messages of a room or a thread: a virtual list that follows its end and holds its position while rows change. */
 
 import type { RoomId, Seq, Timeline } from "@hubbub/sdk";
-import { lazy, type ReactNode, useEffect, useLayoutEffect, useMemo, useRef, useState } from "react";
-import { navigate } from "wouter/use-browser-location";
-import { client, useMe, useValue } from "@/lib/client.ts";
-import { useEditing } from "@/lib/editing.ts";
-import { isSameDay } from "@/lib/format.ts";
-import { jumpTo } from "@/lib/jump.ts";
+import { lazy, type ReactNode, useEffect, useRef } from "react";
+import { useMe } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { roomIsReadable, soon } from "@/lib/soon.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Part } from "@/ui/part.tsx";
 import { openedTool } from "./actions.ts";
 import { DrawnRows } from "./drawn-rows.tsx";
-import { countAfter, type Entry, firstUnread, isContinued, isMessage, isQuiet, timeOfEntry } from "./entries.ts";
+import type { Entry } from "./entries.ts";
+import type { ListState } from "./list-state.ts";
 import css from "./message-list.module.css";
-import { MessageRow } from "./message-row.tsx";
-import type { NoticesBetween } from "./notices.tsx";
 import { RoomStart } from "./room-start.tsx";
-import { RowWindow } from "./row-window.ts";
 import { Skeleton } from "./skeleton.tsx";
+import { useDrawRow } from "./use-draw-row.tsx";
 import { useEntries, usePacedTimeline } from "./use-entries.ts";
+import { useFollowing } from "./use-following.ts";
 import { useJumps } from "./use-jumps.ts";
 import { useKeys } from "./use-keys.ts";
 import { useLatch } from "./use-latch.ts";
 import { forgetMessages } from "./use-message.ts";
+import { useNotices } from "./use-notices.ts";
 import { usePages } from "./use-pages.ts";
 import { usePointer } from "./use-pointer.ts";
 import { useAuthorsPresence } from "./use-presence.ts";
-import { useLastRead, useReading } from "./use-reading.ts";
+import { useRowWindow } from "./use-row-window.ts";
+import { useToPresent } from "./use-to-present.ts";
+import { useUnread } from "./use-unread.ts";
 
+const ListOverlays = soon(() => import("./list-overlays.tsx"));
 const Tools = lazy(() => import("./tools.tsx"));
-const PresentPill = soon(() => import("./later.ts").then((later) => ({ default: later.PresentPill })));
-const UnreadPill = soon(() => import("./later.ts").then((later) => ({ default: later.UnreadPill })));
-const DayPill = soon(() => import("./later.ts").then((later) => ({ default: later.DayPill })));
-const Announcer = soon(() => import("./later.ts").then((later) => ({ default: later.Announcer })));
-const RoomNotices = soon(() => import("./later.ts").then((later) => ({ default: later.RoomNotices })));
-
-/** Rows beyond the screen are drawn when those on it have been seen. */
-const BEYOND_AFTER_MS = 100;
 
 interface MessageListProps {
     room: RoomId;
     /** The message that the address names. */
     target?: Seq | null;
-    /** A pane is open beside the list. Its address names no message, and the list keeps its place. */
+    /** While a pane is open the address names no message, but the list keeps its position. */
     hasPane?: boolean;
-    /** What stands above the first message; a room's own beginning without it. */
+    /** Shown above the first message, in place of the room's introduction. */
     start?: ReactNode;
 }
 
-export function MessageList({ room, target = null, hasPane = false, start }: MessageListProps) {
-    const { line, isBusy } = usePacedTimeline(room);
+export function MessageList(props: MessageListProps) {
+    const { line, isBusy } = usePacedTimeline(props.room);
     const entries = useEntries(line);
     if (!line.loaded && !entries.length) {
         return (
@@ -61,120 +53,38 @@ export function MessageList({ room, target = null, hasPane = false, start }: Mes
             </div>
         );
     }
-    return (
-        <Rows
-            room={room}
-            target={target}
-            hasPane={hasPane}
-            start={start}
-            line={line}
-            isBusy={isBusy}
-            entries={entries}
-        />
-    );
+    return <Rows {...props} line={line} isBusy={isBusy} entries={entries} />;
 }
 
-interface RowsProps extends Required<Omit<MessageListProps, "start">> {
-    start: ReactNode;
+interface RowsProps extends MessageListProps {
     line: Timeline;
     isBusy: boolean;
     entries: readonly Entry[];
 }
 
-function Rows({ room, target, hasPane, start, line, isBusy, entries }: RowsProps) {
+function Rows({ room, target = null, hasPane = false, start, line, isBusy, entries }: RowsProps) {
     const me = useMe()?.id ?? "";
     const scroller = useRef<HTMLDivElement>(null);
     const facts = useRoomFacts(room);
-    const name = start ? text("messages.threadTitle") : nameOfRoom(facts);
-    const editing = useEditing(room);
-
-    const lastRead = useLastRead(room, line);
-    const unread = useMemo(() => firstUnread(entries, lastRead, me), [entries, lastRead, me]);
-    /** Where more was loaded above, the first unread one may be there. */
-    const isUnreadAbove = unread === 0 && line.moreBefore;
-    /** From then on the way there is offered until the reader was there, also once it is loaded. */
-    const isUnreadFar = useRef(false);
-    if (isUnreadAbove) isUnreadFar.current = true;
-    const [isDismissed, dismiss] = useState(false);
-    const [noticesBetween, setNotices] = useState<NoticesBetween | null>(null);
-    const [opensAt] = useState(() => (target === null && !isUnreadAbove ? unread : -1));
-
-    const latch = useLatch(scroller, target === null && opensAt < 0);
+    const unread = useUnread(room, line, entries, me);
+    const opensAt = target === null ? entries[unread.index] : undefined;
+    const latch = useLatch(scroller, target === null && !opensAt);
     latch.moreAfter = line.moreAfter;
-    const isFollowing = useValue(latch.isFollowing);
-    const [rows] = useState(() => {
-        const seq = entries[opensAt]?.seq ?? null;
-        return new RowWindow(latch, seq === null ? null : { seq, align: "start" });
-    });
-    rows.isBusy = isBusy;
-    const seen = useRef(lastRead ?? line.applied);
-    if (isFollowing && !line.moreAfter) seen.current = line.applied;
-
+    const rows = useRowWindow(latch, opensAt, isBusy);
+    const list: ListState = { room, target, line, entries, me, scroller, rows, latch, unread };
     const { look, failure, retry } = usePages(room, line, scroller);
-    const { flashed, isWaiting } = useJumps({ room, target, line, entries, scroller, rows });
-    const keys = useKeys({ room, me, entries, scroller, rows, latch });
+    const { flashed, isWaiting } = useJumps(list);
+    const keys = useKeys(list);
     const { active, isUsed, use, props: pointer } = usePointer();
-    useReading(room, line, isFollowing);
+    const [noticesAt, setNotices] = useNotices(list);
+    const toPresent = useToPresent(list, hasPane);
+    const draw = useDrawRow(list, noticesAt, flashed, !!start);
+    const seen = useFollowing(list);
     useAuthorsPresence(line.messages);
-
-    useLayoutEffect(latch.stay, [latch, noticesBetween]);
-    const isOpened = useRef(false);
-    useEffect(() => {
-        const keepsPlace = target !== null || (hasPane && isOpened.current);
-        isOpened.current = true;
-        if (!keepsPlace && client.timelines.get(room).moreAfter) void client.timelines.loadNewest(room).catch(() => {});
-    }, [room, target]);
-    useEffect(() => client.timelines.setFollowing(room, isFollowing), [room, isFollowing]);
     useEffect(() => openedTool.subscribe(() => use(true)), [use]);
     useEffect(roomIsReadable, []);
-    // Edits and deletions are pushed only while a room is open.
+    // Cached messages would go stale: edits and deletions are pushed only while a room is open.
     useEffect(() => forgetMessages, []);
-    useEffect(() => {
-        const timer = setTimeout(() => rows.seen(), BEYOND_AFTER_MS);
-        return () => clearTimeout(timer);
-    }, [rows]);
-
-    const written = line.outgoing.at(-1)?.key;
-    const lastWritten = useRef(written);
-    useLayoutEffect(() => {
-        // Sending a message scrolls to it.
-        if (written && written !== lastWritten.current && !latch.isFollowing.get()) void toPresent();
-        lastWritten.current = written;
-    });
-
-    const toPresent = async () => {
-        // What stands beside the list stays.
-        if (target !== null) navigate(location.pathname.replace(/\/\d+$/, "") + location.search, { replace: true });
-        await client.timelines.loadNewest(room).catch(() => {});
-        latch.moreAfter = client.timelines.get(room).moreAfter;
-        latch.follow();
-    };
-
-    /** What happened before the first message that is loaded belongs to those above it. */
-    const firstShown = line.moreBefore ? Number.POSITIVE_INFINITY : 0;
-    const draw = (entry: Entry, index: number) => {
-        const before = entries[index - 1];
-        const isFirstUnread = index === unread && !isUnreadAbove;
-        // The first reply of a thread stands below what it answers, and that tells the day.
-        const notices = noticesBetween?.(before, entry, firstShown);
-        const earlier = notices?.ts ?? (before && timeOfEntry(before));
-        const isNextDay = earlier ? !isSameDay(earlier, timeOfEntry(entry)) : !start;
-        const isFirstOfDay = isMessage(entry) && isNextDay;
-        const seq = isMessage(entry) ? entry.seq : null;
-        return (
-            <MessageRow
-                room={room}
-                me={me}
-                entry={entry}
-                notices={notices?.node}
-                isFirst={!isQuiet(entry) && (isFirstUnread || !!notices || !isContinued(before, entry, me))}
-                isFirstOfDay={isFirstOfDay}
-                isFirstUnread={isFirstUnread}
-                isFlashed={seq !== null && seq === flashed}
-                isEditing={seq !== null && seq === editing}
-            />
-        );
-    };
 
     return (
         <div className={css.list}>
@@ -183,8 +93,8 @@ function Rows({ room, target, hasPane, start, line, isBusy, entries }: RowsProps
                 className={css.scroller}
                 role="log"
                 aria-live="off"
-                aria-label={text("messages.label", { room: name })}
-                // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and its rows are reached by the arrows
+                aria-label={text("messages.label", { room: start ? text("messages.threadTitle") : nameOfRoom(facts) })}
+                // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and the arrow keys move between its rows
                 tabIndex={0}
                 data-list={room}
                 data-waiting={isWaiting || undefined}
@@ -192,7 +102,7 @@ function Rows({ room, target, hasPane, start, line, isBusy, entries }: RowsProps
                 {...pointer}
                 onScroll={() => {
                     rows.scrolled();
-                    if (isUnreadFar.current && !isUnreadAbove && rows.inView[0] <= unread) dismiss(true);
+                    if (unread.isFar && rows.inView[0] <= unread.index) unread.onDismiss();
                     look();
                 }}
                 onKeyDown={keys.onKeyDown}
@@ -213,7 +123,7 @@ function Rows({ room, target, hasPane, start, line, isBusy, entries }: RowsProps
                     )}
                 </div>
                 <DrawnRows rows={rows} entries={entries} me={me} focused={keys.focused} draw={draw} />
-                <div>{!line.moreAfter && noticesBetween?.(entries.at(-1), undefined, firstShown)?.node}</div>
+                <div>{!line.moreAfter && noticesAt(entries.length)?.node}</div>
             </div>
             {isWaiting && (
                 <div className={css.waiting}>
@@ -221,16 +131,13 @@ function Rows({ room, target, hasPane, start, line, isBusy, entries }: RowsProps
                 </div>
             )}
             <Part instead={null}>
-                {!isWaiting && <DayPill room={room} entries={entries} rows={rows} scroller={scroller} />}
-                {isUnreadFar.current && unread >= 0 && !isDismissed && (
-                    <UnreadPill
-                        onGo={() => jumpTo(room, (lastRead ?? 0) + 1, "start")}
-                        onDismiss={() => dismiss(true)}
-                    />
-                )}
-                <PresentPill latch={latch} news={countAfter(line.messages, seen.current, me)} onGo={toPresent} />
-                <Announcer room={room} />
-                <RoomNotices room={room} line={line} onChange={setNotices} />
+                <ListOverlays
+                    {...list}
+                    seen={seen}
+                    isWaiting={isWaiting}
+                    onPresent={toPresent}
+                    onNotices={setNotices}
+                />
             </Part>
             {isUsed && (
                 <Part instead={null}>

@@ -1,0 +1,34 @@
+import type { Seq } from "@hubbub/sdk";
+import { jumpTo } from "@/lib/jump.ts";
+import { countAfter } from "./entries.ts";
+import { Announcer, DayPill, PresentPill, RoomNotices, UnreadPill } from "./later.ts";
+import type { ListState } from "./list-state.ts";
+import type { NoticesBetween } from "./notices.tsx";
+
+interface ListOverlaysProps extends ListState {
+    /** The last message that the reader has seen at the end of the list. */
+    seen: Seq;
+    /** The message that the address names is still loading. */
+    isWaiting: boolean;
+    onPresent: () => void;
+    onNotices: (change: () => NoticesBetween | null) => void;
+}
+
+/** The pills that float over a list, its announcer and its notices. Loaded after the messages are on screen. */
+export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ...list }: ListOverlaysProps) {
+    const { room, line, entries, me, scroller, rows, latch, unread } = list;
+    return (
+        <>
+            {!isWaiting && <DayPill room={room} entries={entries} rows={rows} scroller={scroller} />}
+            {unread.isFar && (
+                <UnreadPill
+                    onGo={() => jumpTo(room, (unread.lastRead ?? 0) + 1, "start")}
+                    onDismiss={unread.onDismiss}
+                />
+            )}
+            <PresentPill latch={latch} news={countAfter(line.messages, seen, me)} onGo={onPresent} />
+            <Announcer room={room} />
+            <RoomNotices room={room} line={line} onChange={onNotices} />
+        </>
+    );
+}
