@@ -1,0 +1,82 @@
+/**
+ * Support for tests that draw a view: the page's real client, signed in to a fresh fake node in each test.
+ *
+ * Each feature tests its views in one `views.test.tsx`, because every test file takes a second to start.
+ * Import this module before the view, so that the view gets the doubles of `libraries.tsx`.
+ */
+
+import { cleanup, configure, fireEvent, render, screen } from "@testing-library/preact";
+import type { ReactElement } from "react";
+import { afterEach, beforeEach, vi } from "vitest";
+import { client } from "@/lib/client.ts";
+import { mayLoadMore } from "@/lib/soon.ts";
+import { chooseLanguage } from "@/lib/text/language.ts";
+import { FakeNode } from "./fake-node.ts";
+
+export { ME, page, refusal, user } from "./fake-node.ts";
+
+vi.mock("lucide-react", async () => (await import("./libraries.tsx")).lucide);
+vi.mock("virtua", async () => (await import("./libraries.tsx")).virtua);
+vi.mock("wouter", async () => (await import("./libraries.tsx")).wouter);
+
+// Waits end as soon as their condition holds; the limits only matter on a slow machine.
+configure({ asyncUtilTimeout: 5_000 });
+vi.setConfig({ testTimeout: 20_000 });
+// By default, every unsuccessful poll of a wait formats the whole page for its error message.
+configure({ getElementError: (message) => new Error(message ?? "") });
+
+export let node = new FakeNode();
+
+vi.stubGlobal("fetch", (address: string, init: RequestInit) => node.fetch(address, init));
+vi.stubGlobal("WebSocket", function WebSocket() {
+    return node.connect();
+});
+
+beforeEach(() => {
+    node = new FakeNode();
+    localStorage.clear();
+    history.replaceState(null, "", "/");
+});
+
+afterEach(async () => {
+    cleanup();
+    vi.useRealTimers();
+    await client.leave();
+});
+
+/** Connects the client, waits until it has read the community, and draws the view. */
+export async function show(view: ReactElement) {
+    await chooseLanguage("en");
+    mayLoadMore();
+    client.api.useToken("token");
+    client.start();
+    await client.ready();
+    await client.directory.read("c");
+    return render(view);
+}
+
+/** Replaces the text of a field, as typing would. */
+export function type(field: HTMLElement, value: string): void {
+    field.focus();
+    fireEvent.input(field, { target: { value } });
+}
+
+/** Presses keys on the element that has the focus. Enter in a field submits its form, as in a browser. */
+export function press(...keys: string[]): void {
+    for (const key of keys) {
+        const target = document.activeElement ?? document.body;
+        const isUnhandled = fireEvent.keyDown(target, { key });
+        if (isUnhandled && key === "Enter" && target instanceof HTMLInputElement && target.form) {
+            fireEvent.submit(target.form);
+        }
+    }
+}
+
+/** Clicks an element as soon as it is shown. */
+export async function click(role: string, name: string | RegExp): Promise<void> {
+    fireEvent.click(await screen.findByRole(role, { name }));
+}
+
+/** The texts of all elements with this role, in order. */
+export const textsOf = (role: string): string[] =>
+    screen.queryAllByRole(role).map(({ textContent }) => textContent ?? "");
