@@ -4,11 +4,12 @@ import assert from "node:assert/strict";
 import { until } from "../node.mjs";
 import { article, composer, sees } from "../room.mjs";
 import { blankPage, hasCaret, holdableSocket, holdBack, inOwnRoom } from "../stage.mjs";
+import { sameField } from "./early-typing.mjs";
 
 const MEMBERS = /\/members\?/;
 
 export default async function typing(journey) {
-    for (const step of [names, namesInRichText, editing]) await step(journey);
+    for (const step of [sameField, names, namesInRichText, editing]) await step(journey);
 }
 
 /** Yuki's page in a room where only Ana has written, so that nobody else is known there. */
@@ -39,7 +40,7 @@ export const namesInRichText = (journey) => names(journey, "rich");
 
 export const names = (journey, writing = "markdown") =>
     withPage(journey, writing, async ({ page, keys, room, mention }) => {
-        /** Types while the server does not say who is called so. */
+        /** Types while the name look-up is held back. */
         const blindly = async (letters) => {
             const answer = await holdBack(page, MEMBERS);
             await keys.type(letters);
@@ -51,7 +52,7 @@ export const names = (journey, writing = "markdown") =>
         await room.has("next");
         assert.deepEqual((await room.texts()).slice(1), [`thanks ${mention("priya")}`, "next"]);
 
-        // No list opens for a name that is typed through.
+        // No list opens for a name that is typed without a pause.
         await blindly("@dmitri has it\nin order\n");
         await room.has("in order");
         assert.deepEqual((await room.texts()).slice(3), [`${mention("dmitri")} has it`, "in order"]);

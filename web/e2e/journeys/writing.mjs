@@ -1,4 +1,4 @@
-/** What helps somebody write: names and emoji by their first letters, formats, a preview, and drafts that stay. */
+/** The writing tools: suggestions for names and emoji, formats, the preview, and saved drafts. */
 
 import assert from "node:assert/strict";
 import { article, composer, toEnd } from "../room.mjs";
@@ -48,7 +48,7 @@ export default async function writing({ open, community: { rooms } }) {
     await field.press("Enter");
     await holds("a".repeat(7_990) + "b".repeat(11));
 
-    // Who writes on while most of the page is still on its way has sent two messages, not one.
+    // Each Enter sends its own message, even while most of the page is still loading.
     const early = await open("priya", { path: "/appearance.js" });
     await early.route("**/assets/soon-*.js", async (route) => {
         await early.waitForTimeout(1_500);

@@ -1,4 +1,4 @@
-/** One room: its header, messages, field to write in, and a pane beside them. */
+/** One room: its header, messages, composer and side pane. */
 
 import type { RoomEntry, RoomId, Seq } from "@hubbub/sdk";
 import { lazy, useEffect, useLayoutEffect, useRef, useState, useSyncExternalStore } from "react";
@@ -15,6 +15,7 @@ import { routes } from "@/lib/routes.ts";
 import { seqOf } from "@/lib/seq-of.ts";
 import { roomIsReadable } from "@/lib/soon.ts";
 import { dropStandIn, standIn } from "@/lib/stand-in.ts";
+import { text } from "@/lib/text/core.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
 import { awaitThreadField } from "@/parts/composer/thread-field.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
@@ -40,18 +41,21 @@ export function RoomPage({ room, path }: RoomPageProps) {
     useEffect(() => rememberRoom(room), [room]);
     const entry = useRoomFacts(room);
     const community = useCommunities().get(entry?.community ?? "");
-    usePageTitle([nameOfRoom(entry), community?.name].filter(Boolean).join(" · "));
+    const name = nameOfRoom(entry);
+    usePageTitle([name, community?.name].filter(Boolean).join(" · "));
     useThreadBesideItsRoom(room, entry, seqOf(first));
     useLayoutEffect(() => dropStandIn, []);
     const failure = useValue(client.state.failures.of(room));
     const wasThere = useIsGone(entry);
     const isGone = wasThere || GONE.has(failure?.code ?? "");
     const { paneWidth } = usePreferences();
-    // After a restore of the server, seqs name other messages: the lists begin anew.
+    // After a restore of the server, seqs refer to different messages, so the lists are remounted.
     const [restores, setRestores] = useState(0);
     useEffect(() => client.on("restored", () => setRestores((count) => count + 1)), []);
-    const isNew = useIsNew(room);
-    const hasMessages = !isGone && !failure && !(isNew && community);
+    const me = useMe()?.id;
+    // The empty first room of a community whose only member is its owner shows the first steps.
+    const isNew = useIsEmpty(room) && entry?.position === 0 && community?.member_count === 1 && community.owner === me;
+    const hasMessages = !isGone && !failure && !isNew;
     useEffect(() => {
         if (!hasMessages) roomIsReadable();
     }, [hasMessages]);
@@ -77,7 +81,7 @@ export function RoomPage({ room, path }: RoomPageProps) {
                 <div className={css.messages} data-region="messages">
                     {failure ? (
                         <Failed refusal={failure} onRetry={() => void client.timelines.enter(room)} />
-                    ) : isNew && community ? (
+                    ) : isNew ? (
                         <Part>
                             <FirstSteps community={community} />
                         </Part>
@@ -89,8 +93,11 @@ export function RoomPage({ room, path }: RoomPageProps) {
                 </div>
                 {!failure && (
                     <div id="composer" data-region="composer">
-                        <Part key={`composer ${room}`}>
-                            <Composer room={room} />
+                        <Part>
+                            <Composer
+                                room={room}
+                                label={name ? text("composer.placeholder", { room: name }) : text("composer.label")}
+                            />
                             <TypingLine room={room} />
                         </Part>
                     </div>
@@ -105,14 +112,14 @@ export function RoomPage({ room, path }: RoomPageProps) {
     );
 }
 
-/** Whether a room that was there is not any more: it was deleted, or the reader was removed. */
+/** Whether the room disappeared while open: it was deleted, or the reader was removed. */
 function useIsGone(entry: RoomEntry | undefined): boolean {
     const wasThere = useRef(false);
     if (entry) wasThere.current = true;
     return !entry && wasThere.current;
 }
 
-/** A yes or no, so that the page is not drawn anew for every message. */
+/** Subscribes to a boolean, so that the page does not render for every message. */
 function useIsEmpty(room: RoomId): boolean {
     const timeline = client.state.timelines.of(room);
     return useSyncExternalStore(timeline.subscribe, () => {
@@ -121,28 +128,18 @@ function useIsEmpty(room: RoomId): boolean {
     });
 }
 
-/** A community that has nobody but its owner, and no word yet. */
-function useIsNew(room: RoomId): boolean {
-    const me = useMe()?.id;
-    const entry = useRoomFacts(room);
-    const community = useCommunities().get(entry?.community ?? "");
-    const isEmpty = useIsEmpty(room);
-    const isAlone = community?.member_count === 1 && community.owner === me;
-    return isAlone && entry?.position === 0 && isEmpty;
-}
-
-/** Threads stand beside the room that they grew out of, also when their address names only themselves. */
+/** Redirects a thread's own address to its parent room, with the thread in the side pane. */
 function useThreadBesideItsRoom(room: RoomId, entry: RoomEntry | undefined, seq: Seq | null): void {
     const isKnown = entry !== undefined;
     const parent = entry?.parent?.room;
     useEffect(() => {
         if (parent) navigate(routes.thread(parent, room, seq), { replace: true });
-        // Mostly the session brings the room, and the script that looks rooms up need not be loaded.
+        // The session usually includes the room, which saves loading the look-up script.
         else if (!isKnown) void client.ready().then(() => client.state.rooms.get().get(room) ?? client.findRoom(room));
     }, [isKnown, parent, room, seq]);
 }
 
-/** However a thread was opened, its field gets the caret and the room's does not. Drawn first, so that it acts first. */
+/** However a thread was opened, its field gets the caret. Rendered first, so that it acts before the room's composer. */
 function ThreadTakesCaret({ thread }: { thread: RoomId }) {
     useLayoutEffect(() => {
         // It may have been opened only to be read, so a phone's keyboard stays down.

@@ -1,4 +1,4 @@
-/** The message whose text the person changes now: chosen in the list, or by arrow-up in an empty field. */
+/** The message being edited: chosen in the list, or by arrow-up in an empty field. */
 
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { useSyncExternalStore } from "react";
@@ -6,13 +6,13 @@ import { client } from "./client.ts";
 import { jumpTo } from "./jump.ts";
 import { dropStandIn, openStandIn } from "./stand-in.ts";
 import { createStore } from "./store.ts";
-import { text } from "./text/text.ts";
+import { text } from "./text/core.ts";
 
 const editing = createStore<{ room: RoomId; seq: Seq } | null>(null);
 
 client.on("restored", () => editing.set(null));
 
-/** Names the editor of a message to its stand-in. */
+/** The stand-in `place` of a message's editor. */
 export const editorOf = (room: RoomId, seq: Seq): string => `${room} edit ${seq}`;
 
 export function startEditing(room: RoomId, seq: Seq): void {
@@ -26,11 +26,12 @@ export function startEditing(room: RoomId, seq: Seq): void {
 /** Does nothing if another message is being edited by now. */
 export function stopEditing(room: RoomId, seq: Seq): void {
     dropStandIn(editorOf(room, seq));
-    if (editing.get()?.room === room && editing.get()?.seq === seq) editing.set(null);
+    if (editedIn(room) === seq) editing.set(null);
 }
 
-export const useEditing = (room: RoomId): Seq | null =>
-    useSyncExternalStore(editing.subscribe, () => {
-        const now = editing.get();
-        return now?.room === room ? now.seq : null;
-    });
+function editedIn(room: RoomId): Seq | null {
+    const now = editing.get();
+    return now?.room === room ? now.seq : null;
+}
+
+export const useEditing = (room: RoomId): Seq | null => useSyncExternalStore(editing.subscribe, () => editedIn(room));

@@ -1,38 +1,43 @@
-/** The keys that open a field: they work, and so does what is typed after them, before that field is loaded. */
+/** The shortcuts that open a field. They work, and text typed after them is kept, before that field has loaded. */
 
 import { typeAhead } from "./typed-ahead.ts";
 
 const isMac = /Mac|iPhone|iPad/.test(navigator.userAgent);
 
-/** Ctrl-K, and ⌘K. */
-export const opensSwitcher = ({ key, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): boolean =>
-    key.toLowerCase() === "k" && (ctrlKey || metaKey) && !altKey && !shiftKey;
+const isLetter = (event: KeyboardEvent, letter: string): boolean =>
+    event.key.toLowerCase() === letter && !event.altKey && !event.shiftKey;
 
-/** What browsers search a page with. On a Mac, Ctrl-F moves the caret. */
-export const opensSearch = ({ key, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): boolean =>
-    key.toLowerCase() === "f" && (isMac ? metaKey && !ctrlKey : ctrlKey && !metaKey) && !altKey && !shiftKey;
+/** Ctrl-K or ⌘K. */
+export const opensSwitcher = (event: KeyboardEvent): boolean =>
+    isLetter(event, "k") && (event.ctrlKey || event.metaKey);
+
+/** The browser's find shortcut. On a Mac, Ctrl-F moves the caret instead. */
+export const opensSearch = (event: KeyboardEvent): boolean =>
+    isLetter(event, "f") && event.metaKey === isMac && event.ctrlKey !== isMac;
 
 let early: KeyboardEvent | null = null;
 
+const stopListening = () => removeEventListener("keydown", keep);
+
 function keep(event: KeyboardEvent): void {
-    const isInRoom = location.pathname.startsWith("/rooms/");
-    if (event.defaultPrevented || !(opensSwitcher(event) || (isInRoom && opensSearch(event)))) return;
+    const isOpening = opensSwitcher(event) || (location.pathname.startsWith("/rooms/") && opensSearch(event));
+    if (event.defaultPrevented || !isOpening) return;
     event.preventDefault();
     early = event;
     typeAhead();
-    // If it never comes, the browser has its keys back.
-    removeEventListener("keydown", keep);
+    // If the field never loads, the next press reaches the browser.
+    stopListening();
 }
 
-/** Keeps the first of these keys until shortcuts.ts is there. */
+/** Keeps the first of these shortcuts until shortcuts.ts has loaded. */
 export function keepOpeningKey(): () => void {
     addEventListener("keydown", keep);
-    return () => removeEventListener("keydown", keep);
+    return stopListening;
 }
 
-/** The key that was kept. From now on the caller listens. */
+/** Returns the kept shortcut. From now on the caller listens for them. */
 export function takeOpeningKey(): KeyboardEvent | null {
-    removeEventListener("keydown", keep);
+    stopListening();
     const key = early;
     early = null;
     return key;

@@ -1,53 +1,53 @@
 /**
- * What somebody types after a key has opened a field that is still on its way. It would go into the field that has the
- * focus, and Enter would send it there.
+ * Buffers keys between a shortcut that opens a field (switcher, search, dialog) and the moment that field exists.
+ * Otherwise they would reach the focused field, usually the composer, where Enter sends them.
  */
 
-/** After this time the field is given up, and keys do again what they do. */
-const AWAITED_MS_MAX = 10_000;
+/** After this time keys act normally again, even if the field never appeared. */
+const BUFFER_MS_MAX = 10_000;
 
 let typed = "";
-let isKeeping = false;
-let end = () => {};
+let until = 0;
 
-/** Keeps what is typed from now on, until a field takes it or somebody clicks elsewhere. */
-export function typeAhead(): void {
-    // What opens the field may be loaded late itself, and call again.
-    if (!isKeeping) typed = "";
-    end();
-    isKeeping = true;
-    const keep = (event: KeyboardEvent) => {
-        const { key, ctrlKey, metaKey, altKey } = event;
-        const isChord = (ctrlKey || metaKey || altKey) && !event.getModifierState("AltGraph");
-        if (key === "Escape") end();
-        if (key === "Escape" || isChord || event.isComposing) return;
-        if (key.length === 1) typed += key;
-        else if (key === "Enter") typed += event.repeat ? "" : "\n";
-        else if (key === "Backspace") typed = typed.slice(0, -1);
-        else return;
-        event.preventDefault();
-        event.stopImmediatePropagation();
-    };
-    const listening = new AbortController();
-    const timer = setTimeout(() => end(), AWAITED_MS_MAX);
-    end = () => {
-        isKeeping = false;
-        clearTimeout(timer);
-        listening.abort();
-    };
-    addEventListener("keydown", keep, { capture: true, signal: listening.signal });
-    const paste = (event: ClipboardEvent) => {
-        typed += event.clipboardData?.getData("text").replace(/\s+/g, " ") ?? "";
-        event.preventDefault();
-        event.stopImmediatePropagation();
-    };
-    addEventListener("paste", paste, { capture: true, signal: listening.signal });
-    addEventListener("pointerdown", end, { signal: listening.signal });
+const isBuffering = (): boolean => performance.now() < until;
+
+function stop(): void {
+    until = 0;
 }
 
-/** For the field that was awaited: what was typed until now, with `\n` for Enter. */
+function swallow(event: Event, next: string): void {
+    typed = next;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+}
+
+function onKeyDown(event: KeyboardEvent): void {
+    const { key, ctrlKey, metaKey, altKey } = event;
+    if (key === "Escape") stop();
+    if (!isBuffering() || event.isComposing) return;
+    if ((ctrlKey || metaKey || altKey) && !event.getModifierState("AltGraph")) return;
+    if (key.length === 1) swallow(event, typed + key);
+    else if (key === "Enter") swallow(event, event.repeat ? typed : `${typed}\n`);
+    else if (key === "Backspace") swallow(event, typed.slice(0, -1));
+}
+
+function onPaste(event: ClipboardEvent): void {
+    if (isBuffering()) swallow(event, typed + (event.clipboardData?.getData("text").replace(/\s+/g, " ") ?? ""));
+}
+
+addEventListener("keydown", onKeyDown, true);
+addEventListener("paste", onPaste, true);
+addEventListener("pointerdown", stop);
+
+/** Buffers keys until `takeTyped`, Escape or a click. Calling it again keeps the buffer and extends the wait. */
+export function typeAhead(): void {
+    if (!isBuffering()) typed = "";
+    until = performance.now() + BUFFER_MS_MAX;
+}
+
+/** Stops buffering and returns the text, with `\n` for Enter. */
 export function takeTyped(): string {
-    end();
+    stop();
     const all = typed;
     typed = "";
     return all;

@@ -4,9 +4,9 @@ import { client, useMe, useValue } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { dropStandIn, standIn } from "@/lib/stand-in.ts";
-import { messageTools } from "@/lib/text/en/message-tools.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
+import ComposerTools from "@/parts/composer/open-composer.tsx";
 import { useClosed } from "@/parts/composer/use-closed.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
@@ -19,18 +19,16 @@ import css from "./thread-pane.module.css";
 import { TypingLine } from "./typing-line.tsx";
 import { useMessage } from "./use-message.ts";
 
-learnWords(messageTools);
-
 interface ThreadPaneProps {
     room: RoomId;
     thread: RoomId;
     /** The reply that the address names. */
     target?: Seq | null;
-    /** Where closing it leads; its room without it. */
+    /** The address to go to on closing; defaults to the room. */
     back?: string;
 }
 
-/** A thread beside its room: the message it began with, the replies, and a field for one more. */
+/** A thread beside its room: the message it began with, the replies, and a composer. */
 export default function ThreadPane({ room, thread, target = null, back = routes.room(room) }: ThreadPaneProps) {
     useEffect(() => client.timelines.open(thread), [thread]);
     const known = useRoomFacts(thread);
@@ -76,7 +74,7 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
                     start={parent ? <Beginning room={parent.room} seq={parent.seq} thread={thread} /> : <Loading />}
                 />
             )}
-            <Composer key={`composer ${thread}`} room={thread} />
+            <Composer key={`composer ${thread}`} room={thread} label={text("composer.thread")} Tools={ComposerTools} />
             <TypingLine room={thread} />
         </Pane>
     );
@@ -96,7 +94,7 @@ function useFocusReturn(): void {
     );
 }
 
-/** Older threads are named by the source of their message's first line, cut anywhere: the message itself is shown then. */
+/** Older threads are titled with truncated Markdown from their first message. For those, the message is rendered instead. */
 function Title({ room, seq, title }: { room: RoomId; seq: Seq; title: string }) {
     const message = useMessage(room, seq);
     if (message === undefined) return null;

@@ -1,24 +1,82 @@
+/**
+ * Where a message to a room or a thread is written.
+ *
+ * The textarea is part of the first script and works on its own. The tools load later and render into slots around it,
+ * so the element, and with it the caret, the undo history and any IME composition, is never replaced by their arrival.
+ */
+
 import type { RoomId } from "@hubbub/sdk";
-import { Suspense } from "react";
+import { type ComponentType, Suspense, useLayoutEffect, useRef, useState } from "react";
 import { soon } from "@/lib/soon.ts";
+import { Part } from "@/ui/part.tsx";
 import css from "./composer.module.css";
-import { FirstField } from "./first-field.tsx";
+import { DraftArea } from "./draft-area.tsx";
+import type { ComposerToolsProps } from "./open-composer.tsx";
 import { useClosed } from "./use-closed.ts";
 
-const OpenComposer = soon(() => import("./open-composer.tsx"));
+const LazyTools = soon(() => import("./open-composer.tsx"));
 
-/** Where a message is written: to a room, or to a thread beside it. */
-export function Composer({ room }: { room: RoomId }) {
-    const closed = useClosed(room);
+interface ComposerProps {
+    room: RoomId;
+    /** The accessible name and placeholder of the field. */
+    label: string;
+    /** Lets a caller that has already loaded the tools skip the wait for them. */
+    Tools?: ComponentType<ComposerToolsProps>;
+}
+
+export function Composer(props: ComposerProps) {
+    const closed = useClosed(props.room);
     return (
-        <div className={css.composer} data-composer={room}>
-            {closed ? (
-                <p className={css.closed}>{closed}</p>
-            ) : (
-                <Suspense fallback={<FirstField room={room} />}>
-                    <OpenComposer room={room} />
-                </Suspense>
-            )}
+        <div className={css.composer} data-composer={props.room}>
+            {closed ? <p className={css.closed}>{closed}</p> : <Form {...props} />}
         </div>
     );
+}
+
+function Form({ room, label, Tools = LazyTools }: ComposerProps) {
+    const area = useRef<HTMLTextAreaElement>(null);
+    const [isRich, setRich] = useState(false);
+    const [card, setCard] = useState<HTMLElement | null>(null);
+    const [overlay, setOverlay] = useState<HTMLElement | null>(null);
+    useLayoutEffect(() => {
+        if (shouldTakeFocus()) area.current?.focus({ preventScroll: true });
+    }, []);
+    return (
+        <>
+            <div className={css.slot}>
+                {card && (
+                    <Part>
+                        <Suspense fallback={null}>
+                            <Tools
+                                room={room}
+                                label={label}
+                                area={area}
+                                card={card}
+                                overlay={overlay}
+                                onRichChange={setRich}
+                            />
+                        </Suspense>
+                    </Part>
+                )}
+            </div>
+            <div className={css.card} data-field="" ref={setCard}>
+                <div className={css.above} />
+                <div className={css.row}>
+                    <div className={css.slot} />
+                    {!isRich && (
+                        <DraftArea room={room} label={label} area={area}>
+                            <div className={css.slot} ref={setOverlay} />
+                        </DraftArea>
+                    )}
+                    <div className={css.slot} />
+                </div>
+            </div>
+        </>
+    );
+}
+
+/** A newly opened room takes the focus, except on touch screens and when it was opened from a search result. */
+function shouldTakeFocus(): boolean {
+    const isFree = document.activeElement?.matches("body, a[href^='/rooms/']:not([data-hit])");
+    return !!isFree && matchMedia("(hover: hover)").matches;
 }

@@ -1,23 +1,18 @@
-import type { KeyboardEvent } from "react";
+import type { FieldProps } from "./field-props.ts";
 import { formatFor } from "./formats.ts";
 import type { Suggestions } from "./use-suggestions.tsx";
 import type { Field, Writing } from "./use-writing.ts";
 
-interface FieldKeys {
-    /** Enter was pressed to send. */
-    onSubmit: () => void;
-    /** Asked first, unless the list of suggestions is open. */
-    onKeyDown?: ((event: KeyboardEvent) => void) | undefined;
-}
+type FieldKeys = Pick<FieldProps, "onSubmit" | "onKeyDown">;
 
-/** The keys that do the same in every field to write in. */
+/** The keydown handler shared by Markdown and rich text. */
 export function fieldKeys(writing: Writing, suggestions: Suggestions, { onSubmit, onKeyDown }: FieldKeys) {
     return (event: KeyboardEvent) => {
         const field = writing.field.current;
-        // Enter also ends a word of an input method.
-        if (!field || event.nativeEvent.isComposing || event.keyCode === 229) return;
+        // Enter also confirms an IME composition.
+        if (!field || event.isComposing || event.keyCode === 229) return;
         if (suggestions.onKeyDown(event)) return;
-        onKeyDown?.(event);
+        onKeyDown(event);
         if (event.defaultPrevented) return;
         const format = formatFor(event, field.hasSelection());
         if (format) field.format(format);
@@ -29,7 +24,7 @@ export function fieldKeys(writing: Writing, suggestions: Suggestions, { onSubmit
     };
 }
 
-/** Shift-Enter, Enter within a block of code, and the Enter of a keyboard on a screen: there a button sends. */
+/** Shift-Enter, Enter in a code block, and Enter on a touch screen, where a button sends instead. */
 function isNewLine(event: KeyboardEvent, field: Field): boolean {
     if (event.shiftKey) return true;
     if (event.ctrlKey || event.metaKey) return false;

@@ -1,7 +1,6 @@
 /** The formats that have a button or a shortcut. */
 
 import { Bold, Code, Italic, Link, List, ListOrdered, type LucideIcon, Strikethrough, TextQuote } from "lucide-react";
-import type { KeyboardEvent } from "react";
 import type { Key } from "@/lib/text/text.ts";
 import { type Change, coded, linked, marked, prefixed } from "./edits.ts";
 
@@ -34,11 +33,11 @@ export function shortcutOf({ key }: Format): string {
 
 export function formatFor(event: KeyboardEvent, isSelected: boolean): Format | undefined {
     if (event.altKey || !(isMac ? event.metaKey : event.ctrlKey)) return undefined;
-    // By the key itself: with Shift, a digit gives another sign on every keyboard.
+    // Matched by physical key: with Shift, a digit key produces a different character on each layout.
     const digit = /^Digit(\d)$/.exec(event.code)?.[1];
     const key = digit ?? (event.shiftKey ? event.key.toUpperCase() : event.key.toLowerCase());
     if (digit && !event.shiftKey) return undefined;
-    // Without a selection it jumps to another room, as everywhere on the page.
+    // Without a selection, Ctrl-K opens the room switcher.
     if (key === "k" && !isSelected) return undefined;
     return FORMATS.find((format) => format.key === key);
 }

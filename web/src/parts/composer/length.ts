@@ -1,4 +1,7 @@
-/** Lengths as the server counts them: in Unicode scalar values, of which some take two places in a text. */
+/** Lengths as the server counts them: in Unicode scalar values, not UTF-16 code units. */
+
+/** A field holds this many times the message limit, so that a long paste can be shortened in place. */
+export const FIELD_LENGTH_FACTOR = 3;
 
 export function lengthOf(text: string): number {
     let length = text.length;
@@ -6,7 +9,7 @@ export function lengthOf(text: string): number {
     return length;
 }
 
-/** Where the character number `count` begins, or the end of the text. */
+/** The offset after `count` characters, or the end of the text. */
 export function placeOfChar(text: string, count: number): number {
     if (text.length <= count) return text.length;
     let at = 0;

@@ -3,7 +3,7 @@
 import { listRoomMembers, type RoomId, type User } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { knownNames } from "./known-names.ts";
-import { NAME_MIN, unknownNames } from "./names.ts";
+import { NAME_MIN, toSource, unknownNames } from "./names.ts";
 
 /** Members are listed by age, 100 a page, so the one with exactly this name may be on a later page. */
 const PAGES_MAX = 5;
@@ -11,6 +11,9 @@ const PAGES_MAX = 5;
 const NAMES_MAX = 50;
 /** After this time a message goes out with the names that are known. */
 const LOOK_UP_MS_MAX = 8_000;
+
+/** The text as it is sent, with the names of known people and rooms turned into mentions. */
+export const withMentions = (text: string, room: RoomId): string => toSource(text, knownNames(room));
 
 /** Members of the room whose name begins with `query`. */
 export async function findMembers(room: RoomId, query: string, signal: AbortSignal): Promise<User[]> {
@@ -26,7 +29,7 @@ export async function findMembers(room: RoomId, query: string, signal: AbortSign
     return found;
 }
 
-/** Settles when the names in `text` have been looked up, or could not be; null where all are known. */
+/** Settles when the names in `text` have been looked up, or could not be; null if all are known. */
 export function lookUpNames(text: string, room: RoomId): Promise<unknown> | null {
     const names = unknownNames(text, knownNames(room)).slice(0, NAMES_MAX);
     if (!names.length) return null;

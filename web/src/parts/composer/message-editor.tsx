@@ -1,37 +1,38 @@
-/** A message that was sent, to be written anew in its place. */
+/** Edits a sent message in place. */
 
 import { asRefusal, type RoomId, type Seq } from "@hubbub/sdk";
-import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from "react";
+import { useLayoutEffect, useMemo, useRef, useState } from "react";
 import { client, useConnection, useValue } from "@/lib/client.ts";
 import { editorOf } from "@/lib/editing.ts";
 import { focusComposer } from "@/lib/focus-writing.ts";
 import { standIn, takeStandIn } from "@/lib/stand-in.ts";
-import { composing } from "@/lib/text/en/composing.ts";
-import { learnWords, text as say } from "@/lib/text/text.ts";
+import { text as say } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { Button } from "@/ui/button.tsx";
-import css from "./composer.module.css";
+import frame from "./composer.module.css";
 import { EmojiButton } from "./emoji-button.tsx";
+import type { FieldProps } from "./field-props.ts";
 import { goOn } from "./go-on.ts";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
-import { lookUpNames } from "./look-up.ts";
-import { namesIn, toShown, toSource } from "./names.ts";
+import { lookUpNames, withMentions } from "./look-up.ts";
+import { MarkdownTools } from "./markdown-tools.tsx";
+import { namesIn, toShown } from "./names.ts";
 import { sendFinished } from "./send.ts";
+import { TextArea } from "./text-area.tsx";
+import css from "./tools.module.css";
+import { useRich } from "./use-rich.ts";
 import { useWriting } from "./use-writing.ts";
-import { WritingField } from "./writing-field.tsx";
-
-learnWords(composing);
 
 interface MessageEditorProps {
     room: RoomId;
     seq: Seq;
     text: string;
-    /** It is over: cancelled, "saved", or with "delete" where nothing was left of the text. */
+    /** Called without a value on cancel, with "saved", or with "delete" if the text was emptied. */
     onDone: (end?: "delete" | "saved") => void;
 }
 
-/** Passes on to the room's field what was typed after the Enter that ended the edit. */
+/** Forwards to the composer any text typed after the Enter that ended the edit. */
 function sendOrType(room: RoomId, parts: readonly string[]): void {
     const rest = sendFinished(room, parts);
     if (!rest) return;
@@ -45,18 +46,16 @@ export default function MessageEditor({ room, seq, text, onDone }: MessageEditor
     const [isBusy, setBusy] = useState(false);
     const [problem, setProblem] = useState("");
     const { limits } = useConnection();
-    const names = useMemo(() => knownNames(room), [room, writing.text]);
-    const named = useMemo(() => namesIn(writing.text, names), [writing.text, names]);
 
     const save = async () => {
         const written = writing.current();
-        const sourceNow = () => toSource(written, knownNames(room)).trimEnd();
+        const sourceNow = () => withMentions(written, room).trimEnd();
         const excess = lengthOf(sourceNow()) - limits.text_chars;
         if (excess > 0) return setProblem(say("composer.tooLong", { count: excess }));
         if (!written.trim()) return onDone("delete");
         if (sourceNow() === text) return onDone();
         setBusy(true);
-        // What is typed while the server answers is the next message, and would vanish with the editor.
+        // Text typed while saving belongs to the next message, and would vanish with the editor.
         focusComposer(room);
         try {
             await lookUpNames(written, room);
@@ -69,7 +68,7 @@ export default function MessageEditor({ room, seq, text, onDone }: MessageEditor
         }
     };
 
-    // Before it is seen: the next key would go into the field that had the focus.
+    // A layout effect, or the next key would go to the previously focused field.
     const awaited = useValue(standIn);
     useLayoutEffect(() => {
         const taken = takeStandIn(editorOf(room, seq));
@@ -90,16 +89,9 @@ export default function MessageEditor({ room, seq, text, onDone }: MessageEditor
     };
     return (
         <div className={css.editor}>
-            <div className={css.card} data-field="">
-                <div className={css.row}>
-                    <WritingField
-                        writing={writing}
-                        room={room}
-                        label={say("composer.edit")}
-                        named={named}
-                        onSubmit={() => void save()}
-                        onKeyDown={onKeyDown}
-                    />
+            <div className={frame.card} data-field="">
+                <div className={frame.row}>
+                    <EditorField writing={writing} room={room} onSubmit={() => void save()} onKeyDown={onKeyDown} />
                     <EmojiButton field={writing.field} />
                 </div>
             </div>
@@ -115,5 +107,19 @@ export default function MessageEditor({ room, seq, text, onDone }: MessageEditor
                 </p>
             </div>
         </div>
+    );
+}
+
+function EditorField(props: Omit<FieldProps, "area">) {
+    const { writing, room } = props;
+    const area = useRef<HTMLTextAreaElement>(null);
+    const named = useMemo(() => namesIn(writing.text, knownNames(room)), [room, writing.text]);
+    const [RichField, leaveRich] = useRich(writing, room);
+    const label = say("composer.edit");
+    if (RichField) return <RichField {...props} area={area} label={label} onLeave={leaveRich} />;
+    return (
+        <TextArea area={area} defaultValue={writing.text} aria-label={label}>
+            <MarkdownTools {...props} area={area} named={named} />
+        </TextArea>
     );
 }

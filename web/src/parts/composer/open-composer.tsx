@@ -1,35 +1,38 @@
+/** Everything around the composer's textarea: formats, preview, suggestions, emoji, the reply bar and rich text. */
+
 import type { RoomId } from "@hubbub/sdk";
 import { SendHorizontal, Type } from "lucide-react";
-import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from "react";
+import { type ReactNode, useLayoutEffect, useMemo, useState } from "react";
+import { createPortal } from "react-dom";
 import { client, useConnection, useValue } from "@/lib/client.ts";
-import { setReply, takeReply, useReply } from "@/lib/reply.ts";
+import { replies, setReply, takeReply } from "@/lib/reply.ts";
 import { standIn, takeStandIn } from "@/lib/stand-in.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
-import { composing } from "@/lib/text/en/composing.ts";
-import { learnWords, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { IconButton } from "@/ui/button.tsx";
-import css from "./composer.module.css";
+import frame from "./composer.module.css";
 import { editLast } from "./edit-last.ts";
 import { EmojiButton } from "./emoji-button.tsx";
-import { takeOver } from "./first-field.tsx";
+import type { FieldProps } from "./field-props.ts";
 import { goOn } from "./go-on.ts";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
-import { namesIn, toSource, withSources } from "./names.ts";
+import { withMentions } from "./look-up.ts";
+import { MarkdownTools } from "./markdown-tools.tsx";
+import { namesIn, withSources } from "./names.ts";
 import { ReplyBar } from "./reply-bar.tsx";
 import { sendFinished, sendText } from "./send.ts";
 import { Toolbar } from "./toolbar.tsx";
-import { useDraft } from "./use-draft.ts";
-import { usePlaceholder } from "./use-placeholder.ts";
+import css from "./tools.module.css";
+import { useMessageDraft } from "./use-message-draft.ts";
+import { useRich } from "./use-rich.ts";
 import { useSlowMode } from "./use-slow-mode.ts";
-import { WritingField } from "./writing-field.tsx";
+import type { Writing } from "./use-writing.ts";
 
-learnWords(composing);
-
-/** From here on it is told how much room is left. */
-const TOLD_FROM = 500;
+/** The counter appears when fewer characters than this are left. */
+const COUNTER_FROM = 500;
 
 const preview = createStore(load("composer", { preview: false }).preview);
 
@@ -38,45 +41,41 @@ function togglePreview(): void {
     save("composer", { preview: preview.get() });
 }
 
-/** The field with all that belongs to it: formats, preview, suggestions, emoji, and what is left to write. */
-export default function OpenComposer({ room }: { room: RoomId }) {
-    const writing = useDraft(room);
-    const reply = useReply(room);
-    const isPreviewed = useValue(preview);
-    const [hasTools, showTools] = useState(false);
-    const wait = useSlowMode(room);
-    const { limits } = useConnection();
-    const names = useMemo(() => knownNames(room), [room, writing.text]);
-    const named = useMemo(() => namesIn(writing.text, names), [writing.text, names]);
-    const source = useMemo(() => withSources(writing.text, named), [writing.text, named]);
-    const left = limits.text_chars - (source.length > limits.text_chars - TOLD_FROM ? lengthOf(source) : 0);
-    const isEmpty = !source.trim();
-    const placeholder = usePlaceholder(room);
+export interface ComposerToolsProps extends Pick<FieldProps, "room" | "area"> {
+    label: string;
+    /** The box around the textarea, with empty slots above, before and after it. */
+    card: HTMLElement;
+    /** The slot on top of the textarea; null while rich text is shown. */
+    overlay: HTMLElement | null;
+    /** The textarea must be removed while rich text is shown. */
+    onRichChange: (isRich: boolean) => void;
+}
 
-    /** `ends` are those of several messages in the text. */
-    const send = (ends?: readonly number[]) => {
-        const all = writing.current();
-        const isTooLong = lengthOf(toSource(all, knownNames(room))) > limits.text_chars;
-        if (!all.trim() || isTooLong || wait) return;
-        let from = 0;
-        for (const end of ends ?? [all.length]) {
-            sendText(room, all.slice(from, end), takeReply(room));
-            from = end;
-        }
-        writing.put(all.slice(from));
+const SLOTS = `:scope > .${frame.above}, :scope > .${frame.row} > .${frame.slot}`;
+
+const fill = (slot: Element | null | undefined, children: ReactNode) => slot && createPortal(children, slot);
+
+export default function ComposerTools({ room, label, area, card, overlay, onRichChange }: ComposerToolsProps) {
+    const [above, before, after] = useMemo(() => [...card.querySelectorAll(SLOTS)], [card]);
+    const writing = useMessageDraft(room);
+    const reply = useValue(replies)[room];
+    const wait = useSlowMode(room);
+    const [isUnfolded, setUnfolded] = useState(false);
+    const { limits } = useConnection();
+    const named = useMemo(() => namesIn(writing.text, knownNames(room)), [room, writing.text]);
+    const source = useMemo(() => withSources(writing.text, named), [writing.text, named]);
+    const left = limits.text_chars - (source.length > limits.text_chars - COUNTER_FROM ? lengthOf(source) : 0);
+    const [RichField, leaveRich] = useRich(writing, room);
+    useLayoutEffect(() => onRichChange(RichField !== null), [RichField, onRichChange]);
+    useStandIn(room, writing);
+
+    const send = () => {
+        const written = writing.current();
+        if (!written.trim() || lengthOf(withMentions(written, room)) > limits.text_chars || wait) return;
+        writing.put("");
+        sendText(room, written, takeReply(room));
         writing.field.current?.focus();
     };
-    // Before the next key: between the two fields it would be lost.
-    useLayoutEffect(() => {
-        const ends = takeOver(room, writing);
-        if (ends.length) send(ends);
-    }, [room, writing.field]);
-    const awaited = useValue(standIn);
-    useLayoutEffect(() => {
-        const taken = takeStandIn(room);
-        if (taken) goOn(writing, sendFinished(room, taken.parts()), taken);
-    }, [room, awaited]);
-
     const onKeyDown = (event: KeyboardEvent) => {
         const isPlain = !event.shiftKey && !event.ctrlKey && !event.metaKey && !event.altKey;
         if (event.key === "Escape" && reply) setReply(room, null);
@@ -85,57 +84,93 @@ export default function OpenComposer({ room }: { room: RoomId }) {
         event.preventDefault();
         event.stopPropagation();
     };
+    const field = { writing, room, area, onSubmit: send, onKeyDown };
+    const onType = () => client.people.type(room);
     return (
         <>
             {reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
-            <div className={css.card} data-field="" data-tools={hasTools || undefined}>
-                <Toolbar
-                    field={writing.field}
-                    held={writing.held}
-                    isPreviewed={isPreviewed}
-                    onPreview={togglePreview}
-                />
-                {isPreviewed && (
-                    <div className={css.preview}>
-                        {isEmpty ? <p>{text("composer.previewEmpty")}</p> : <Markdown text={source} />}
-                    </div>
-                )}
-                <div className={css.row}>
-                    <IconButton
-                        className={css.toolsButton}
-                        label={text("composer.format")}
-                        icon={<Type size={18} />}
-                        pressed={hasTools}
-                        onPointerDown={(event) => event.preventDefault()}
-                        onClick={() => showTools(!hasTools)}
-                    />
-                    <WritingField
-                        writing={writing}
-                        room={room}
-                        label={placeholder}
-                        placeholder={placeholder}
-                        named={named}
-                        onSubmit={() => send()}
-                        onKeyDown={onKeyDown}
-                        onType={() => client.people.type(room)}
-                    />
+            {fill(above, <Formatting writing={writing} source={source} isUnfolded={isUnfolded} />)}
+            {fill(
+                before,
+                <>
+                    <UnfoldButton isUnfolded={isUnfolded} onClick={() => setUnfolded(!isUnfolded)} />
+                    {RichField && (
+                        <RichField {...field} label={label} placeholder={label} onType={onType} onLeave={leaveRich} />
+                    )}
+                </>,
+            )}
+            {!RichField && fill(overlay, <MarkdownTools {...field} named={named} />)}
+            {fill(
+                after,
+                <>
                     <EmojiButton field={writing.field} />
-                    <IconButton
-                        className={css.send}
-                        label={text("composer.send")}
-                        icon={<SendHorizontal size={18} className="pointing" />}
-                        disabled={isEmpty || left < 0 || wait > 0}
-                        onPointerDown={(event) => event.preventDefault()}
-                        onClick={() => send()}
-                    />
-                </div>
-            </div>
+                    <SendButton disabled={!source.trim() || left < 0 || wait > 0} onClick={send} />
+                </>,
+            )}
             <p className={css.note} role="status" data-alert={left < 0 || undefined}>
-                {wait > 0 ? text("composer.slow", { count: wait }) : left < TOLD_FROM ? leftText(left) : ""}
+                {noteText(wait, left)}
             </p>
         </>
     );
 }
 
-const leftText = (left: number): string =>
-    left < 0 ? text("composer.tooLong", { count: -left }) : text("composer.left", { count: left });
+/** Takes over text typed for a thread before its pane opened. A layout effect, so that no key falls in between. */
+function useStandIn(room: RoomId, writing: Writing): void {
+    const awaited = useValue(standIn);
+    useLayoutEffect(() => {
+        const taken = takeStandIn(room);
+        if (taken) goOn(writing, sendFinished(room, taken.parts()), taken);
+    }, [room, awaited]);
+}
+
+function Formatting({ writing, source, isUnfolded }: { writing: Writing; source: string; isUnfolded: boolean }) {
+    const isPreviewed = useValue(preview);
+    return (
+        <>
+            <Toolbar
+                field={writing.field}
+                held={writing.held}
+                isUnfolded={isUnfolded}
+                isPreviewed={isPreviewed}
+                onPreview={togglePreview}
+            />
+            {isPreviewed && (
+                <div className={css.preview}>
+                    {source.trim() ? <Markdown text={source} /> : <p>{text("composer.previewEmpty")}</p>}
+                </div>
+            )}
+        </>
+    );
+}
+
+/** Shows the toolbar in a narrow composer. */
+function UnfoldButton({ isUnfolded, onClick }: { isUnfolded: boolean; onClick: () => void }) {
+    return (
+        <IconButton
+            className={css.unfold}
+            label={text("composer.format")}
+            icon={<Type size={18} />}
+            pressed={isUnfolded}
+            onPointerDown={(event) => event.preventDefault()}
+            onClick={onClick}
+        />
+    );
+}
+
+function SendButton(props: { disabled: boolean; onClick: () => void }) {
+    return (
+        <IconButton
+            {...props}
+            className={css.send}
+            label={text("composer.send")}
+            icon={<SendHorizontal size={18} className="pointing" />}
+            onPointerDown={(event) => event.preventDefault()}
+        />
+    );
+}
+
+function noteText(wait: number, left: number): string {
+    if (wait > 0) return text("composer.slow", { count: wait });
+    if (left < 0) return text("composer.tooLong", { count: -left });
+    return left < COUNTER_FROM ? text("composer.left", { count: left }) : "";
+}

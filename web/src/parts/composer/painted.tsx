@@ -1,24 +1,26 @@
 import { createElement, memo, type ReactNode } from "react";
 import { Paint, paintOf } from "@/parts/markdown/paint.ts";
+import { hasFence } from "./fences.ts";
 import type { Named } from "./names.ts";
-import css from "./writing-field.module.css";
+import css from "./painted.module.css";
 
 interface PaintedProps {
     text: string;
     named: readonly Named[];
-    /** Where the text becomes too long. */
+    /** The offset at which the text exceeds the length limit. */
     end: number;
     isPlain: boolean;
 }
 
 /**
- * The text of the field once more, over the field's own, which is not seen: with marks dimmed and what they do shown. It
- * changes no letter's width, so that the caret stands where it should. It also gives the field its height.
+ * A highlighted copy of the text, laid over the textarea's transparent text. It changes no character's width, so the
+ * caret stays aligned. It also gives the field its height.
  */
 export const Painted = memo(function Painted({ text, named, end, isPlain }: PaintedProps) {
     const children = isPlain ? [text] : stretches(text, named, end);
-    // A last line without words has no height of its own.
-    return createElement("div", { className: css.painted, "aria-hidden": true }, ...children, "\n");
+    const attributes = { className: css.painted, "aria-hidden": true, "data-painted": hasFence(text) ? "code" : "" };
+    // The final line break gives an empty last line its height.
+    return createElement("div", attributes, ...children, "\n");
 });
 
 const NAMES = Object.keys(Paint) as (keyof typeof Paint)[];

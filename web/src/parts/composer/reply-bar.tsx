@@ -4,9 +4,9 @@ import { useTimeline, useUser } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { IconButton } from "@/ui/button.tsx";
-import css from "./composer.module.css";
+import css from "./tools.module.css";
 
-/** What the next message answers. */
+/** Shows the message that the next one replies to. */
 export function ReplyBar({ room, seq, onCancel }: { room: RoomId; seq: Seq; onCancel: () => void }) {
     const message = useTimeline(room).messages.find((one) => one.seq === seq);
     const name = useUser(message?.by ?? "")?.display ?? text("common.someone");

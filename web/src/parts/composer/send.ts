@@ -1,42 +1,48 @@
-/** Sends what stood in a field: with its names turned into mentions, and in the order in which it was written. */
+/** Sends typed messages in the order they were written, with names turned into mentions. */
 
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
-import { knownNames } from "./known-names.ts";
-import { lookUpNames } from "./look-up.ts";
-import { toSource } from "./names.ts";
+
+/** After this time a message is sent even if the code that resolves its names has not loaded. */
+const WAIT_MS_MAX = 15_000;
 
 interface Waiting {
     readonly room: RoomId;
-    readonly text: string;
     readonly replyTo: Seq | null;
+    /** The text to send, with the names that are known so far resolved. */
+    source: () => string;
     isReady: boolean;
 }
 
-/** Messages whose names are being looked up, and those behind them. None stays longer than a look-up may take. */
-let waiting: Waiting[] = [];
+/** Messages whose names are being resolved, and later messages to the same rooms. */
+const waiting: Waiting[] = [];
 
 export const isWaitingToSend = (room: RoomId): boolean => waiting.some((message) => message.room === room);
 
 export function sendText(room: RoomId, text: string, replyTo: Seq | null = null): void {
     if (!text.trim()) return;
-    const lookUp = lookUpNames(text, room);
-    const message = { room, text, replyTo, isReady: !lookUp };
+    const message = { room, replyTo, source: () => text, isReady: !/[@#]/.test(text) };
     waiting.push(message);
     sendReady();
-    void lookUp?.then(() => {
+    if (message.isReady) return;
+    const release = () => {
         message.isReady = true;
         sendReady();
-    });
+    };
+    setTimeout(release, WAIT_MS_MAX);
+    import("./look-up.ts")
+        .then((names) => {
+            message.source = () => names.withMentions(text, room);
+            return names.lookUpNames(text, room);
+        })
+        .then(release, release);
 }
 
 function sendReady(): void {
-    const all = waiting;
-    waiting = [];
-    for (const message of all) {
-        const { room, text, replyTo, isReady } = message;
+    for (const message of waiting.splice(0)) {
+        const { room, source, replyTo, isReady } = message;
         if (!isReady || isWaitingToSend(room)) waiting.push(message);
-        else client.send(room, toSource(text, knownNames(room)).replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo);
+        else client.send(room, source().replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo);
     }
 }
 

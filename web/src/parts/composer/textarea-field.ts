@@ -1,8 +1,8 @@
-/** The textarea in which Markdown is written, for the tools around it. */
+/** Implements `Field` for the Markdown textarea. */
 
 import { type Change, continued, replaced } from "./edits.ts";
 import { isInFence } from "./fences.ts";
-import type { Field } from "./use-writing.ts";
+import type { Field, Selected } from "./use-writing.ts";
 
 export function textareaField(element: HTMLTextAreaElement, typed: (text: string) => void): Field {
     const change = (change: Change) => {
@@ -10,13 +10,6 @@ export function textareaField(element: HTMLTextAreaElement, typed: (text: string
         typed(element.value);
     };
     const type = (words: string) => change((now) => replaced(now.from, now.to, words)(now));
-    let isComposing = false;
-    element.addEventListener("compositionstart", () => {
-        isComposing = true;
-    });
-    element.addEventListener("compositionend", () => {
-        isComposing = false;
-    });
     return {
         element,
         focus: () => element.focus(),
@@ -30,7 +23,7 @@ export function textareaField(element: HTMLTextAreaElement, typed: (text: string
         },
         hasSelection: () => element.selectionStart !== element.selectionEnd,
         isInCode: () => isInFence(element.value, element.selectionStart),
-        isComposing: () => isComposing,
+        isComposing: () => element.dataset.ime === "compositionstart",
         replace: (from, to, words) => change(replaced(from, to, words)),
         insert: type,
         type,
@@ -41,6 +34,10 @@ export function textareaField(element: HTMLTextAreaElement, typed: (text: string
         },
     };
 }
+
+/** The selection of a focused textarea; otherwise null. */
+export const selectionIn = (area: HTMLTextAreaElement | null): Selected | null =>
+    area && document.activeElement === area ? { from: area.selectionStart, to: area.selectionEnd } : null;
 
 function insert(field: HTMLTextAreaElement, change: Change): void {
     const { value: text, selectionStart, selectionEnd } = field;
@@ -54,7 +51,7 @@ function insert(field: HTMLTextAreaElement, change: Change): void {
     field.focus();
     if (next.text !== text) {
         field.setSelectionRange(begin, text.length - end);
-        // The old way to type for somebody, and the only one that the browser's undo knows.
+        // execCommand is deprecated, but it is the only way to keep the browser's undo history.
         const isTyped = words ? document.execCommand("insertText", false, words) : document.execCommand("delete");
         if (!isTyped || field.value !== next.text) field.value = next.text;
     }

@@ -1,14 +1,15 @@
 import type { RoomId } from "@hubbub/sdk";
 import { openStandIn, type StandIn } from "@/lib/stand-in.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
+import { sendOrKeep } from "./send.ts";
 
 /** From now on typing goes to the thread, even if its field has yet to load. */
 export const awaitThreadField = (thread: RoomId): StandIn =>
     passTo(thread, openStandIn(thread, text("composer.thread")));
 
-/** What `held` holds is for this thread, and is sent or kept there if its field never opens. */
+/** Assigns `held` to a thread. If the thread's field never opens, its text is still sent or saved as the draft there. */
 export function passTo(thread: RoomId, held: StandIn): StandIn {
     held.place = thread;
-    held.onDrop = () => void import("./send.ts").then(({ sendOrKeep }) => sendOrKeep(thread, held.parts()));
+    held.onDrop = () => sendOrKeep(thread, held.parts());
     return held;
 }

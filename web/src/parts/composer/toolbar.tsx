@@ -4,20 +4,22 @@ import { type Preferences, setPreferences, usePreferences } from "@/lib/preferen
 import { text } from "@/lib/text/text.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { readingKey } from "@/ui/reading-key.ts";
-import css from "./composer.module.css";
 import { FORMATS, shortcutOf } from "./formats.ts";
+import css from "./tools.module.css";
 import type { Writing } from "./use-writing.ts";
 
 interface ToolbarProps extends Pick<Writing, "field" | "held"> {
+    /** Whether it is shown in a narrow composer too. */
+    isUnfolded: boolean;
     isPreviewed: boolean;
     onPreview: () => void;
 }
 
-/** How Markdown was written before there was rich text. */
+/** The mode to return to when rich text is switched off. */
 let wayBefore: Preferences["writing"] = "markdown";
 
-/** One stop for Tab; arrows move between its buttons. Not drawn anew for each letter that is typed. */
-export const Toolbar = memo(function Toolbar({ field, held, isPreviewed, onPreview }: ToolbarProps) {
+/** A single tab stop; the arrow keys move between its buttons. Memoised, so that typing does not render it. */
+export const Toolbar = memo(function Toolbar({ field, held, isUnfolded, isPreviewed, onPreview }: ToolbarProps) {
     const [stop, setStop] = useState(0);
     const { writing: way } = usePreferences();
     const isRich = way === "rich";
@@ -31,7 +33,13 @@ export const Toolbar = memo(function Toolbar({ field, held, isPreviewed, onPrevi
         buttons[next]?.focus();
     };
     return (
-        <div className={css.toolbar} role="toolbar" aria-label={text("composer.format")} onKeyDown={onKeyDown}>
+        <div
+            className={css.toolbar}
+            data-unfolded={isUnfolded || undefined}
+            role="toolbar"
+            aria-label={text("composer.format")}
+            onKeyDown={onKeyDown}
+        >
             <div className={css.formats}>
                 {FORMATS.map((format, at) => (
                     <IconButton

@@ -1,9 +1,9 @@
 import { can, type RoomId } from "@hubbub/sdk";
 import { useAccess } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 
-/** Why nobody, or not this person, can write here; null where they can, and as long as it is not known. */
+/** Why the person cannot write here; null if they can, or while their rights are unknown. */
 export function useClosed(room: RoomId): string | null {
     const entry = useRoomFacts(room);
     const permissions = useAccess(room)?.permissions;

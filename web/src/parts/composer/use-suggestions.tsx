@@ -1,5 +1,5 @@
 import type { RoomId } from "@hubbub/sdk";
-import { type KeyboardEvent, type ReactNode, useEffect, useId, useLayoutEffect, useMemo, useRef } from "react";
+import { type ReactNode, useEffect, useId, useLayoutEffect, useMemo, useRef } from "react";
 import { useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { place } from "@/ui/place.ts";
@@ -9,10 +9,10 @@ import css from "./suggestions.module.css";
 import type { Writing } from "./use-writing.ts";
 
 export interface Suggestions {
-    /** Drawn over everything, beside the field. */
+    /** A popover next to the field. */
     list: ReactNode;
-    /** For the field. */
-    attributes: object;
+    /** ARIA attributes for the field. */
+    attributes: Record<string, string | undefined>;
     /** Whether the key was meant for the list. */
     onKeyDown(event: KeyboardEvent): boolean;
     /** To be called when the caret may have moved. */
@@ -35,7 +35,7 @@ export function useSuggestions(writing: Writing, room: RoomId): Suggestions {
     const offer = useValue(suggester.offer);
     const { look, close, choose, pick, settle } = suggester;
 
-    // A word may have been begun in the field before this one.
+    // The word may have been started before the tools loaded.
     useEffect(() => {
         if (field.current?.element === document.activeElement) look();
     }, [field, look]);
@@ -53,7 +53,7 @@ export function useSuggestions(writing: Writing, room: RoomId): Suggestions {
         look,
         close: suggester.blur,
         onKeyDown(event) {
-            if (!suggester.takes(event.nativeEvent)) return false;
+            if (!suggester.takes(event)) return false;
             event.preventDefault();
             event.stopPropagation();
             return true;
@@ -102,7 +102,7 @@ function List({ id, items, active, field, onChoose, onPoint }: ListProps) {
             className={css.list}
         >
             {items.map((item, at) => (
-                // biome-ignore lint/a11y/useKeyWithClickEvents: the field has the focus, and deals with the keys
+                // biome-ignore lint/a11y/useKeyWithClickEvents: the field has the focus, and handles the keys
                 // biome-ignore lint/a11y/useFocusableInteractive: as above
                 <div
                     key={item.key}

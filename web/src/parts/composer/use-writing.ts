@@ -2,29 +2,29 @@ import { type RefObject, useCallback, useMemo, useRef, useState } from "react";
 import type { Key } from "@/lib/text/text.ts";
 import type { Format } from "./formats.ts";
 
-/** What the tools around a field ask of it, whether Markdown is written there or rich text. */
+/** The interface that the tools use for both the Markdown textarea and the rich text editor. */
 export interface Field {
     readonly element: HTMLElement;
     focus(): void;
-    /** Selects a part of the Markdown, and takes the focus. */
+    /** Selects a range of the Markdown, and takes the focus. */
     select(from: number, to: number): void;
-    /** The words around the caret, and where it is in them; null where something is selected, or nothing to suggest. */
+    /** The text around the caret and the caret's offset in it; null with a selection, or where nothing is suggested. */
     caret(): { text: string; at: number } | null;
     hasSelection(): boolean;
-    /** Whether the caret is in a block of code, where Enter begins a line and sends nothing. */
+    /** Whether the caret is in a code block, where Enter starts a new line instead of sending. */
     isInCode(): boolean;
-    /** Whether an input method is in the middle of a word. */
+    /** Whether an IME composition is in progress. */
     isComposing(): boolean;
-    /** Puts words in the place of others beside the caret, as if they had been typed. */
+    /** Replaces a range of the text returned by `caret`, as if typed. */
     replace(from: number, to: number, words: string): void;
-    /** The same with what is selected. */
+    /** Replaces the selection, as if typed. */
     insert(words: string): void;
     /** Inserts one line key by key, so that rich text applies the marks in it. */
     type(words: string): void;
     format(format: Format): void;
-    /** A new line, which goes on with the list or quote it comes from. */
+    /** Starts a new line, continuing the current list or quote. */
     breakLine(): void;
-    /** Puts another text in place of all. */
+    /** Replaces the whole text. */
     put(text: string): void;
 }
 
@@ -33,32 +33,37 @@ export interface Selected {
     readonly to: number;
 }
 
-/** What somebody writes, as Markdown, and the field it stands in. */
+/** The text being written, as Markdown, and the field that shows it. */
 export interface Writing {
     readonly text: string;
     readonly field: RefObject<Field | null>;
-    /** What was selected in a field that gives way to another while somebody writes there. */
-    readonly left: RefObject<Selected | null>;
-    /** The formats that hold at the caret; null where the text shows them by its marks. */
+    /** The selection to carry over when a focused field switches between Markdown and rich text. */
+    readonly handover: RefObject<Selected | null>;
+    /** The formats active at the caret; null in Markdown, where the marks show them. */
     readonly held: readonly Key[] | null;
-    /** The text at this moment; `text` is that of the last drawing. */
+    /** The text right now; `text` is that of the last render. */
     current(): string;
-    /** Puts another text in its place. */
+    /** Replaces the whole text. */
     put(text: string): void;
-    /** To be called when the field has changed by itself. */
+    /** Called by the field after its text has changed. */
     typed(text: string): void;
     hold(formats: readonly Key[] | null): void;
 }
 
-export function useWriting(initial: string): Writing {
+export function useWriting(initial: string, onChange?: (text: string) => void): Writing {
     const field = useRef<Field>(null);
-    const left = useRef<Selected>(null);
+    const handover = useRef<Selected>(null);
     const [text, setText] = useState(initial);
     const latest = useRef(initial);
-    const typed = useCallback((next: string) => {
-        latest.current = next;
-        setText(next);
-    }, []);
+    const current = useCallback(() => latest.current, []);
+    const typed = useCallback(
+        (next: string) => {
+            latest.current = next;
+            setText(next);
+            onChange?.(next);
+        },
+        [onChange],
+    );
     const [held, setHeld] = useState<readonly Key[] | null>(null);
     const put = useCallback(
         (next: string) => {
@@ -72,7 +77,7 @@ export function useWriting(initial: string): Writing {
         [],
     );
     return useMemo(
-        () => ({ field, left, text, held, current: () => latest.current, put, typed, hold }),
-        [text, held, put, typed, hold],
+        () => ({ field, handover, text, held, current, put, typed, hold }),
+        [text, held, current, put, typed, hold],
     );
 }

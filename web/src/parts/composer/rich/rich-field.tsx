@@ -3,24 +3,29 @@ import { useConnection } from "@/lib/client.ts";
 import { loadEmojiNames } from "@/parts/emoji/names.ts";
 import markdown from "@/parts/markdown/markdown.module.css";
 import { fieldKeys } from "../field-keys.ts";
+import type { FieldProps } from "../field-props.ts";
 import { knownNames } from "../known-names.ts";
-import { ROOM_TO_CUT } from "../markdown-field.tsx";
+import { FIELD_LENGTH_FACTOR } from "../length.ts";
+import scroller from "../text-area.module.css";
+import { selectionIn } from "../textarea-field.ts";
 import { useSuggestions } from "../use-suggestions.tsx";
-import scroller from "../writing-field.module.css";
-import type { WritingFieldProps } from "../writing-field.tsx";
 import { Editor } from "./editor.ts";
 import { LinkForm } from "./link-form.tsx";
 import css from "./rich.module.css";
 
-interface RichFieldProps extends WritingFieldProps {
-    /** A text has come that only the other field can hold. */
+interface RichFieldProps extends FieldProps {
+    label: string;
+    placeholder?: string;
+    onType?: () => void;
+    /** Called when the text can only be edited as Markdown. */
     onLeave: () => void;
 }
 
-/** Where a message is written as it will look. */
+/** The rich text field: a message is edited as it will look. */
 export default function RichField({
     writing,
     room,
+    area,
     label,
     placeholder = "",
     onType,
@@ -32,7 +37,7 @@ export default function RichField({
     const [editor, setEditor] = useState<Editor | null>(null);
     const [isLinking, askLink] = useState(false);
     const suggestions = useSuggestions(writing, room);
-    const { field, left, text, typed, hold } = writing;
+    const { field, handover, text, typed, hold } = writing;
     const attributes = {
         role: "textbox",
         "aria-multiline": "true",
@@ -51,7 +56,7 @@ export default function RichField({
         const made = new Editor(place.current, {
             text: latest.current.text,
             names: () => knownNames(room),
-            lengthMax: () => latest.current.limits.text_chars * ROOM_TO_CUT,
+            lengthMax: () => latest.current.limits.text_chars * FIELD_LENGTH_FACTOR,
             attributes: () => withoutGaps(latest.current.attributes),
             onType: (text) => {
                 typed(text);
@@ -64,15 +69,17 @@ export default function RichField({
         field.current = made;
         setEditor(made);
         hold([]);
-        if (left.current) made.select(left.current.from, left.current.to);
+        // The composer removes its textarea only after this field has mounted.
+        const selected = selectionIn(area.current) ?? handover.current;
+        if (selected) made.select(selected.from, selected.to);
         return () => {
-            left.current = made.selected();
+            handover.current = made.selected();
             hold(null);
             made.view.destroy();
         };
-    }, [field, left, room, typed, hold]);
+    }, [area, field, handover, room, typed, hold]);
 
-    // The editor sets them itself, and asks for them when it draws.
+    // ProseMirror owns the element and reads the attributes again on each update.
     useLayoutEffect(() => editor?.view.setProps({}), [editor, JSON.stringify(attributes)]);
     useLayoutEffect(suggestions.look, [text, suggestions.look]);
 
@@ -80,7 +87,7 @@ export default function RichField({
         // biome-ignore lint/a11y/noStaticElementInteractions: the field within it has the role
         <div
             className={scroller.scroller}
-            onKeyDownCapture={fieldKeys(writing, suggestions, keys)}
+            onKeyDownCapture={(event) => fieldKeys(writing, suggestions, keys)(event.nativeEvent)}
             onKeyUp={suggestions.look}
             onClick={suggestions.look}
             onBlur={suggestions.close}

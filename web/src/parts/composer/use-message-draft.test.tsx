@@ -1,14 +1,14 @@
 import { createRoot } from "react-dom/client";
 import { afterEach, expect, test } from "vitest";
 import { client } from "@/lib/client.ts";
-import { useDraft } from "./use-draft.ts";
+import { useMessageDraft } from "./use-message-draft.ts";
 
 const root = createRoot(document.body);
 afterEach(() => root.render(null));
 
-const Shown = ({ room }: { room: string }) => <p>{useDraft(room).text}</p>;
+const Shown = ({ room }: { room: string }) => <p>{useMessageDraft(room).text}</p>;
 
-test("a draft that comes back while the field is being drawn is shown", async () => {
+test("shows a draft that is restored during the first render", async () => {
     root.render(<Shown room="r" />);
     await Promise.resolve();
     client.drafts.set("r", "Where is");
