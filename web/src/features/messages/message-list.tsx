@@ -62,7 +62,7 @@ interface RowsProps extends MessageListProps {
     entries: readonly Entry[];
 }
 
-function Rows({ room, target = null, hasPane = false, start, line, isBusy, entries }: RowsProps) {
+function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: RowsProps) {
     const me = useMe()?.id ?? "";
     const scroller = useRef<HTMLDivElement>(null);
     const facts = useRoomFacts(room);

@@ -7,7 +7,7 @@ import type { ListState } from "./list-state.ts";
  * Returns a function that goes to the newest message, and calls it when the user sends one. Also loads the newest
  * messages when the address stops naming an older one.
  */
-export function useToPresent({ room, target, line, latch }: ListState, hasPane: boolean) {
+export function useToPresent({ room, target, line, latch }: ListState, hasPane?: boolean) {
     const loadNewest = () => client.timelines.loadNewest(room).catch(() => {});
     const toPresent = async () => {
         // Drops only the message from the address, so an open pane stays open.

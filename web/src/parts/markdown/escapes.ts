@@ -8,7 +8,7 @@
 import { beginsBlock } from "./blocks.ts";
 import { after, before, type Run, runOf } from "./emphasis.ts";
 import { angleLink } from "./links.ts";
-import type { Escape, Piece } from "./pieces.ts";
+import { END, type Escape, type Piece } from "./pieces.ts";
 
 /** Identical marks that would form one run without the backslashes between them. */
 interface Group {
@@ -33,16 +33,16 @@ function vanish(escaped: Escape): void {
     escaped.words = "\\".repeat(escaped.slashes >> 1);
 }
 
-/** Halves each run of backslashes that prevents formatting. `end` is the piece that ends a link. */
-export function settleEscapes(text: string, pieces: readonly Piece[], starts: readonly number[], end: Piece): void {
-    const ends = new Set(starts.filter((_, index) => pieces[index] === end));
+/** Halves each run of backslashes that prevents formatting. */
+export function settleEscapes(text: string, pieces: readonly Piece[], starts: readonly number[]): void {
+    const ends = new Set(starts.filter((_, index) => pieces[index] === END));
     const links = new Set(starts.filter((_, index) => "link" in (pieces[index] as Piece)));
     // Brackets before this position could still become a link.
     const lastEnd = [...text.matchAll(LINK_END)].findLast(({ index }) => !ends.has(index))?.index ?? -1;
     const hasBackticks = text.indexOf("`") < text.lastIndexOf("`");
     let [depth, lineEnd, markEnd] = [0, -1, 0];
     pieces.forEach((piece, index) => {
-        depth += piece === end ? -1 : "link" in piece ? 1 : 0;
+        depth += piece === END ? -1 : "link" in piece ? 1 : 0;
         if (!("slashes" in piece)) return;
         const at = starts[index] as number;
         const sign = at + piece.slashes;

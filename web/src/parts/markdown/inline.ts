@@ -4,7 +4,7 @@ import { codeOf, codeSpans } from "./code-spans.ts";
 import { after, before, Chain, type Run, runOf } from "./emphasis.ts";
 import { settleEscapes } from "./escapes.ts";
 import { angleLink, bareLink, destination, emailAt, everyoneAt, type Found } from "./links.ts";
-import type { Piece } from "./pieces.ts";
+import { END, type Piece } from "./pieces.ts";
 import type { Inline } from "./tree.ts";
 
 /** Formatting that is nested deeper than this is ignored. */
@@ -23,8 +23,7 @@ interface Opener {
     readonly floor: Run | null;
 }
 
-/** The piece that ends a link. */
-export const END = { words: "" };
+export { END };
 
 export interface Pieces {
     readonly pieces: readonly Piece[];
@@ -66,7 +65,7 @@ class Words {
         }
         this.words(text.length);
         this.chain.join(null);
-        if (text.includes("\\")) settleEscapes(text, this.pieces, this.starts, END);
+        if (text.includes("\\")) settleEscapes(text, this.pieces, this.starts);
         return { pieces: this.pieces, starts: this.starts };
     }
 

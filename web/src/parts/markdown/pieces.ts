@@ -10,4 +10,7 @@ export interface Escape {
     readonly slashes: number;
 }
 
+/** The piece that ends a link. */
+export const END = { words: "" };
+
 export type Piece = { words: string } | Escape | Exclude<Inline, string> | Run | { link: string };
