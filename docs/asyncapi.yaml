@@ -1,5 +1,6 @@
-# The WebSocket contract of Hubbub in AsyncAPI 3.0. docs/protocol.md tells it in words; the tidy test
-# holds every request, push, event, error code and close code here against the code.
+# The WebSocket contract of Hubbub in AsyncAPI 3.0. docs/protocol.md describes it in prose. The tidy test
+# checks every request, push, event, error code, close code and permission bit here against the code.
+# After a change, run `npm run generate` in web/: the SDK's request types and rights come from this file.
 asyncapi: 3.0.0
 info:
   title: Hubbub over WebSocket
@@ -45,6 +46,38 @@ channels:
       "4010": "signed out elsewhere"
       "4011": "the session was taken up by a newer connection"
       "4012": "the server is going away: resume after the time told by `reconnect`"
+    x-permission-bits:
+      view: 0
+      send: 1
+      history: 2
+      react: 3
+      attach: 4
+      embed: 5
+      mention_everyone: 6
+      pin: 7
+      manage_messages: 8
+      bypass_slow_mode: 9
+      create_thread: 10
+      send_in_threads: 11
+      manage_threads: 12
+      manage_room: 13
+      manage_roles: 14
+      kick: 15
+      ban: 16
+      timeout: 17
+      invite: 18
+      manage_invites: 19
+      view_audit: 20
+      manage_community: 21
+      manage_emoji: 22
+      manage_webhooks: 23
+      use_commands: 24
+      create_poll: 25
+      change_name: 26
+      manage_names: 27
+      move_messages: 28
+      publish: 29
+      administrator: 40
     messages:
       IdentifyRequest: {$ref: "#/components/messages/IdentifyRequest"}
       IdentifyAnswer: {$ref: "#/components/messages/IdentifyAnswer"}
@@ -93,6 +126,7 @@ channels:
       MembersPush: {$ref: "#/components/messages/MembersPush"}
       UnreadPush: {$ref: "#/components/messages/UnreadPush"}
       ReadPush: {$ref: "#/components/messages/ReadPush"}
+      NotificationLevelPush: {$ref: "#/components/messages/NotificationLevelPush"}
       UserPush: {$ref: "#/components/messages/UserPush"}
       CommunityPush: {$ref: "#/components/messages/CommunityPush"}
       NotifyPush: {$ref: "#/components/messages/NotifyPush"}
@@ -329,6 +363,7 @@ operations:
       - {$ref: "#/channels/socket/messages/MembersPush"}
       - {$ref: "#/channels/socket/messages/UnreadPush"}
       - {$ref: "#/channels/socket/messages/ReadPush"}
+      - {$ref: "#/channels/socket/messages/NotificationLevelPush"}
       - {$ref: "#/channels/socket/messages/UserPush"}
       - {$ref: "#/channels/socket/messages/CommunityPush"}
       - {$ref: "#/channels/socket/messages/NotifyPush"}
@@ -649,7 +684,7 @@ components:
         required: [re, ok]
         properties:
           re: {type: integer, minimum: 0, maximum: 4294967295}
-          ok: {type: object, required: [messages, more_before, more_after, head], properties: {messages: {type: array, items: {"$ref": "#/components/schemas/Message"}, maxItems: 100}, more_before: {type: boolean}, more_after: {type: boolean}, head: {"$ref": "#/components/schemas/Seq"}, users: {type: array, items: {"$ref": "#/components/schemas/User"}, maxItems: 100}}}
+          ok: {type: object, required: [messages, more_before, more_after, head, users], properties: {messages: {type: array, items: {"$ref": "#/components/schemas/Message"}, maxItems: 100}, more_before: {type: boolean}, more_after: {type: boolean}, head: {"$ref": "#/components/schemas/Seq"}, users: {type: array, items: {"$ref": "#/components/schemas/User"}, maxItems: 100}}}
     ThreadRequest:
       name: ThreadRequest
       summary: "Begins the thread of a message, or finds it."
@@ -781,7 +816,7 @@ components:
         required: [re, ok]
         properties:
           re: {type: integer, minimum: 0, maximum: 4294967295}
-          ok: {type: object, required: [items, total, complete, indexed_through, next, threads, users, counts, corrections], properties: {items: {type: array, items: {"$ref": "#/components/schemas/Hit"}, maxItems: 100}, total: {type: integer, minimum: 0, maximum: 10000}, complete: {type: boolean}, indexed_through: {type: object, additionalProperties: {"$ref": "#/components/schemas/Time"}}, next: {type: [string, "null"]}, threads: {type: array, items: {type: object}}, users: {type: array, items: {"$ref": "#/components/schemas/User"}, maxItems: 100}, counts: {type: [object, "null"]}, corrections: {type: array, items: {type: object}}}}
+          ok: {type: object, required: [items, total, complete, indexed_through, next, threads, users, counts, corrections], properties: {items: {type: array, items: {"$ref": "#/components/schemas/Hit"}, maxItems: 100}, total: {type: integer, minimum: 0, maximum: 10000}, complete: {type: boolean}, indexed_through: {type: object, additionalProperties: {"$ref": "#/components/schemas/Time"}}, next: {type: [string, "null"]}, threads: {type: array, items: {type: object, required: [room, parent, title], properties: {room: {"$ref": "#/components/schemas/RoomId"}, parent: {"$ref": "#/components/schemas/Parent"}, title: {type: string}}}}, users: {type: array, items: {"$ref": "#/components/schemas/User"}, maxItems: 100}, counts: {type: [object, "null"], required: [rooms, authors], properties: {rooms: {type: array, items: {type: object, required: [room, count], properties: {room: {"$ref": "#/components/schemas/RoomId"}, count: {type: integer, minimum: 0}}}}, authors: {type: array, items: {type: object, required: [user, count], properties: {user: {"$ref": "#/components/schemas/UserId"}, count: {type: integer, minimum: 0}}}}}}, corrections: {type: array, items: {type: object, required: [word, instead], properties: {word: {type: string}, instead: {type: array, items: {type: string}}}}}, hints: {type: array, items: {type: object, required: [field, message], properties: {field: {type: string}, message: {type: string}}}}}}
     Refused:
       name: Refused
       summary: "The answer to any request that was not carried out."
@@ -858,6 +893,16 @@ components:
           ev: {const: read}
           room: {"$ref": "#/components/schemas/RoomId"}
           seq: {"$ref": "#/components/schemas/Seq"}
+    NotificationLevelPush:
+      name: NotificationLevelPush
+      summary: "The user's notification level for a room changed; sent to their own devices. `null` is the default."
+      payload:
+        type: object
+        required: [ev, room, level]
+        properties:
+          ev: {const: notification_level}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          level: {enum: [all, mentions, none, null]}
     UserPush:
       name: UserPush
       summary: "One's own account changed; the changed fields."
@@ -929,7 +974,7 @@ components:
           type: {const: message.created}
           by: {"$ref": "#/components/schemas/UserId"}
           key: {"$ref": "#/components/schemas/Key"}
-          data: {type: object, required: [text, files, mentions], properties: {text: {"$ref": "#/components/schemas/Text"}, files: {type: array, items: {type: string}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reply_to: {"$ref": "#/components/schemas/Seq"}, imported: {type: object, description: "Where a message of an archive came from."}}}
+          data: {type: object, required: [text, files, mentions], properties: {text: {"$ref": "#/components/schemas/Text"}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reply_to: {"$ref": "#/components/schemas/Seq"}, imported: {"$ref": "#/components/schemas/Imported"}}}
     MessageEditedEvent:
       name: MessageEditedEvent
       summary: "Its text changed."
@@ -1180,11 +1225,14 @@ components:
     Cursors: {type: object, description: "The last seq that was handled, by room.", additionalProperties: {"$ref": "#/components/schemas/Seq"}}
     Mentions: {type: object, required: [users, roles, everyone], properties: {users: {type: array, items: {"$ref": "#/components/schemas/UserId"}}, roles: {type: array, items: {type: string}}, everyone: {type: boolean}}}
     User: {type: object, required: [id, name, display, avatar, created_at], properties: {id: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, display: {type: string}, avatar: {type: [string, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}}}
-    Community: {type: object, required: [id, name, description, owner, public, created_at, member_count], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0}}}
-    RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}, parent: {type: object, required: [room, seq], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}}}}}
+    Community: {type: object, required: [id, name, description, owner, public, created_at, permissions], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0, description: "Absent in the answer to `identify`."}, permissions: {type: string, description: "The user's own rights in the community, as the decimal sum of their bits."}}}
+    RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}, parent: {"$ref": "#/components/schemas/Parent"}}}
+    Parent: {type: object, required: [room, seq], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}}}
     ResumedRoom: {type: object, required: [head], properties: {head: {"$ref": "#/components/schemas/Seq"}, replay: {type: integer, minimum: 0}, gap: {type: boolean}}}
-    Presence: {type: object, required: [user, status], properties: {user: {"$ref": "#/components/schemas/UserId"}, status: {enum: [online, idle, dnd, offline]}, text: {type: string}, emoji: {"$ref": "#/components/schemas/Emoji"}}}
-    Message: {type: object, required: [room, seq, ts, by, key, text, edited_at, deleted, reply_to, files, mentions, reactions, thread, pinned], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, key: {"$ref": "#/components/schemas/Key"}, text: {type: string}, edited_at: {type: [string, "null"]}, deleted: {type: boolean}, reply_to: {type: [integer, "null"]}, files: {type: array, items: {type: string}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reactions: {type: array, items: {type: object, required: [emoji, count, me], properties: {emoji: {"$ref": "#/components/schemas/Emoji"}, count: {type: integer, minimum: 0}, me: {type: boolean}}}}, thread: {type: [object, "null"], properties: {room: {"$ref": "#/components/schemas/RoomId"}, title: {type: string}, replies: {type: integer, minimum: 0}, last_ts: {"$ref": "#/components/schemas/Time"}}}, pinned: {type: boolean}}}
+    Presence: {type: object, required: [user, status], properties: {user: {"$ref": "#/components/schemas/UserId"}, status: {enum: [online, idle, dnd, invisible, offline]}, text: {type: string}, emoji: {"$ref": "#/components/schemas/Emoji"}}}
+    Message: {type: object, required: [room, seq, ts, by, key, text, edited_at, deleted, reply_to, files, mentions, reactions, thread, pinned], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, key: {type: [string, "null"]}, text: {type: string}, edited_at: {type: [string, "null"]}, deleted: {type: boolean}, reply_to: {type: [integer, "null"]}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reactions: {type: array, items: {type: object, required: [emoji, count, me], properties: {emoji: {"$ref": "#/components/schemas/Emoji"}, count: {type: integer, minimum: 0}, me: {type: boolean}}}}, thread: {type: [object, "null"], required: [room, title, replies, last_ts], properties: {room: {"$ref": "#/components/schemas/RoomId"}, title: {type: string}, replies: {type: integer, minimum: 0}, last_ts: {type: [string, "null"]}}}, pinned: {type: boolean}, imported: {"$ref": "#/components/schemas/Imported"}}}
+    Attachment: {type: object, required: [id, name, type, size], properties: {id: {type: string}, name: {type: string, description: "For display; never a path."}, type: {type: string, description: "The media type."}, size: {type: integer, minimum: 0, description: "In bytes."}, width: {type: integer, minimum: 0}, height: {type: integer, minimum: 0}}}
+    Imported: {type: object, description: "Where a message of an archive came from.", required: [id, ts], properties: {id: {type: string}, ts: {type: string}, user: {type: string}, kind: {type: string}, reply_to: {type: string}, thread: {type: string}, bot: {type: boolean}, edited: {type: boolean}, emoji: {type: array, items: {type: string}}}}
     Hit: {type: object, required: [room, seq, ts, by, text, highlights, score], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, text: {type: string}, highlights: {type: array, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}, score: {type: number, minimum: 0, maximum: 1}}}
     Error: {type: object, required: [code, message, retryable], properties: {code: {"$ref": "#/components/schemas/ErrorCode"}, message: {type: string, description: "For people; it may change."}, retryable: {type: boolean}, retry_after_ms: {type: integer, minimum: 0}, field: {type: string, description: "The field that was refused."}, at: {type: array, description: "The place in that field.", items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}}
     ErrorCode:

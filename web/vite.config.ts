@@ -3,14 +3,15 @@ import { fileURLToPath } from "node:url";
 import { minify } from "terser";
 import { defineConfig, type Plugin } from "vite";
 import { chunkOf } from "./tools/chunks.ts";
+import { coreTextsOnly } from "./tools/core-texts.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
-/** Where `npm run dev` sends what the node answers. */
+/** The node that `npm run dev` proxies API requests to. */
 const node = process.env.HUBBUB_URL ?? "http://127.0.0.1:8080";
 
 const NODE_TESTS = "packages/sdk/test/node.test.ts";
 
-/** Names in the page what its styles and its first script ask for, so that it comes together with them. */
+/** Lists the font and the sign-in files in the page, so that they load in parallel with the first script. */
 const preload: Plugin = {
     name: "preload",
     transformIndexHtml: {
@@ -34,7 +35,7 @@ const preload: Plugin = {
     },
 };
 
-/** Leaves an icon its lines, which is all that src/ui/icon.ts draws it from. */
+/** Strips an icon down to its paths, which are all that src/ui/icon.ts needs. */
 const bareIcons: Plugin = {
     name: "bare-icons",
     transform: {
@@ -46,7 +47,7 @@ const bareIcons: Plugin = {
     },
 };
 
-/** Minifies what every visit waits for once more. Terser is too slow for all files, but its output is smaller. */
+/** Minifies the first script a second time. Terser is too slow for all files, but its output is smaller. */
 const shrinkFirst: Plugin = {
     name: "shrink-first",
     generateBundle: {
@@ -55,7 +56,7 @@ const shrinkFirst: Plugin = {
             for (const part of Object.values(bundle)) {
                 if (part.type !== "chunk" || !part.isEntry) continue;
                 part.code =
-                    (await minify(part.code, { module: true, ecma: 2020, compress: { passes: 2 } })).code ?? part.code;
+                    (await minify(part.code, { module: true, ecma: 2020, compress: { passes: 3 } })).code ?? part.code;
             }
         },
     },
@@ -66,8 +67,8 @@ const shrinkFirst: Plugin = {
 };
 
 /**
- * Nearly all of the first script runs at once. Chromium, told so, compiles it beside the page while it comes, and not
- * function by function when each is called.
+ * Nearly all of the first script runs at once. This hint makes Chromium compile it in the background while it
+ * downloads, rather than each function on its first call.
  */
 const compileAhead: Plugin = {
     name: "compile-ahead",
@@ -95,7 +96,7 @@ const listParts: Plugin = {
     },
 };
 
-/** Names of classes as short as can be: a hash in each costs more than all else that a row says in its classes. */
+/** The shortest possible class names: hashes do not compress and would make up most of their size. */
 const classNames = new Map<string, string>();
 function shortClassName(name: string, file: string): string {
     const key = `${file} ${name}`;
@@ -105,7 +106,7 @@ function shortClassName(name: string, file: string): string {
 }
 
 export default defineConfig(({ command, mode }) => ({
-    plugins: [bareIcons, preload, shrinkFirst, compileAhead, listParts],
+    plugins: [coreTextsOnly, bareIcons, preload, shrinkFirst, compileAhead, listParts],
     resolve: {
         alias: [
             // Preact is a fifth of React's size. Without these lines, and with react installed, the client runs on React.
@@ -118,7 +119,7 @@ export default defineConfig(({ command, mode }) => ({
             { find: /^use-sync-external-store\/shim\/index\.js$/, replacement: "preact/compat" },
             { find: "\0vite/preload-helper.js", replacement: path("./src/lib/load-part.ts") },
             { find: /^@\//, replacement: path("./src/") },
-            // Its package is JavaScript for programs; the page takes the source.
+            // The package exports compiled JavaScript for programs; the page uses the source.
             { find: /^@hubbub\/sdk$/, replacement: path("./packages/sdk/src/index.ts") },
         ],
     },
@@ -132,7 +133,7 @@ export default defineConfig(({ command, mode }) => ({
         target: ["chrome120", "firefox128", "safari17"],
         assetsInlineLimit: 0,
         manifest: true,
-        // Without a list of all scripts in the first one. The service worker has the others soon.
+        // Keeps the list of all scripts out of the first one. The service worker caches them soon anyway.
         modulePreload: {
             polyfill: false,
             resolveDependencies: (_, files) => files.filter((file) => file.endsWith(".css")),
@@ -148,20 +149,20 @@ export default defineConfig(({ command, mode }) => ({
                     ],
                 },
             },
-            // Libraries mark what a server must not run; here is none.
+            // "use client" directives in libraries are irrelevant without server rendering.
             onLog: (level, log, report) => void (log.code === "MODULE_LEVEL_DIRECTIVE" || report(level, log)),
         },
     },
     server: {
         port: 5173,
-        // A node takes sockets from pages of its own origin alone.
+        // A node only accepts WebSockets from its own origin.
         proxy: { "/v1": { target: node, ws: true, changeOrigin: true, rewriteWsOrigin: true }, "/c/": node },
     },
     test: {
         environment: "happy-dom",
-        // Node.js 20 has a WebSocket only with it.
+        // Node.js 20 needs this flag for WebSocket.
         execArgv: ["--experimental-websocket"],
-        // Those that start a node have a command of their own: `npm run test:node`.
+        // Tests that start a node have their own command: `npm run test:node`.
         include: mode === "node" ? [NODE_TESTS] : ["src/**/*.test.{ts,tsx}", "packages/*/test/**/*.test.ts"],
         exclude: mode === "node" ? [] : [NODE_TESTS],
     },

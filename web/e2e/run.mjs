@@ -1,6 +1,6 @@
 /**
- * `node e2e/run.mjs [--short] [--browser NAME] [JOURNEY...]`: journeys through a real node, those that are named or all.
- * In `firefox` and `webkit` all are the main ones.
+ * `node e2e/run.mjs [--short] [--browser NAME] [JOURNEY...]`: runs the named journeys against a real node, or all.
+ * In `firefox` and `webkit` the default is the main journeys.
  *
  * They share one node with a small community, and one browser in which every person has a profile of their own.
  * HUBBUB_BIN names the program, HUBBUB_WEB_DIST the built client that a debug build serves. A failed journey leaves
@@ -14,7 +14,7 @@ import { openBrowser } from "./browser.mjs";
 import { makeCommunity } from "./community.mjs";
 import { startNode } from "./node.mjs";
 
-/** What `tests/run` goes through: what breaks most easily, in less than a minute. */
+/** The journeys of `tests/run`: the most fragile features, in under a minute. */
 const SHORT = [
     "talking",
     "search",
@@ -27,6 +27,7 @@ const SHORT = [
     "thread-typing",
     "thread-mentions",
     "switcher",
+    "notification-levels",
     "open-communities",
     "accessible",
 ];

@@ -5,6 +5,7 @@
  */
 
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** Each file's name and its root modules. A shared module goes into the first file that imports it. */
@@ -24,12 +25,14 @@ const CHUNKS = {
         "parts/composer/open-composer.tsx",
         "parts/markdown/code-tools.tsx",
         "ui/tooltips.tsx",
+        "../packages/sdk/src/notices.ts",
+        "../packages/sdk/src/notification-levels.ts",
     ],
 };
 
 const web = fileURLToPath(new URL("..", import.meta.url));
 const ICONS = `${web}node_modules/lucide-react/dist/esm/`;
-/** The SDK's index imports all of its modules, so only those in `api` can be assigned to a view. */
+/** The SDK's index imports all of its modules, so an import says nothing about their use. Only `api` is grouped by it. */
 const isShared = (id: string) => /\/sdk\/src\/(?!api\/)/.test(id);
 
 interface Graph {
@@ -45,14 +48,15 @@ export function chunkOf(id: string, graph: Graph): string | null {
 }
 
 function withImports(roots: readonly string[], graph: Graph): Set<string> {
-    const modules = new Set(roots.map((file) => `${web}src/${file}`));
+    const named = roots.map((file) => join(web, "src", file));
+    const modules = new Set(named);
     // The loop also visits the modules that it adds.
     for (const id of modules) {
         const module = graph.getModuleInfo(id);
         for (const next of module?.importedIds ?? []) if (!next.startsWith(ICONS)) modules.add(next);
         for (const icon of iconsOf(module?.code ?? "")) modules.add(icon);
     }
-    return new Set([...modules].filter((id) => !isShared(id)));
+    return new Set([...modules].filter((id) => named.includes(id) || !isShared(id)));
 }
 
 let iconFiles: Map<string, string> | null = null;

@@ -1,8 +1,9 @@
 /** Features that are not needed for the first paint: shortcuts, notifications, dialogs and cards. */
 
-import { lazy } from "react";
+import { lazy, useEffect } from "react";
 import { useValue } from "@/lib/client.ts";
 import { shownPerson } from "@/parts/person/show-person.ts";
+import { followLevels } from "@/parts/room/sync-levels.ts";
 import { Part } from "@/ui/part.tsx";
 import { useNotifications } from "./notifications.ts";
 import { OpenDialogs } from "./open-dialogs.tsx";
@@ -15,6 +16,7 @@ export default function Later() {
     useTabTitle();
     useShortcuts();
     useNotifications();
+    useEffect(followLevels, []);
     const person = useValue(shownPerson);
     return (
         <>

@@ -1,7 +1,6 @@
 /** Applies changes made in other tabs of this browser: the session and the preferences. */
 
 import { client } from "@/lib/client.ts";
-import { levels } from "@/lib/notification-levels.ts";
 import { setPreferences } from "@/lib/preferences.ts";
 import { session } from "@/lib/session.ts";
 import { load } from "@/lib/storage.ts";
@@ -13,7 +12,6 @@ const changes: Record<string, () => void> = {
         setPreferences(load("preferences", {}));
         void chooseLanguage();
     },
-    "hubbub.notification-levels": () => levels.set(load("notification-levels", {})),
 };
 
 export function followOtherTabs(): void {

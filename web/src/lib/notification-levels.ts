@@ -1,21 +1,20 @@
-/** What each room may notify of, kept in this browser: every message, what is about the reader, or nothing. */
+/** Each room's notification level: every message, mentions and replies, or nothing. The server stores them. */
 
-import type { RoomId } from "@hubbub/sdk";
-import { useValue } from "./client.ts";
-import { load, save } from "./storage.ts";
-import { createStore } from "./store.ts";
+import type { NotificationLevel as Level, RoomId } from "@hubbub/sdk";
+import { client, useValue } from "./client.ts";
+import { load } from "./storage.ts";
 
-export type Level = "all" | "mentions" | "none";
-type Levels = Readonly<Record<RoomId, Level>>;
+export type { Level };
+export type Levels = Readonly<Record<RoomId, Level>>;
 
-export const levels = createStore<Levels>(load("notification-levels", {}));
+/** In `localStorage`: the levels that earlier releases kept only in the browser, until they are uploaded. */
+export const LOCAL_LEVELS = "notification-levels";
+/** In `localStorage`: a copy of the server's levels, for the first paint. */
+export const LEVELS_COPY = "notification-levels-copy";
 
-export const levelOf = (room: RoomId, known: Levels = levels.get()): Level => known[room] ?? "mentions";
+const { notificationLevels } = client.state;
+notificationLevels.set(load<Levels>(LEVELS_COPY, load(LOCAL_LEVELS, {})));
 
-export function setLevel(room: RoomId, level: Level): void {
-    const { [room]: _, ...others } = levels.get();
-    levels.set(level === "mentions" ? others : { ...others, [room]: level });
-    save("notification-levels", levels.get());
-}
+export const levelOf = (room: RoomId, known: Levels = notificationLevels.get()): Level => known[room] ?? "mentions";
 
-export const useLevels = (): Levels => useValue(levels);
+export const useLevels = (): Levels => useValue(notificationLevels);

@@ -1,11 +1,12 @@
 /**
- * Signing out. The cookie can be taken back by the server alone: where that is away, the page forgets the person all the
- * same, and makes up for it at its next start.
+ * Signing out. Only the server can revoke the cookie. If it is unreachable, the page forgets the person anyway and
+ * repeats the request at its next start.
  */
 
 import { navigate } from "wouter/use-browser-location";
 import { client } from "./client.ts";
 import { forgetLook } from "./look.ts";
+import { LEVELS_COPY } from "./notification-levels.ts";
 import { routes } from "./routes.ts";
 import { session } from "./session.ts";
 import { load, save } from "./storage.ts";
@@ -16,6 +17,7 @@ export async function signOut(): Promise<void> {
     // First, since it makes room for the mark in a storage that is full.
     forgetLook();
     save("recent-searches", null);
+    save(LEVELS_COPY, null);
     save("session", { signedIn: false, isOwed: true });
     const patience = new Promise<false>((resolve) => setTimeout(resolve, PATIENCE_MS, false));
     if (await Promise.race([client.signOut(), patience])) {
@@ -23,13 +25,13 @@ export async function signOut(): Promise<void> {
         // What was shown to one person is not kept for the next.
         location.assign(routes.signIn);
     } else {
-        // There is nobody who could give another page.
+        // Without the server, a new page cannot be loaded.
         navigate(routes.signIn);
         session.set("signed-out");
     }
 }
 
-/** Tells the server of a sign-out that it has not heard of. */
+/** Repeats a sign-out that did not reach the server. */
 export async function settleSignOut(): Promise<void> {
     const isOwed = () => load("session", { isOwed: false }).isOwed;
     if (isOwed() && (await client.api.signOut()) && isOwed()) save("session", { signedIn: false });

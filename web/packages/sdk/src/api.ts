@@ -14,14 +14,14 @@ import { Refusal } from "./refusal.ts";
 import { plainTimers } from "./timers.ts";
 import type { InvitePreview, Page, SignedIn } from "./types.ts";
 
-/** What a refresh token is answered that is good no more. */
+/** The error codes for a refresh token that is no longer valid. */
 const OVER = ["unauthorized", "forbidden", "bad_request"];
 /** Requests that may be carried out twice. */
 const REPEATABLE = ["GET", "PUT", "DELETE"];
 /** An access token this near its end is renewed first: longer than any request may take. */
 const TOKEN_LEFT_MS_MIN = 30_000;
 const ANSWER_MS_MAX = 30_000;
-/** Another tab that takes longer to renew the session has been put to sleep. */
+/** A tab that takes longer than this to renew the session has been suspended. */
 const TURN_MS_MAX = 35_000;
 
 export interface ApiOptions {
@@ -37,6 +37,8 @@ export interface ApiOptions {
 export interface CallOptions {
     headers?: Record<string, string>;
     signal?: AbortSignal;
+    /** Lets the request finish even if the page is closed. */
+    keepalive?: boolean;
 }
 
 export class Api {
@@ -88,7 +90,7 @@ export class Api {
         this.expiresAt = expiresAt;
     }
 
-    /** Ends the session here in any case, and on the server if that can be reached: says whether it was. */
+    /** Ends the session locally, and on the server if it can be reached. Returns whether it could. */
     async signOut(): Promise<boolean> {
         const isOver = await this.call("POST", "/v1/auth/logout").then(
             () => true,
@@ -98,7 +100,7 @@ export class Api {
         return isOver;
     }
 
-    /** What an invite leads to, for people who are not signed in yet. */
+    /** An invite's community, for people who are not signed in yet. */
     previewInvite(code: string): Promise<InvitePreview> {
         return this.request("GET", `/v1/invites/${encodeURIComponent(code)}`);
     }
@@ -115,7 +117,7 @@ export class Api {
         return Math.max(0, this.expiresAt - this.now());
     }
 
-    /** One call as the signed-in person, made again after a refusal that passes where that cannot do harm. */
+    /** One call as the signed-in person. Idempotent calls are repeated after a temporary refusal. */
     call<T>(method: string, path: string, body?: unknown, options: CallOptions = {}): Promise<T> {
         const once = () => this.callOnce<T>(method, path, body, options);
         return REPEATABLE.includes(method) ? patiently(once, plainTimers) : once();
@@ -178,7 +180,7 @@ export class Api {
             try {
                 this.keep(await this.request<SignedIn>("POST", "/v1/auth/refresh", body));
             } catch (refusal) {
-                // Told by a Hubbub server: the page of a hotel's network may answer 403 as well.
+                // Only believe a Hubbub server: a captive portal may answer 403 as well.
                 const isOver = refusal instanceof Refusal && OVER.includes(refusal.code);
                 if (!isOver) throw refusal;
                 this.forget();
@@ -198,7 +200,7 @@ export class Api {
             await this.locks.request("hubbub.refresh", { signal: AbortSignal.timeout(TURN_MS_MAX) }, refresh);
         } catch (error) {
             if (error instanceof Refusal) throw error;
-            // Locks are forbidden where storage is, and one that sleeps is not waited for.
+            // Locks are forbidden wherever storage is, and a suspended tab is not waited for.
             await refresh();
         }
     }
@@ -207,12 +209,13 @@ export class Api {
         method: string,
         path: string,
         body?: unknown,
-        { headers = {}, signal }: CallOptions = {},
+        { headers = {}, signal, keepalive = false }: CallOptions = {},
         token?: string,
     ): Promise<T> {
         const timeout = AbortSignal.timeout(ANSWER_MS_MAX);
         const init: RequestInit = {
             method,
+            keepalive,
             headers: { ...(this.cookies ? { "x-csrf": "1" } : {}), ...headers },
             // Safari has `any` since 17.4.
             signal: signal ? (AbortSignal.any?.([signal, timeout]) ?? signal) : timeout,
@@ -234,7 +237,7 @@ export class Api {
         }
         const answer = parse(text);
         if (!response.ok) throw Refusal.of(answer, response);
-        // Whoever asks for something is not answered with nothing.
+        // A GET must have a body in its answer.
         if (answer === undefined || (answer === null && method === "GET")) throw Refusal.nonsense();
         return answer as T;
     }
@@ -252,7 +255,7 @@ function takesCookies(): boolean {
     return isKept;
 }
 
-/** The answer, null if it is empty; undefined for what is no JSON, such as the page of a proxy or a hotel's network. */
+/** The parsed body: null if empty, undefined if it is not JSON, such as a proxy's or captive portal's page. */
 function parse(text: string): unknown {
     try {
         return text ? JSON.parse(text) : null;

@@ -1,18 +1,31 @@
 /**
- * Values that can be watched, one by one: a view hears of what it shows and of nothing else.
+ * Values that can be watched, one by one: a view is only notified about what it shows.
  *
- * Invariant: a value that is set to itself tells nobody. Watchers are told together, once for each turn of `schedule`.
+ * Invariant: setting a value to itself notifies nobody. Watchers are notified together, once per turn of `schedule`.
  */
 
 export interface Readable<T> {
     get(): T;
-    /** Calls `changed` after each change; the answer ends that. */
+    /** Calls `changed` after each change; returns a function that unsubscribes. */
     subscribe(changed: () => void): () => void;
+}
+
+/** Settles as soon as the value passes `test`. */
+export function until<T>(value: Readable<T>, test: (value: T) => boolean): Promise<void> {
+    return new Promise((resolve) => {
+        const check = () => {
+            if (!test(value.get())) return;
+            stop();
+            resolve();
+        };
+        const stop = value.subscribe(check);
+        check();
+    });
 }
 
 type Schedule = (flush: () => void) => void;
 
-/** Collects who is to be told, and tells each once. */
+/** Collects the watchers to notify, and calls each once. */
 export class Notifications {
     private readonly due = new Set<() => void>();
     private scheduled = false;
@@ -26,7 +39,7 @@ export class Notifications {
         this.schedule(() => this.flush());
     }
 
-    /** Tells everybody now. What a person did is on the screen without waiting for the next turn. */
+    /** Notifies all watchers now, so that a person's own action shows without waiting for the next turn. */
     flush(): void {
         this.scheduled = false;
         const due = [...this.due];
@@ -91,7 +104,7 @@ export class Cells<K, T> {
         return this.cells.keys();
     }
 
-    /** Forgets a value. Whoever watches it sees the initial one. */
+    /** Forgets a value. Its watchers see the initial one. */
     delete(key: K): void {
         const cell = this.cells.get(key);
         if (!cell) return;

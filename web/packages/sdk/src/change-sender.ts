@@ -36,7 +36,8 @@ export class ChangeSender {
         if (!connection || restoredAt !== this.state.restoredAt) throw Refusal.disconnected();
         tried();
         try {
-            return (await connection.request<{ event_seq?: Seq }>(op, fields)).event_seq ?? 0;
+            const answer = await connection.request(op, fields);
+            return "event_seq" in answer ? answer.event_seq : 0;
         } catch (error) {
             if (isRepeat && op === "delete" && asRefusal(error).code === "not_found") return 0;
             throw error;

@@ -17,20 +17,20 @@ import type { Clock } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { newKey } from "./key.ts";
 import type { OfflineCache } from "./offline-cache.ts";
-import { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
+import { asRefusal, Refusal } from "./refusal.ts";
 import type { State } from "./state.ts";
 import type { Timeline } from "./timeline.ts";
 import type { Timelines } from "./timelines.ts";
 import type { Timers } from "./timers.ts";
 import type { RoomId, Seq } from "./types.ts";
 
-/** Far more than a person does in a tunnel. Beyond it a change is refused as `busy`. */
+/** Far more than a person makes while offline. Further changes are refused as `busy`. */
 const QUEUE_MAX = 200;
 /** With growing waits in between, about a minute. */
 const TRIES_MAX = 8;
-/** A tab that keeps its turn for longer than a request may take has been put to sleep. */
+/** A tab that holds the lock longer than a request can take has been suspended. */
 const TURN_MS_MAX = 20_000;
-/** A storage that takes longer holds nothing up. */
+/** The longest wait for the storage. */
 const STORAGE_MS_MAX = 1_000;
 const REFUSED_MAX = 20;
 
@@ -56,7 +56,7 @@ export interface ChangesOptions {
 
 export class Changes {
     private queue: Entry[] = [];
-    /** Answered before their event came: still previewed until then, so that nothing flickers. */
+    /** Changes answered before their event arrived. They stay previewed until then, so that nothing flickers. */
     private answered: { queued: QueuedChange; seq: Seq }[] = [];
     /** The event of the last change, which the timeline may not have yet. */
     private last: { room: RoomId; seq: Seq; restoredAt: string | undefined } | null = null;
@@ -82,7 +82,7 @@ export class Changes {
     add(change: Change): Promise<object> {
         const { state, timelines, connection, clock } = this.options;
         return new Promise((resolve, reject) => {
-            // These have no preview: the caller says that they were not sent, and keeps what was typed.
+            // These have no preview: the caller reports that they were not sent and keeps the typed text.
             if ((change.op === "edit" || change.op === "delete") && !connection()?.isReady) {
                 return reject(Refusal.disconnected());
             }
@@ -103,7 +103,7 @@ export class Changes {
         });
     }
 
-    /** Goes on, also with what an earlier visit or a closed tab has left. */
+    /** Resumes sending, including changes left by an earlier visit or a closed tab. */
     resume(): void {
         void this.run();
         void this.cache.then(async (cache) => {
@@ -112,7 +112,7 @@ export class Changes {
         });
     }
 
-    /** The person is gone. What is stored is the cache's to keep or clear. */
+    /** Called on sign-out. The cache decides whether stored changes are kept. */
     forget(): void {
         for (const { caller } of this.queue) caller?.reject(Refusal.signedOut());
         this.queue = [];
@@ -145,7 +145,7 @@ export class Changes {
         this.share();
     }
 
-    /** Lets other tabs show what has to wait, and send it should this one close. */
+    /** Lets other tabs show waiting changes, and send them if this tab closes. */
     private share(): void {
         for (const entry of this.queue) {
             if (entry.isShared) continue;
@@ -156,7 +156,7 @@ export class Changes {
         }
     }
 
-    /** Gives how long to wait before the next try. */
+    /** Returns the delay before the next attempt. */
     private async sendFirst(): Promise<number> {
         const [entry] = this.queue;
         if (!entry || (entry.isShared && !(await this.isStillDue(entry)))) return 0;
@@ -183,7 +183,7 @@ export class Changes {
         return 0;
     }
 
-    /** Whether no other tab has sent it. Takes over what another tab has noted of a try. */
+    /** Whether no other tab has sent it. Also adopts another tab's record of an attempt. */
     private async isStillDue(entry: Entry): Promise<boolean> {
         const read = async () => ((await entry.isStored) ? (await this.cache)?.read(`change/${entry.queued.id}`) : {});
         const stored = await this.soon(read(), {});
@@ -250,7 +250,7 @@ export class Changes {
     private async inTurn(send: () => Promise<number>): Promise<number> {
         const { locks } = this.options.api;
         if (!locks || !this.hasStorage) return send();
-        // Locks are forbidden where storage is, and a tab that sleeps is not waited for.
+        // Locks are forbidden wherever storage is, and a suspended tab is not waited for.
         return locks.request("hubbub.changes", { signal: AbortSignal.timeout(TURN_MS_MAX) }, send).catch(send);
     }
 
@@ -258,7 +258,7 @@ export class Changes {
         return new Promise((resolve) => void this.options.timers.set(resolve, ms));
     }
 
-    /** What the storage answers, or `instead` if it fails or is slow. */
+    /** The storage's result, or `instead` if it fails or is slow. */
     private soon<T>(answer: Promise<T>, instead: T): Promise<T> {
         const { timers } = this.options;
         return new Promise((resolve) => {

@@ -1,10 +1,12 @@
 /** One signed-in person: the connection on one side, `state` on the other. No DOM. */
 
 import { Api } from "./api.ts";
+import { until } from "./cell.ts";
 import type { ClientEvents, ClientOptions, Drafts } from "./client-options.ts";
 import { Clock } from "./clock.ts";
 import { Connection, type Phase } from "./connection.ts";
 import { Directory } from "./directory.ts";
+import { Emitter } from "./emitter.ts";
 import { LaterChanges } from "./later-changes.ts";
 import { LaterThreads } from "./later-threads.ts";
 import type { OfflineCache } from "./offline-cache.ts";
@@ -19,11 +21,22 @@ import { State } from "./state.ts";
 import type { TimelineAction } from "./timeline.ts";
 import { Timelines } from "./timelines.ts";
 import { plainTimers } from "./timers.ts";
-import type { Hello, Identified, Me, Resumed, RoomId, Seq, SignedIn, Status, UserId } from "./types.ts";
+import type {
+    AnswerOf,
+    FieldsOf,
+    Hello,
+    Identified,
+    Me,
+    Op,
+    Resumed,
+    RoomId,
+    Seq,
+    SignedIn,
+    Status,
+    UserId,
+} from "./types.ts";
 
-type Listener<E extends keyof ClientEvents> = (event: ClientEvents[E]) => void;
-
-export class Client {
+export class Client extends Emitter<ClientEvents> {
     readonly api: Api;
     readonly state: State;
     readonly people: People;
@@ -33,19 +46,19 @@ export class Client {
     /** What was written and not sent, by room; kept across restarts. */
     readonly drafts: Drafts;
     private readonly clock: Clock;
-    /** Loaded apart, so that a page is there first. */
+    /** Loaded on demand, so that it does not delay the first paint. */
     private readonly cache: Promise<OfflineCache | null>;
     private readonly changes: LaterChanges;
     private readonly markers: ReadMarkers;
-    /** As the last `hello` told it. */
+    /** From the last `hello`. */
     private restoredAt = "";
     private readonly now: () => number;
     readonly outbox: Outbox;
     private readonly pushes: Pushes;
     private readonly threads: LaterThreads;
-    private readonly listeners = new Map<keyof ClientEvents, Set<Listener<never>>>();
 
     constructor(private readonly options: ClientOptions = {}) {
+        super();
         const { timers = plainTimers, now = Date.now, storage, storageAfter, restAfter } = options;
         const connection = () => this.connection;
         const isOpen = (room: RoomId) => this.timelines.isOpen(room);
@@ -86,7 +99,7 @@ export class Client {
             Promise.resolve(storageAfter)
                 .then(() => import("./offline-cache.ts"))
                 .then(({ OfflineCache }) => new OfflineCache({ ...parts, storage }));
-        // Without it the client forgets, and nothing else.
+        // The client works without it, but keeps nothing across restarts.
         this.cache = cache ? cache.catch(() => null) : Promise.resolve(null);
         this.changes = new LaterChanges({ ...parts, cache: this.cache }, restAfter);
         if (storage) this.changes.resume();
@@ -97,16 +110,6 @@ export class Client {
                 this.keep((cache) => cache.draft(room));
             },
         };
-    }
-
-    on<E extends keyof ClientEvents>(event: E, listener: Listener<E>): () => void {
-        const listeners = this.listeners.get(event) ?? new Set();
-        this.listeners.set(event, listeners.add(listener as Listener<never>));
-        return () => void listeners.delete(listener as Listener<never>);
-    }
-
-    private tell<E extends keyof ClientEvents>(event: E, value: ClientEvents[E]): void {
-        for (const listener of this.listeners.get(event) ?? []) (listener as Listener<E>)(value);
     }
 
     // ── Signing in and out ───────────────────────────────────────────────────────────────────────
@@ -137,12 +140,12 @@ export class Client {
                 resumed: (answer) => this.resumed(answer),
                 push: (push) => {
                     this.pushes.hear(push);
-                    if (push.ev === "notify") this.tell("notify", push);
-                    this.tell("push", push);
+                    if (push.ev === "notify") this.emit("notify", push);
+                    this.emit("push", push);
                 },
                 ended: (refusal) => {
                     void this.leave(true);
-                    this.tell("ended", refusal);
+                    this.emit("ended", refusal);
                 },
             },
         });
@@ -162,7 +165,7 @@ export class Client {
         for (const part of [this.people, this.markers, this.outbox]) part.close();
     }
 
-    /** Ends the session, and forgets everything about it. Says whether the server could be told. */
+    /** Ends the session and forgets its state. Returns whether the server was reached. */
     async signOut(): Promise<boolean> {
         const isOver = this.api.signOut();
         await this.leave();
@@ -170,8 +173,8 @@ export class Client {
     }
 
     /**
-     * Stops, and forgets the person, as when another tab has signed out. With `keepUnsent` their drafts and messages on
-     * the way are there again when the same person signs in.
+     * Stops, and forgets the person, as when another tab has signed out. With `keepUnsent` their drafts and unsent
+     * messages are restored when the same person signs in.
      */
     async leave(keepUnsent = false): Promise<void> {
         this.stop();
@@ -186,28 +189,19 @@ export class Client {
         this.state.clear();
     }
 
-    /** The network is back or the page is looked at again. */
+    /** To be called when the network is back or the page becomes visible. */
     wake(): void {
         this.connection?.wake();
     }
 
-    /** Writes down what has changed. To be called when the page may be on its way out. */
+    /** Stores pending changes. To be called when the page may be closed. */
     save(): void {
         this.keep((cache) => cache.save());
     }
 
     /** Settled once the client is connected and knows its rooms. */
     ready(): Promise<void> {
-        const { connection } = this.state;
-        const isReady = () => connection.get().phase === "ready";
-        return new Promise((resolve) => {
-            if (isReady()) return resolve();
-            const end = connection.subscribe(() => {
-                if (!isReady()) return;
-                end();
-                resolve();
-            });
-        });
+        return until(this.state.connection, ({ phase }) => phase === "ready");
     }
 
     /** Settled once drafts and unsent messages of the last visit are back. */
@@ -236,7 +230,7 @@ export class Client {
     }
 
     private learnTime(time: Hello["time"]): void {
-        // Times by a clock that was set since mean nothing; the server says again how long to wait.
+        // These deadlines are invalid after a clock change; the server will report them again.
         if (this.clock.learn(time)) this.state.slowUntil.clear();
     }
 
@@ -266,10 +260,10 @@ export class Client {
         this.timelines.reset();
         this.people.reset();
         this.keep((cache) => cache.restored());
-        this.tell("restored", this.restoredAt);
+        this.emit("restored", this.restoredAt);
     }
 
-    /** Reads what the server does not tell by itself when a session begins. */
+    /** Reads what the answer to `identify` leaves out. */
     private readRest(): void {
         this.threads.follow(this.openRooms());
         this.directory.readRest();
@@ -284,14 +278,14 @@ export class Client {
     private resumed(answer: Resumed): void {
         const { rooms = {} } = answer;
         this.directory.resumed(answer);
-        // Too far behind, or opened while the line was gone; the others go on by themselves.
+        // Only rooms that are too far behind or were opened while disconnected; the rest resume by themselves.
         for (const room of this.openRooms()) {
             if (!rooms[room] || rooms[room].gap || !this.state.access.get(room)) void this.timelines.enter(room);
         }
         this.comeBack();
         this.threads.follow(this.openRooms());
         void this.directory.readAll().catch(() => {
-            // The line went again; the next connection reads them.
+            // Disconnected again; the next connection reads them.
         });
     }
 
@@ -311,7 +305,7 @@ export class Client {
     private changed(room: RoomId, action: TimelineAction): void {
         this.keep((cache) => cache.touch(`room/${room}`));
         if ("page" in action) {
-            // Older servers tell no names with the messages.
+            // Older servers send no names with the messages.
             this.people.learn(action.page.users ?? []);
             for (const { by } of action.page.messages) this.people.need(by);
         }
@@ -330,12 +324,15 @@ export class Client {
 
     // ── What the person does ─────────────────────────────────────────────────────────────────────
 
-    /** Asks on the WebSocket; refuses with `disconnected` while there is none. */
-    request<T>(op: string, fields: object): Promise<T> {
-        return this.connection?.request<T>(op, fields) ?? Promise.reject(Refusal.disconnected());
+    /** Makes a request on the WebSocket; refuses with `disconnected` while there is none. */
+    request<O extends Op, F extends FieldsOf<O>, T = AnswerOf<O>>(op: O, fields: F): Promise<T>;
+    /** For ops and fields that this SDK's contract does not have. Nothing is checked. */
+    request<T>(op: string, fields: object): Promise<T>;
+    request(op: Op, fields: object): Promise<unknown> {
+        return this.connection?.request(op, fields) ?? Promise.reject(Refusal.disconnected());
     }
 
-    /** Shows a message at once and sends it; gives its key. It becomes real, or says why not. */
+    /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
     send(room: RoomId, text: string, replyTo: Seq | null = null): string {
         return this.outbox.send(room, text, replyTo);
     }
@@ -349,7 +346,7 @@ export class Client {
         this.outbox.discard(room, key);
     }
 
-    /** Refused without a connection. Once it is on its way it arrives once, whatever becomes of line or page. */
+    /** Refused without a connection. Once sent, it is applied exactly once, even across a disconnect or reload. */
     edit(room: RoomId, seq: Seq, text: string): Promise<unknown> {
         return this.changes.add({ op: "edit", room, seq, text });
     }
@@ -374,8 +371,8 @@ export class Client {
         return this.directory.find(id);
     }
 
-    /** The thread of a message, begun if there is none. */
-    thread(room: RoomId, seq: Seq, title?: string): Promise<{ room: RoomId; created: boolean }> {
+    /** The thread of a message, created if there is none. */
+    thread(room: RoomId, seq: Seq, title?: string): Promise<AnswerOf<"thread">> {
         return this.request("thread", { room, seq, ...(title ? { title } : {}) });
     }
 
@@ -391,7 +388,7 @@ export class Client {
         if (me) this.state.presence.set(me.id, { user: me.id, ...told });
     }
 
-    /** The direct conversation with these people, begun if there is none. */
+    /** The direct conversation with these people, created if there is none. */
     async openDirect(users: readonly UserId[]): Promise<RoomId> {
         const room = await this.api.call<{ id: RoomId }>("POST", "/v1/dms", { users });
         await this.directory.read(null);

@@ -1,8 +1,8 @@
 /**
- * One WebSocket that comes back: identify, resume with cursors, heartbeat, requests and their answers.
+ * A WebSocket that reconnects: identify, resume with cursors, heartbeat, requests and their answers.
  *
  * Invariants
- *  - at most one socket counts; what an older one still says is not heard;
+ *  - at most one socket counts; frames from an older one are ignored;
  *  - every request ends once: answered, timed out, or `disconnected` when its socket goes;
  *  - waits between attempts are random in 0..min(30 s, 0.5 s * 2^n), so a restart brings no stampede.
  *
@@ -14,15 +14,15 @@ import { backoffMs } from "./backoff.ts";
 import { decode, encode } from "./encode.ts";
 import { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
 import { plainTimers, type Timer, type Timers } from "./timers.ts";
-import type { Hello, Identified, Push, Resumed, RoomId, Seq, Timestamp } from "./types.ts";
+import type { AnswerOf, FieldsOf, Hello, Identified, Op, Push, Resumed, RoomId, Seq, Timestamp } from "./types.ts";
 
-/** From the first step of a connection to the server's first word. */
+/** From the first step of a connection to the server's `hello`. */
 const HELLO_MS_MAX = 20_000;
 /** From a socket's error to its close. */
 const ERROR_MS = 500;
 /** Longest wait for an answer; the server's own limit for a slow store is far below. */
 const ANSWER_MS_MAX = 15_000;
-/** The same when there is reason to doubt that the line still stands. */
+/** The same when the connection may be dead. */
 const PROBE_MS_MAX = 5_000;
 /** The server takes 32 at a time; the rest is left for heartbeats and a second caller. */
 const IN_FLIGHT_MAX = 24;
@@ -30,7 +30,7 @@ const IN_FLIGHT_MAX = 24;
 const QUEUE_MAX = 1_000;
 /** A token is renewed on the open socket when this share of its life is over. */
 const REAUTH_AT = 0.8;
-/** A connection that has held for so long was a good one: the next wait is a short one again. */
+/** A connection that lasts this long resets the backoff. */
 const STEADY_MS = 10_000;
 /** `readyState` of a WebSocket from the first close frame on. */
 const CLOSING = 2;
@@ -39,7 +39,7 @@ const FRAME_BYTES_MAX = 131_072;
 
 export type Phase = "connecting" | "ready" | "waiting" | "ended";
 
-/** Whatever has the shape of a browser's `WebSocket`. */
+/** Anything with the shape of a browser's `WebSocket`. */
 export interface Socket {
     onmessage: ((event: { data: unknown }) => void) | null;
     onclose: ((event: { code: number }) => void) | null;
@@ -57,7 +57,7 @@ export interface ConnectionEvents {
     identified(answer: Identified): void;
     resumed(answer: Resumed): void;
     push(push: Push): void;
-    /** It will not come back: sign in again. */
+    /** The session is over: sign in again. */
     ended(refusal: Refusal): void;
 }
 
@@ -75,7 +75,7 @@ export interface ConnectionOptions {
 }
 
 interface Request {
-    op: string;
+    op: Op;
     fields: object;
     resolve(ok: unknown): void;
     reject(refusal: Refusal): void;
@@ -85,7 +85,7 @@ interface Request {
 type Next = { renewToken?: boolean; newSession?: boolean };
 type Answer = { re: number; ok?: unknown; error?: ErrorBody };
 
-/** What a close code asks for: which parts of our memory are still good. */
+/** What a close code invalidates: the token, the session, both or neither. */
 export function afterClose(code: number): Next {
     // Signed out; but another tab may have signed in since, which the refresh tells.
     if (code === 4010) return { renewToken: true, newSession: true };
@@ -101,7 +101,8 @@ export class Connection {
     private readonly queue: Request[] = [];
     private socket: Socket | null = null;
     private session: string | null = null;
-    private token: Promise<string> | null = null;
+    /** Set by `connect`, which the constructor calls. */
+    private token!: Promise<string>;
     private heartbeatMs = HEARTBEAT_MS;
     private frameBytesMax = FRAME_BYTES_MAX;
     private ready = false;
@@ -136,11 +137,11 @@ export class Connection {
     }
 
     /** Asks on the identified connection; refuses with `disconnected` while there is none. */
-    request<T>(op: string, fields: object = {}): Promise<T> {
-        return this.ready ? this.ask<T>(op, fields) : Promise.reject(Refusal.disconnected());
+    request<O extends Op>(op: O, fields: FieldsOf<O>): Promise<AnswerOf<O>> {
+        return this.ready ? this.ask(op, fields) : Promise.reject(Refusal.disconnected());
     }
 
-    /** The network is back, or the page is looked at again: do not sit out the wait, nor trust a line that slept. */
+    /** Reconnects without waiting, or probes a connection that may have died while the page was asleep. */
     wake(): void {
         if (this.running.retry !== null) this.connect();
         else this.probe();
@@ -179,7 +180,7 @@ export class Connection {
             if (mine === this.socket) this.hear(String(data));
         };
         mine.onclose = ({ code }) => mine === this.socket && this.lost(code);
-        // `close` follows and tells more, but for Node.js 20, where it is left out when nobody listens.
+        // `close` normally follows with a code, but Node.js 20 omits it when the server is not listening.
         mine.onerror = () => void this.options.timers.set(() => this.drop(mine), ERROR_MS);
     }
 
@@ -211,8 +212,8 @@ export class Connection {
             if (mine !== this.socket) return;
             const { session } = this;
             const cursors = this.options.cursors();
-            const resumed = session ? await this.ask<Resumed>("resume", { token, session, cursors }) : null;
-            const identified = resumed ? null : await this.ask<Identified>("identify", { token, device });
+            const resumed = session ? await this.ask("resume", { token, session, cursors }) : null;
+            const identified = resumed ? null : await this.ask("identify", { token, device });
             this.session = (resumed ?? identified)?.session ?? session;
             this.ready = true;
             this.refusedTokens = 0;
@@ -292,21 +293,21 @@ export class Connection {
         this.set("heart", next, ms);
     }
 
-    /** Asks for a sign of life, and gives the line up without one. */
+    /** Sends a heartbeat and drops the connection if it is not answered. */
     private probe(): void {
         if (!this.ready || this.probing) return;
         this.probing = true;
         this.heartbeat(PROBE_MS_MAX);
     }
 
-    /** Does not wait for its turn: on a dead line that would never come. */
+    /** Bypasses the queue, which never moves on a dead connection. */
     private heartbeat(ms: number): void {
         const mine = this.socket;
-        const answered = ({ time }: { time?: Timestamp }) => {
+        const answered = ({ time }: AnswerOf<"heartbeat">) => {
             if (mine === this.socket) this.probing = false;
             if (time) this.options.on.time?.(time);
         };
-        const asked = new Promise<{ time?: Timestamp }>((resolve, reject) => {
+        const asked = new Promise<AnswerOf<"heartbeat">>((resolve, reject) => {
             this.send({ op: "heartbeat", fields: {}, resolve: resolve as (ok: unknown) => void, reject }, ms);
         });
         asked.then(answered, () => this.drop(mine));
@@ -327,13 +328,13 @@ export class Connection {
         this.set("reauth", () => void renew(), Math.min(ms, 2 ** 31 - 1));
     }
 
-    private ask<T>(op: string, fields: object): Promise<T> {
+    private ask<O extends Op>(op: O, fields: FieldsOf<O>): Promise<AnswerOf<O>> {
         if (!this.socket) return Promise.reject(Refusal.disconnected());
         if (this.queue.length >= QUEUE_MAX) {
             const message = "Too many requests wait for their turn.";
             return Promise.reject(new Refusal({ code: "busy", message, retryable: true }));
         }
-        return new Promise<T>((resolve, reject) => {
+        return new Promise((resolve, reject) => {
             this.queue.push({ op, fields, resolve: resolve as (ok: unknown) => void, reject });
             this.sendNext();
         });

@@ -5,13 +5,14 @@ import type { Connection } from "./connection.ts";
 import { inLanes } from "./lanes.ts";
 import type { People } from "./people.ts";
 import { asRefusal } from "./refusal.ts";
+import { permissionsIn } from "./rights.ts";
 import { entryOfRoom, isConversation, type RoomEntry } from "./rooms.ts";
 import type { State } from "./state.ts";
-import type { Community, CommunityId, Member, Page, Room, RoomId, Subscribed } from "./types.ts";
+import type { Community, CommunityId, Member, Page, Room, RoomId } from "./types.ts";
 
 /** Other rooms followed for unread messages. A person in more rooms sees badges in the first 1,000. */
 const FOLLOWED_MAX = 1_000;
-/** Requests at a time for what nobody waits for. */
+/** Concurrent requests for background work. */
 const LANES = 3;
 
 export class DirectoryReader {
@@ -47,7 +48,7 @@ export class DirectoryReader {
         await this.follow([id], true);
     }
 
-    /** Reads what a new session was not told: topics, categories and positions. */
+    /** Reads what `identify` leaves out: topics, categories, positions and the rights in each room. */
     readRest(): void {
         void this.follow([...this.state.rooms.get().keys()]);
         const rooms = [...this.state.rooms.get().values()];
@@ -58,7 +59,7 @@ export class DirectoryReader {
         void inLanes(places, LANES, (id) => this.read(id));
     }
 
-    /** A resume tells of the rooms we knew; others may have come or gone while we were away. */
+    /** A resume only covers known rooms; others may have been added or removed while disconnected. */
     async readAll(): Promise<void> {
         const communities = await this.api.list<Community>("/v1/communities");
         const mine = new Set(communities.map((community) => community.id));
@@ -66,7 +67,7 @@ export class DirectoryReader {
         await Promise.all([...mine, null].map((id) => this.read(id)));
     }
 
-    /** Reads a community and its rooms, or direct messages. News that comes meanwhile has them read once more. */
+    /** Reads a community and its rooms, or direct messages. A call during a read causes one more read. */
     read(id: CommunityId | null): Promise<void> {
         const running = this.reading.get(id);
         if (running) {
@@ -83,14 +84,14 @@ export class DirectoryReader {
         };
         read.done = run()
             .catch((error) => {
-                // Otherwise the line went; the next connection reads it.
+                // Otherwise the connection was lost; the next connection reads it.
                 if (id !== null && ["not_found", "forbidden"].includes(asRefusal(error).code)) this.forget(id);
             })
             .finally(() => this.reading.delete(id));
         return read.done;
     }
 
-    /** Reads who is in a conversation, and calls it by their names. */
+    /** Reads a conversation's members and names it after them. */
     async readPeople(room: RoomId): Promise<void> {
         const members = await this.api.call<Page<Member>>("GET", `/v1/rooms/${room}/members?limit=100`);
         const me = this.state.me.get();
@@ -109,7 +110,29 @@ export class DirectoryReader {
             this.api.list<Room>(`${path}/rooms`),
         ]);
         this.state.communities.set(new Map(this.state.communities.get()).set(id, community));
+        const changed = rooms.filter((room) => this.haveRightsChanged(room)).map((room) => room.id);
         this.replace(rooms, (room) => room.community === id && room.kind !== "thread");
+        // A thread's rights derive from its room's, and the list has no threads.
+        const threads = [...this.state.rooms.get().values()].filter(({ parent }) =>
+            changed.includes(parent?.room ?? ""),
+        );
+        await inLanes(threads, LANES, async (thread) => {
+            this.learnRights(await this.api.call<Room>("GET", `/v1/rooms/${thread.id}`));
+        });
+    }
+
+    private haveRightsChanged({ id, permissions }: Room): boolean {
+        const known = permissionsIn(this.state, { room: id });
+        return known !== undefined && permissions !== undefined && known !== BigInt(permissions);
+    }
+
+    /** Also updates `access`, which has the rights of a room from when it was opened. */
+    private learnRights(room: Room): void {
+        const { id, permissions } = room;
+        if (permissions === undefined || !this.haveRightsChanged(room)) return;
+        const access = this.state.access.get(id);
+        if (access) this.state.access.set(id, { ...access, permissions: BigInt(permissions) });
+        this.state.changeRoom(id, (entry) => ({ ...entry, permissions }));
     }
 
     private async readDirect(): Promise<void> {
@@ -120,8 +143,9 @@ export class DirectoryReader {
         await inLanes(unnamed, LANES, (room) => this.readPeople(room.id));
     }
 
-    /** Puts `rooms` in the place of all that `isOfList`. */
+    /** Replaces the rooms that match `isOfList` with `rooms`. */
     private replace(rooms: readonly Room[], isOfList: (room: RoomEntry) => boolean): void {
+        for (const room of rooms) this.learnRights(room);
         const known = this.state.rooms.get();
         const others = [...known.values()].filter((room) => !isOfList(room));
         this.state.setRooms([...others, ...rooms.map((room) => entryOfRoom(room, known.get(room.id)))]);
@@ -131,13 +155,13 @@ export class DirectoryReader {
         );
     }
 
-    /** Has unread messages of rooms told that are not on screen. */
+    /** Subscribes to the unread counts of rooms that are not on screen. */
     async follow(rooms: readonly RoomId[], areNew = false): Promise<void> {
         await inLanes(rooms.slice(0, FOLLOWED_MAX), LANES, async (room) => {
             const isOpen = this.isOpen(room);
             if (isOpen && !areNew) return;
             const mode = isOpen ? "live" : "unread";
-            const told = await this.connection()?.request<Subscribed>("subscribe", { room, mode });
+            const told = await this.connection()?.request("subscribe", { room, mode });
             if (!told) return;
             this.state.changeRoom(room, (entry) => {
                 const { head, read, mentions = entry.mentions } = told;

@@ -5,7 +5,7 @@
  *
  * Invariant: whatever names a seq is stored with the server's last restore, and its seqs are not used after another.
  *
- * Failure: a storage that is missing, full or forbidden makes a client that forgets, and nothing else.
+ * Failure: a storage that is missing, full or forbidden only means that nothing is kept.
  */
 
 import type { ChangeNews } from "./change.ts";
@@ -153,7 +153,7 @@ export class OfflineCache implements AccountStorage {
         if (this.owner !== null) await this.rooms.restore(room);
     }
 
-    /** Has the copies of rooms compared with the server, for as long as this connection lasts. */
+    /** Compares the stored rooms with the server for as long as this connection lasts. */
     sweepSoon(ms = SWEEP_AFTER_MS): void {
         this.timers.clear(this.sweepTimer);
         const goesOn = () => this.sweepTimer === timer && this.options.connection()?.isReady === true;
@@ -172,7 +172,7 @@ export class OfflineCache implements AccountStorage {
         this.touch("directory");
     }
 
-    /** Has something written soon. */
+    /** Schedules a write. */
     touch(what: Part): void {
         if (this.owner === null) return;
         this.changed.add(what);
@@ -204,12 +204,12 @@ export class OfflineCache implements AccountStorage {
         if (this.owner !== null) this.tell?.({ owner: this.owner, change });
     }
 
-    /** Writes now what has changed: the page may be on its way out. */
+    /** Writes pending changes now, since the page may be closing. */
     save(): void {
         this.timers.clear(this.timer);
         this.timer = null;
         if (this.owner === null) return;
-        // Each time: without it nothing else is found, and the browser may have cleared all.
+        // Written every time: nothing else is found without it, and the browser may have cleared the storage.
         const me = this.state.me.get();
         if (me) void this.set("account", me);
         for (const room of this.drafts) {
@@ -251,7 +251,7 @@ export class OfflineCache implements AccountStorage {
         }
     }
 
-    /** Another tab has written to a room, sent there, or thought better of it. */
+    /** Another tab has changed a draft, or sent or discarded a message. */
     private hear(news: News): void {
         if (news.owner !== this.owner) return;
         if ("change" in news) {
@@ -263,7 +263,7 @@ export class OfflineCache implements AccountStorage {
             this.options.timelines.apply(room, { type: "discarded", key: news.gone });
             return;
         }
-        // What was written here and is not told yet stays.
+        // A local draft that has not been shared yet is kept.
         const isKnown = (this.state.drafts.get(room) ?? "") === (this.shared.get(room) ?? "");
         this.shared.set(room, news.draft);
         if (isKnown) this.state.drafts.set(room, news.draft);
@@ -279,7 +279,7 @@ export class OfflineCache implements AccountStorage {
         await dropped;
     }
 
-    /** Removes what the server has as well. */
+    /** Removes the copies of the server's data. */
     private async dropCopies(): Promise<void> {
         const prefix = this.key("");
         const remove = (name: string) => this.set(prefix + name, undefined);
@@ -322,7 +322,7 @@ export class OfflineCache implements AccountStorage {
             await this.set(key, undefined);
             return false;
         }
-        // Full: what the server has as well makes room for what only this person has.
+        // The storage is full: drop copies of the server's data to make room for unsent data.
         await this.dropCopies();
         return this.set(key, value);
     }

@@ -18,7 +18,7 @@ import type { Outgoing, TimelineAction } from "./timeline.ts";
 import type { Timer, Timers } from "./timers.ts";
 import type { RoomId, Seq } from "./types.ts";
 
-/** A message that was on the line so often when it broke is what breaks it: a filter on the way, for instance. */
+/** A message that was in flight for this many disconnects is probably causing them, through a filter for instance. */
 const LOSSES_MAX = 5;
 
 export interface OutboxOptions {
@@ -28,21 +28,21 @@ export interface OutboxOptions {
     now: () => number;
     connection: () => Connection | null;
     apply: (room: RoomId, action: TimelineAction) => void;
-    /** A row is new, other or gone. */
+    /** A row was added, changed or removed. */
     changed: (room: RoomId, key: string, row: Outgoing | undefined) => void;
     random?: () => number;
 }
 
 export class Outbox {
-    /** Rooms whose messages are being sent; with the wait that a repetition sits out. */
+    /** Rooms whose messages are being sent, each with its current retry delay. */
     private readonly running = new Map<RoomId, { timer: Timer | null; wake: () => void }>();
 
-    /** How often the line was lost over a message. */
+    /** How often the connection was lost while a message was in flight. */
     private readonly losses = new Map<string, number>();
 
     constructor(private readonly options: OutboxOptions) {}
 
-    /** Shows a message at once and sends it; gives its key. It becomes real, or says why not. */
+    /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
     send(room: RoomId, text: string, replyTo: Seq | null = null): string {
         const { clock, state } = this.options;
         const key = newKey(clock.now());
@@ -52,7 +52,7 @@ export class Outbox {
         return key;
     }
 
-    /** Sends a refused message again, or one that waits for its next try now. */
+    /** Sends a refused message again, or a waiting one immediately. */
     retry(room: RoomId, key: string): void {
         const row = this.row(room, key);
         if (!row) return;
@@ -67,13 +67,13 @@ export class Outbox {
         this.running.get(room)?.wake();
     }
 
-    /** Takes over what was not sent when the client ended. */
+    /** Restores the messages that were unsent when the client last ended. */
     restore(room: RoomId, rows: readonly Outgoing[]): void {
         this.options.apply(room, { type: "unsent", rows });
         void this.run(room);
     }
 
-    /** After a reconnect: what had no answer yet goes again. */
+    /** Sends unanswered messages again after a reconnect. */
     resume(): void {
         for (const room of [...this.options.state.timelines.keys()]) void this.run(room);
     }
@@ -139,7 +139,7 @@ export class Outbox {
         this.running.delete(room);
     }
 
-    /** Sends one message. Gives the refusal if it may pass. */
+    /** Sends one message. Returns the refusal if it is temporary. */
     private async deliver(room: RoomId, row: Outgoing): Promise<Refusal | null> {
         const { key, text } = row;
         const reply = row.replyTo ? { reply_to: row.replyTo } : {};
@@ -147,7 +147,7 @@ export class Outbox {
         try {
             const connection = this.options.connection();
             if (!connection) return Refusal.disconnected();
-            const { seq } = await connection.request<{ seq: Seq }>("send", { room, key, text, ...reply, ...retry });
+            const { seq } = await connection.request("send", { room, key, text, ...reply, ...retry });
             this.apply(room, key, { type: "sent", key, seq });
             this.options.state.changeRoom(room, (entry) => (entry.read >= seq - 1 ? withRead(entry, seq) : entry));
             this.slowDown(room);
@@ -161,7 +161,7 @@ export class Outbox {
         }
     }
 
-    /** Notes until when the room takes no more of this person's messages. */
+    /** Records when slow mode allows this person's next message. */
     private slowDown(room: RoomId, ms?: number): void {
         const { state, now } = this.options;
         const isFree = can(state.access.get(room)?.permissions, "bypassSlowMode");

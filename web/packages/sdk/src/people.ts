@@ -1,4 +1,4 @@
-/** Other people: their names, looked up as they are needed; whether they are there; who types. */
+/** Other people: their names, looked up on demand, their presence, and who is typing. */
 
 import { readUsers } from "./api/accounts.ts";
 import type { Api } from "./api.ts";
@@ -10,7 +10,7 @@ import type { Presence, RoomId, User, UserId } from "./types.ts";
 
 /** People looked up by one request. */
 const LOOKED_UP_MAX = 100;
-/** What of an account is seen. */
+/** The fields of an account that views show. */
 const LOOKS = ["name", "display", "avatar"] as const;
 /** The contract's bound for one `watch`. */
 const WATCHED_MAX = 200;
@@ -21,9 +21,9 @@ const TYPING_MS = 6_000;
 
 export class People {
     private readonly waiting: UserId[] = [];
-    /** Whoever is being looked up, or waits for it. */
+    /** People whose lookup is queued or running. */
     private readonly asked = new Set<UserId>();
-    /** Whoever was read since the client began; others may be known from the last visit. */
+    /** People read since the client started; others may be known from the last visit. */
     private readonly fresh = new Set<UserId>();
     /** How many views show somebody's presence. */
     private readonly watched = new Map<UserId, number>();
@@ -42,13 +42,13 @@ export class People {
         private readonly learned: () => void,
     ) {}
 
-    /** Has somebody's name looked up, unless it is known. */
+    /** Looks up a person's name, unless it is known. */
     need(user: UserId): void {
-        // A view may be drawn before it knows of whom it tells.
+        // A view may be drawn before it has the person's id.
         if (!user || this.fresh.has(user) || this.asked.has(user)) return;
         this.asked.add(user);
         this.waiting.push(user);
-        // Those who are drawn together are asked for together.
+        // People drawn in the same frame are looked up in one request.
         if (this.waiting.length === 1) queueMicrotask(() => this.lookUp());
     }
 
@@ -56,7 +56,7 @@ export class People {
         for (const user of users) {
             this.fresh.add(user.id);
             const known = this.state.users.get(user.id);
-            // Each page tells its authors again: nobody is drawn anew for that.
+            // Each page repeats its authors, which must not cause a redraw.
             const isSame = known && LOOKS.every((name) => known[name] === user[name]);
             if (!isSame) this.state.users.set(user.id, user);
         }
@@ -77,7 +77,7 @@ export class People {
             this.read(users)
                 .then((found) => this.learn(found))
                 .catch(() => {
-                    // Asked for again when somebody looks at them the next time.
+                    // They are requested again when next shown.
                 })
                 .finally(() => {
                     for (const user of users) this.asked.delete(user);
@@ -90,7 +90,7 @@ export class People {
             return await readUsers(this.api, users);
         } catch (error) {
             if (asRefusal(error).code !== "not_found") throw error;
-            // An older server tells of one at a time.
+            // Older servers only return one person at a time.
             const one = (user: UserId) => this.api.call<User>("GET", `/v1/users/${user}`);
             const answers = await Promise.allSettled(users.map(one));
             return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
@@ -99,7 +99,7 @@ export class People {
 
     // ── Presence ─────────────────────────────────────────────────────────────────────────────────
 
-    /** Follows somebody's presence for as long as it is shown. The answer ends it. */
+    /** Follows a person's presence while it is shown. Returns a function that stops this. */
     watch(user: UserId): () => void {
         this.watched.set(user, (this.watched.get(user) ?? 0) + 1);
         this.watchSoon();
@@ -110,7 +110,7 @@ export class People {
         };
     }
 
-    /** Has `members` pushes told of who comes to a room and who goes, one room at a time. The answer ends it. */
+    /** Requests `members` pushes for one room at a time. Returns a function that stops this. */
     watchList(room: RoomId): () => void {
         this.listed = room;
         this.watchSoon();
@@ -121,7 +121,7 @@ export class People {
         };
     }
 
-    /** Those who came last are kept where there are too many. */
+    /** If there are too many people, the most recently added ones are kept. */
     watchSoon(): void {
         this.watchTimer ??= this.timers.set(() => {
             this.watchTimer = null;
@@ -134,7 +134,7 @@ export class People {
         }, WATCH_AFTER_MS);
     }
 
-    /** Reads how people are right now, and lets go of that again: any number of them. */
+    /** Reads the current presence of any number of people, without following it. */
     async glance(users: readonly UserId[]): Promise<void> {
         for (let at = 0; at < users.length; at += WATCHED_MAX) {
             await this.look(users.slice(at, at + WATCHED_MAX), this.listed);
@@ -142,18 +142,18 @@ export class People {
         this.watchSoon();
     }
 
-    /** A new `watch` takes the place of the one before. */
+    /** Each `watch` replaces the previous one. */
     private async look(users: readonly UserId[], room: RoomId | null): Promise<void> {
         const connection = this.connection();
         if (!connection?.isReady) return;
         const whom = { users, ...(room ? { room } : {}) };
-        this.present((await connection.request<{ users: Presence[] }>("watch", whom)).users);
+        this.present((await connection.request("watch", whom)).users);
     }
 
     present(users: readonly Presence[]): void {
         const me = this.state.me.get()?.id;
         for (const presence of users) {
-            // Who looks offline to others while connected has chosen to.
+            // A connected person who appears offline has chosen to be invisible.
             const isHidden = presence.user === me && presence.status === "offline";
             this.state.presence.set(presence.user, isHidden ? { ...presence, status: "invisible" } : presence);
         }
@@ -161,13 +161,13 @@ export class People {
 
     // ── Typing ───────────────────────────────────────────────────────────────────────────────────
 
-    /** Tells others that this person writes; at most one notice in 3 s counts. */
+    /** Tells others that this person is typing; at most one notice in 3 s counts. */
     type(room: RoomId): void {
         const connection = this.connection();
         if (Math.abs(this.now() - this.typedAt) < TYPING_EVERY_MS || !connection?.isReady) return;
         this.typedAt = this.now();
         connection.request("typing", { room }).catch(() => {
-            // The next key press tells it again.
+            // The next key press sends it again.
         });
     }
 
@@ -183,7 +183,7 @@ export class People {
         this.typingEnds.set(room, this.timers.set(end, TYPING_MS));
     }
 
-    /** Who has sent a message types no more. */
+    /** Sending a message ends its author's typing notice. */
     hasSent(room: RoomId, user: UserId): void {
         const typing = this.state.typing.get(room);
         if (!typing?.includes(user)) return;

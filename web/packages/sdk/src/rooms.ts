@@ -19,6 +19,8 @@ export interface RoomEntry {
     readonly parent: Room["parent"];
     /** The others in a direct conversation or a group; none elsewhere. */
     readonly people: readonly UserId[];
+    /** The person's rights as a decimal string; missing until REST has listed the room. Use `permissionsIn`. */
+    readonly permissions?: string | undefined;
     readonly head: Seq;
     readonly read: Seq;
     readonly mentions: number;
@@ -33,11 +35,11 @@ export function mentionsIn(rooms: ReadonlyMap<RoomId, RoomEntry>, id: RoomId): n
     return count;
 }
 
-/** Whether it is a direct conversation or a group, and so is called by its people. */
+/** Whether it is a direct conversation or a group, and is therefore named after its people. */
 export const isConversation = (room: { readonly kind: RoomKind }): boolean =>
     room.kind === "dm" || room.kind === "group";
 
-/** What `identify` tells of a room. Its topic and settings come with the community's list. */
+/** A room from the answer to `identify`. Its topic and settings follow with the community's list. */
 export function entryOfState(state: ThreadState): RoomEntry {
     return {
         id: state.room,
@@ -59,7 +61,7 @@ export function entryOfState(state: ThreadState): RoomEntry {
     };
 }
 
-/** A room as REST tells it; what is known of its markers and people stays. One that is new begins read. */
+/** A room from REST, keeping the known markers and people. A new room starts out as read. */
 export function entryOfRoom(room: Room, known?: RoomEntry): RoomEntry {
     return {
         id: room.id,
@@ -75,13 +77,14 @@ export function entryOfRoom(room: Room, known?: RoomEntry): RoomEntry {
         published: room.published,
         parent: room.parent,
         people: known?.people ?? [],
+        permissions: room.permissions,
         head: known?.head ?? room.head,
         read: known?.read ?? room.head,
         mentions: known?.mentions ?? 0,
     };
 }
 
-/** The room after somebody else's news: it has got to `head`. */
+/** The room after events by others have moved it to `head`. */
 export function withHead(room: RoomEntry, head: Seq, mentions = room.mentions): RoomEntry {
     if (head <= room.head && mentions === room.mentions) return room;
     return { ...room, head: Math.max(room.head, head), mentions };

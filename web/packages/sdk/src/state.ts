@@ -6,22 +6,22 @@ import type { Phase } from "./connection.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";
 import { emptyTimeline, type Timeline } from "./timeline.ts";
-import type { Community, CommunityId, Limits, Me, Presence, RoomId, User, UserId } from "./types.ts";
+import type { Community, CommunityId, Limits, Me, NotificationLevel, Presence, RoomId, User, UserId } from "./types.ts";
 
 export interface ConnectionState {
     readonly phase: Phase;
-    /** Since when it has been so, in milliseconds of the client's clock. */
+    /** When this phase began, in milliseconds of the client's clock. */
     readonly since: number;
     /** When the next attempt begins, while it waits for one. */
     readonly retryAt: number | null;
     readonly node: string | null;
     readonly version: string | null;
-    /** The server runs another version than when the client first met it. A page has a new one to load. */
+    /** The server's version has changed since the first connection, so a page should reload. */
     readonly isOutdated: boolean;
     readonly limits: Limits;
 }
 
-/** What the person may do in a room, and how many others there are. Known once the room was opened. */
+/** The person's rights in a room and its member counts. Known once the room has been opened. */
 export interface RoomAccess {
     readonly permissions: bigint;
     readonly members: number;
@@ -36,6 +36,8 @@ export class State {
     readonly me: Cell<User | Me | null>;
     readonly communities: Cell<ReadonlyMap<CommunityId, Community>>;
     readonly rooms: Cell<ReadonlyMap<RoomId, RoomEntry>>;
+    /** The rooms whose level is not the default. Empty unless `NotificationLevels` follows them. */
+    readonly notificationLevels: Cell<Readonly<Record<RoomId, NotificationLevel>>>;
     readonly timelines: Cells<RoomId, Timeline>;
     readonly access: Cells<RoomId, RoomAccess | null>;
     /** Why a room could not be opened or loaded. */
@@ -48,9 +50,9 @@ export class State {
     readonly slowUntil: Cells<RoomId, number>;
     /** What was written and not sent, as Markdown. */
     readonly drafts: Cells<RoomId, string>;
-    /** Changes that were refused after their caller had gone. Whoever shows them empties the list. */
+    /** Changes that were refused after their caller had gone. The view that shows them empties the list. */
     readonly refusedChanges: Cell<readonly RefusedChange[]>;
-    /** The server's last restore at the time when all this was read: "" for none, undefined while unknown. */
+    /** The server's last restore when this state was read: "" for none, undefined while unknown. */
     restoredAt: string | undefined;
 
     constructor(schedule?: (flush: () => void) => void) {
@@ -71,6 +73,7 @@ export class State {
         this.me = cell<User | Me | null>(null);
         this.communities = cell<ReadonlyMap<CommunityId, Community>>(new Map());
         this.rooms = cell<ReadonlyMap<RoomId, RoomEntry>>(new Map());
+        this.notificationLevels = cell({});
         this.timelines = cells<RoomId, Timeline>(() => emptyTimeline(this.me.get()?.id ?? null));
         this.access = cells<RoomId, RoomAccess | null>(() => null);
         this.failures = cells<RoomId, Refusal | null>(() => null);
@@ -106,6 +109,7 @@ export class State {
         this.restoredAt = undefined;
         this.communities.set(new Map());
         this.rooms.set(new Map());
+        this.notificationLevels.set({});
         const { timelines, access, failures, users, presence, typing, slowUntil, drafts } = this;
         for (const cells of [timelines, access, failures, users, presence, typing, slowUntil, drafts]) cells.clear();
     }

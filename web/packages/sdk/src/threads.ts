@@ -10,11 +10,11 @@ import type { Timelines } from "./timelines.ts";
 import type { Timer, Timers } from "./timers.ts";
 import type { Message, RoomEvent, RoomId, Seq } from "./types.ts";
 
-/** The newest threads that are followed. */
+/** How many of the newest threads are followed. */
 const FOLLOWED_MAX = 200;
-/** A busy thread has its message read once in this time. */
+/** A busy thread's root message is read at most once in this time. */
 const READ_EVERY_MS = 1_000;
-/** Of more messages of a room a page is read instead, as after a reconnect. */
+/** With more messages than this in one room, as after a reconnect, a page is read instead. */
 const SINGLE_MAX = 4;
 
 export class Threads {
@@ -36,35 +36,35 @@ export class Threads {
     follow(messages: readonly Message[]): void {
         const connection = this.connection();
         if (!connection?.isReady) return;
-        const ask = async (op: string, room: RoomId, mode?: string) => {
-            // An open thread is followed live, which tells as much.
+        const ask = async (op: "subscribe" | "unsubscribe", room: RoomId, mode?: "unread") => {
+            // An open thread is already followed live.
             if (this.timelines.isOpen(room)) return;
             await connection.request(op, { room, ...(mode ? { mode } : {}) }).catch(() => {
-                // The count then stays as it was read.
+                // The reply count then keeps its last value.
             });
         };
         for (const { room, seq, thread } of messages) {
             if (!thread || this.followed.has(thread.room)) continue;
             this.followed.set(thread.room, { room, seq });
             const followed = ask("subscribe", thread.room, "unread");
-            // The first reply to a thread that has just begun may have come before.
+            // The first reply to a new thread may have arrived before the subscription.
             if (!thread.replies) void followed.then(() => this.news(thread.room));
         }
         for (const room of this.followed.keys()) {
             if (this.followed.size <= FOLLOWED_MAX) return;
             this.followed.delete(room);
-            // One that is listed among the rooms is followed for its mentions.
+            // A thread in the room list stays subscribed for its mentions.
             if (!this.state.rooms.get().has(room)) void ask("unsubscribe", room);
         }
     }
 
-    /** Something was said or deleted in a room, which may be a thread. */
+    /** A message was sent or deleted in a room, which may be a thread. */
     news(thread: RoomId): void {
         const parent = this.followed.get(thread);
         if (parent) this.readSoon(parent.room, parent.seq);
     }
 
-    /** A thread may be named after its message, and loses that name with the message's words. */
+    /** A thread named after its root message loses the name when that text changes. */
     hear({ room, type, data }: RoomEvent): void {
         if (type !== "message.edited" && type !== "message.deleted") return;
         const hasThread = this.timelines.get(room).messages.some(({ seq, thread }) => seq === data.target && thread);
@@ -82,7 +82,7 @@ export class Threads {
             const single = () => Promise.all([...seqs].map((seq) => this.countOf(room, seq)));
             const counted = seqs.size > SINGLE_MAX ? this.timelines.countReplies(room) : single();
             counted.catch(() => {
-                // The next reply has them counted.
+                // The next reply triggers another count.
             });
         }
         this.due.clear();

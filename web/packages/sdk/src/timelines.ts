@@ -16,7 +16,7 @@ import { withHead } from "./rooms.ts";
 import type { State } from "./state.ts";
 import { reduceTimeline, type Timeline, type TimelineAction } from "./timeline.ts";
 import type { Timers } from "./timers.ts";
-import type { History, Page, RoomEvent, RoomId, Seq, Subscribed } from "./types.ts";
+import type { History, Page, RoomEvent, RoomId, Seq } from "./types.ts";
 
 const PAGE = 50;
 /** Timelines kept for a quick return. */
@@ -36,7 +36,7 @@ type Where = { before?: Seq; after?: Seq; around?: Seq; limit?: number };
 export class Timelines {
     /** How many views show a room. */
     private readonly views = new Map<RoomId, number>();
-    /** Rooms that were closed while the line was gone, and that the server still tells of live. */
+    /** Rooms that were closed while the line was gone, and that are still subscribed live. */
     private readonly left = new Set<RoomId>();
     private readonly healing = new Set<RoomId>();
     private readonly loading = new Map<string, Promise<void>>();
@@ -63,7 +63,7 @@ export class Timelines {
         return this.views.has(room);
     }
 
-    /** Shows a room: what is in memory at once, what was missed follows. The answer ends it. */
+    /** Shows what is in memory at once, then loads what was missed. Returns a function that closes the room. */
     open(room: RoomId): () => void {
         this.views.set(room, (this.views.get(room) ?? 0) + 1);
         this.recent = [...this.recent.filter((other) => other !== room), room];
@@ -77,7 +77,7 @@ export class Timelines {
         };
     }
 
-    /** Shows what is kept of a room, else its newest page, without waiting for the socket. `enter` tells what fails. */
+    /** Shows what is kept of a room, else its newest page, without waiting for the socket. `enter` reports failures. */
     private async begin(room: RoomId): Promise<void> {
         await Promise.all([this.hooks.restore(room), this.api.token()]);
         if (this.isOpen(room) && !this.get(room).loaded && !this.wanted.has(room)) await this.show(room, {});
@@ -101,7 +101,7 @@ export class Timelines {
         this.forgetOld();
     }
 
-    /** Has only news told of rooms that are not on screen any more. */
+    /** Switches rooms that are no longer on screen to the mode `unread`. */
     leaveClosed(): void {
         const connection = this.connection();
         if (!connection?.isReady) return;
@@ -130,7 +130,7 @@ export class Timelines {
         try {
             const line = this.get(room);
             const after = line.loaded ? { after: line.applied } : {};
-            const follow = () => connection.request<Subscribed>("subscribe", { room, mode: "live", ...after });
+            const follow = () => connection.request("subscribe", { room, mode: "live", ...after });
             const followed = patiently(follow, this.timers);
             // Without waiting for the answer: the page and the events that follow are put together by their numbers.
             const newest = () => this.loadNewest(room);
@@ -206,7 +206,7 @@ export class Timelines {
         return seq;
     }
 
-    /** Replies are no events of the room: who was away has missed them. */
+    /** Replies are not events of the parent room, so their counts are read again after being away. */
     async countReplies(room: RoomId): Promise<void> {
         const { messages } = await this.history(room, {});
         for (const { seq, thread } of messages) if (thread) this.apply(room, { type: "thread", seq, thread });
@@ -251,7 +251,7 @@ export class Timelines {
         const fields = { limit: PAGE, ...where };
         const connection = this.connection();
         if (connection?.isReady) {
-            return patiently(() => connection.request<History>("history", { room, ...fields }), this.timers);
+            return patiently(() => connection.request("history", { room, ...fields }), this.timers);
         }
         const query = Object.entries(fields).map(([name, value]) => `${name}=${value}`);
         return this.api.call<History>("GET", `/v1/rooms/${room}/messages?${query.join("&")}`);
@@ -277,7 +277,7 @@ export class Timelines {
         this.apply(room, { type: "gap", to });
     }
 
-    /** Leaves out what a reader at the end of the room does not see any more. */
+    /** Drops old messages that a reader at the end of the room no longer sees. */
     trim(room: RoomId): void {
         this.apply(room, { type: "trim" });
     }
@@ -316,7 +316,7 @@ export class Timelines {
         }
     }
 
-    /** Reads what is shown once more, and believes nothing of before. It stays on screen until then. */
+    /** Replaces the shown messages with a fresh page. They stay on screen until it arrives. */
     private async readAnew(room: RoomId): Promise<void> {
         const { messages, moreAfter } = this.get(room);
         const middle = messages[Math.floor(messages.length / 2)]?.seq;

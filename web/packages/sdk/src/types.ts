@@ -1,7 +1,8 @@
-/** What the server sends and takes, in the words of the contract (docs/protocol.md). Nearly all of it is generated. */
+/** The types of the contract (docs/protocol.md). Nearly all of them are generated. */
 
+import type { Requests } from "./gen/requests.ts";
 import type * as server from "./gen/server.ts";
-import type { Community, Me, Room, RoomId, RoomState, Seq, Timestamp, User, UserId } from "./gen/server.ts";
+import type { Community, Me, Room, RoomId, RoomState, Seq, Timestamp, UserId } from "./gen/server.ts";
 
 export type {
     Account,
@@ -45,6 +46,7 @@ export type {
     Node as NodeStanding,
     NodeId,
     Nodes,
+    NotificationLevel,
     NotifyReason,
     OwnedCommunity,
     Page,
@@ -83,28 +85,25 @@ export type {
     WishView,
 } from "./gen/server.ts";
 
-/** An account whose password was reset; with a password that is good once, unless one was given. */
+/** An account after a password reset. It includes a one-time password unless the caller chose the password. */
 export type PasswordReset = server.Account & Partial<Omit<server.PasswordReset, keyof server.Account>>;
 
 // ── The WebSocket ────────────────────────────────────────────────────────────────────────────────
+
+/** The name of a request. */
+export type Op = keyof Requests;
+export type FieldsOf<O extends Op> = Requests[O]["fields"];
+export type AnswerOf<O extends Op> = Requests[O]["answer"];
 
 export type Hello = Extract<server.Push, { ev: "hello" }>;
 export type Limits = Hello["limits"];
 
 /** The answer to `identify`. */
-export interface Identified {
-    session: string;
-    user: User;
-    communities: Community[];
-    rooms: RoomState[];
-    /** Those with unread mentions. Older servers tell of none. */
-    threads?: ThreadState[];
-}
+export type Identified = AnswerOf<"identify">;
 
 export type ThreadState = RoomState & { parent?: Room["parent"] };
-export type Resumed = Omit<server.Resumed, "threads" | "markers"> &
-    Pick<Identified, "threads"> & { markers?: Record<RoomId, { read: Seq; mentions: number }> };
-export type Subscribed = Omit<server.Subscribed, "mentions"> & { mentions?: number };
+export type Resumed = AnswerOf<"resume">;
+export type Subscribed = AnswerOf<"subscribe">;
 
 /** The fields of `data`, by the `type` of a room's event. */
 export type EventData = Omit<server.EventData, "room.updated" | "community.updated"> & {

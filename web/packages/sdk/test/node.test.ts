@@ -21,10 +21,28 @@ import {
     readNodes,
     type Socket,
 } from "../src/index.ts";
+import { differencesOf, OPS } from "./contract.ts";
 
 const binary = process.env.HUBBUB_BIN;
 if (!binary) throw new Error("set HUBBUB_BIN to the program of a node, such as ../target/debug/hubbub");
 const home = new URL("../../..", import.meta.url).pathname;
+
+/** Makes each request but `identify` and `resume`. Changes are made twice, since a repeat has its own answer. */
+async function makeEveryRequest(client: Client, room: string, me: string): Promise<void> {
+    const { seq } = await client.request("send", { room, key: newKey(Date.now()), text: "Spring tide" });
+    await client.request("thread", { room, seq });
+    for (const op of ["edit", "react", "unreact", "pin", "unpin"]) {
+        for (const _ of ["first", "repeat"]) await client.request(op, { room, seq, emoji: "👍", text: "Neap tide" });
+    }
+    for (const op of ["heartbeat", "subscribe", "history", "typing", "unsubscribe"]) await client.request(op, { room });
+    await client.request("read", { room, seq });
+    await client.request("reauth", { token: await client.api.token() });
+    await client.request("presence", { status: "invisible", text: "Sailing" });
+    await client.request("watch", { users: [me] });
+    await client.request("search", { q: "boots", counts: true });
+    await client.request("search", { q: "bootz" });
+    await client.request("delete", { room, seq });
+}
 
 describe("against a node", () => {
     // biome-ignore lint/suspicious/noExplicitAny: plain JavaScript
@@ -170,6 +188,38 @@ describe("against a node", () => {
         expect((await readNodes(ada.api)).items[0]).toMatchObject({ this: true, connections: expect.any(Number) });
         expect((await readDoctor(ada.api)).findings.length).toBeGreaterThan(3);
     });
+
+    test("the answer to each request matches its schema in the contract", async () => {
+        const answers: [op: string, answer: unknown][] = [];
+        let line: WebSocket | undefined;
+        const makeSocket = (url: string) => {
+            line = new WebSocket(url, "hubbub.v1.json");
+            const ops = new Map<number, string>();
+            const send = line.send.bind(line);
+            line.send = (frame) => {
+                const { id, op } = JSON.parse(String(frame));
+                ops.set(id, op);
+                send(frame);
+            };
+            line.addEventListener("message", ({ data }) => {
+                const { re, ok } = JSON.parse(data);
+                if (ok) answers.push([ops.get(re) ?? "", ok]);
+            });
+            return line as unknown as Socket;
+        };
+        const client = new Client({ url: node.url, makeSocket });
+        try {
+            const { user } = await client.signIn({ name: "ada", password: PASSWORD });
+            await client.ready();
+            await makeEveryRequest(client, room, user.id);
+            line?.close(4900);
+            await until(() => answers.some(([op]) => op === "resume"));
+        } finally {
+            client.stop();
+        }
+        expect(new Set(answers.map(([op]) => op))).toEqual(new Set(OPS));
+        expect([...new Set(answers.flatMap(([op, answer]) => differencesOf(op, answer)))]).toEqual([]);
+    }, 60_000);
 
     test("the example of the README answers", async () => {
         const folder = await mkdtemp(join(tmpdir(), "hubbub-sdk-"));

@@ -1,4 +1,4 @@
-/** Clients before a server of a few rooms that keeps logs, and that a test can cut off, deafen or restore. */
+/** Clients and a fake server with a few rooms, which a test can disconnect, silence or restore. */
 
 import { vi } from "vitest";
 import { Client, type ClientOptions, memoryStorage } from "../src/index.ts";
@@ -8,7 +8,6 @@ import { Log } from "./log.ts";
 
 export const ME = { id: "me", name: "ada", display: "Ada", avatar: null, created_at: HELLO.time };
 export const NOBODY = { users: [], roles: [], everyone: false };
-const COMMUNITY = { id: "c", name: "Sea" };
 const NOT_FOUND = { error: { code: "not_found", message: "there is no such thing", retryable: false } };
 
 export class World {
@@ -20,13 +19,15 @@ export class World {
     read = 0;
     restoredAt: string | undefined;
     hasRoom = true;
+    /** The person's rights in the community, the room and the thread. */
+    permissions = { c: "3", r: "3", t: "3" };
     /** The thread `t` of message 1. */
     thread = { title: "Tides", head: 0, read: 0, mentions: 0 };
     /** Requests that are carried out and not answered. */
     unanswered: string[] = [];
     private readonly live = new Set<FakeSocket>();
 
-    /** Lets time pass, and parts be loaded. */
+    /** Advances time and waits for dynamic imports. */
     async pass(ms = 0): Promise<void> {
         await vi.dynamicImportSettled();
         await this.timers.pass(ms);
@@ -114,6 +115,10 @@ export class World {
         return tab;
     }
 
+    private community() {
+        return { id: "c", name: "Sea", permissions: this.permissions.c };
+    }
+
     private room(id: "r" | "t") {
         const { title, ...thread } = this.thread;
         const own =
@@ -127,7 +132,7 @@ export class World {
                       mentions: 0,
                   }
                 : { kind: "thread", name: title, parent: { room: "r", seq: 1 }, ...thread };
-        return { id, room: id, community: "c", ...own };
+        return { id, room: id, community: "c", permissions: this.permissions[id], ...own };
     }
 
     private page(where: object = {}) {
@@ -139,8 +144,8 @@ export class World {
     private rest({ pathname, searchParams }: URL): object | undefined {
         const [, , kind, id, part, seq] = pathname.split("/");
         if (id === "@me") return ME;
-        if (kind === "communities" && !id) return { items: [COMMUNITY], next: null };
-        if (kind === "communities") return part ? { items: this.hasRoom ? [this.room("r")] : [] } : COMMUNITY;
+        if (kind === "communities" && !id) return { items: [this.community()], next: null };
+        if (kind === "communities") return part ? { items: this.hasRoom ? [this.room("r")] : [] } : this.community();
         if (kind !== "rooms") return { items: [], next: null };
         if (!this.hasRoom || (id !== "r" && id !== "t")) return undefined;
         if (part === "events") return { items: this.log.events.slice(Number(searchParams.get("after"))).slice(0, 100) };
@@ -158,7 +163,7 @@ export class World {
         switch (frame.op) {
             case "identify": {
                 const rooms = this.hasRoom ? [this.room("r")] : [];
-                return { ok: { session: "S", user: ME, communities: [COMMUNITY], rooms, threads } };
+                return { ok: { session: "S", user: ME, communities: [this.community()], rooms, threads } };
             }
             case "resume": {
                 const { r } = frame.cursors as { r?: Seq };
@@ -170,7 +175,7 @@ export class World {
                 const room = this.room(frame.room as "r" | "t");
                 if (frame.mode === "live") replay((frame.after as Seq | undefined) ?? head);
                 else if (frame.room === "r") this.live.delete(socket);
-                return { ok: { ...room, permissions: "3", members: 2, online: 1 } };
+                return { ok: { ...room, members: 2, online: 1 } };
             }
             case "history":
                 return { ok: this.page(frame) };

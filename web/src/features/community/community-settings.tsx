@@ -1,7 +1,8 @@
 import type { CommunityId } from "@hubbub/sdk";
 import { Crown, DoorOpen, Link2, SlidersHorizontal, UsersRound } from "lucide-react";
 import type { ComponentType, ReactNode } from "react";
-import { useCommunities, useConnection } from "@/lib/client.ts";
+import { useCommunities, useConnection, useMe } from "@/lib/client.ts";
+import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { SidePage } from "@/parts/side-page/side-page.tsx";
@@ -12,8 +13,7 @@ import { Members } from "./members.tsx";
 import { Overview } from "./overview.tsx";
 import { Ownership } from "./ownership.tsx";
 import { Rooms } from "./rooms.tsx";
-import type { SectionProps } from "./section-props.ts";
-import { type CommunityRights, useCommunityRights } from "./use-community-rights.ts";
+import type { CommunityRights, SectionProps } from "./section-props.ts";
 
 interface Section {
     view: ComponentType<SectionProps>;
@@ -33,11 +33,10 @@ const NAMES = Object.keys(SECTIONS) as (keyof typeof SECTIONS)[];
 /** A community's settings, limited to the sections that the person has the rights for. */
 export default function CommunitySettings({ id, section: asked }: { id: CommunityId; section: string }) {
     const community = useCommunities().get(id);
-    const isReady = useConnection().phase === "ready";
-    const rights = useCommunityRights(id);
-    if (!community || !rights) {
-        return community || !isReady ? <Loading /> : <Empty title={text("community.gone")} />;
-    }
+    const { phase } = useConnection();
+    const me = useMe()?.id;
+    const rights = { isOwner: community?.owner === me, may: useRights({ community: id }) };
+    if (!community) return phase === "ready" ? <Empty title={text("community.gone")} /> : <Loading />;
     const offered = NAMES.filter((section) => SECTIONS[section].isFor(rights));
     const name = offered.find((section) => section === asked) ?? "overview";
     const View = SECTIONS[name].view;

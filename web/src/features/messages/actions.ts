@@ -1,6 +1,6 @@
 /** Actions on a message, and which of them the person's rights in its room allow. */
 
-import { asRefusal, can, type Message, type RoomId, type Seq } from "@hubbub/sdk";
+import { asRefusal, can, type Message, permissionsIn, type RoomId, type Seq } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { focusComposer } from "@/lib/focus-writing.ts";
@@ -22,9 +22,10 @@ export interface Allowed {
     delete: boolean;
 }
 
+/** A view that calls this also calls `useRights`, to be redrawn when the rights change. */
 export function allowedOn({ room, by, deleted, thread }: Message): Allowed {
     const entry = client.state.rooms.get().get(room);
-    const permissions = client.state.access.of(room).get()?.permissions;
+    const permissions = permissionsIn(client.state, { room });
     const isOpen = !entry?.archived;
     const isThread = entry?.kind === "thread" || parentOf(room) !== null;
     const isMine = by === client.state.me.get()?.id;

@@ -1,8 +1,9 @@
 import { asRefusal, listPins, type Message, type Refusal, type RoomId } from "@hubbub/sdk";
 import { Pin, PinOff } from "lucide-react";
 import { useCallback, useEffect, useState } from "react";
-import { client, useAccess } from "@/lib/client.ts";
+import { client } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
+import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
@@ -53,7 +54,7 @@ export default function PinsPane({ room }: { room: RoomId }) {
 
 function Pinned({ message }: { message: Message }) {
     const { room, seq } = message;
-    useAccess(room);
+    useRights({ room });
     return (
         <>
             <Excerpt message={message} isWhole />

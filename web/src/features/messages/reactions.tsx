@@ -1,14 +1,14 @@
 import type { Message, Reaction, RoomId, Seq } from "@hubbub/sdk";
 import { SmilePlus } from "lucide-react";
 import { useRef } from "react";
-import { useAccess } from "@/lib/client.ts";
+import { useRights } from "@/lib/rights.ts";
 import { text } from "@/lib/text/core.ts";
 import { allowedOn, openedTool, react } from "./actions.ts";
 import css from "./reactions.module.css";
 
 export function Reactions({ message }: { message: Message }) {
     const { room, seq, reactions } = message;
-    useAccess(room);
+    useRights({ room });
     const isAllowed = allowedOn(message).react;
     return (
         <ul className={css.reactions} aria-label={text("messages.reactions")}>

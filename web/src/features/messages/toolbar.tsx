@@ -2,8 +2,9 @@ import type { RoomId, Seq } from "@hubbub/sdk";
 import { Ellipsis, MessagesSquare, Pencil, Reply, SmilePlus } from "lucide-react";
 import { useEffect, useLayoutEffect, useState } from "react";
 import { createPortal } from "react-dom";
-import { useAccess, useValue } from "@/lib/client.ts";
+import { useValue } from "@/lib/client.ts";
 import { startEditing, useEditing } from "@/lib/editing.ts";
+import { useRights } from "@/lib/rights.ts";
 import type { Store } from "@/lib/store.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
@@ -13,7 +14,7 @@ import css from "./toolbar.module.css";
 import { useMessage } from "./use-message.ts";
 import { listOf, openMenu, rowOf } from "./use-pointer.ts";
 
-/** One toolbar for all rows. It moves into the one that is pointed at, so that Tab leads from there to its buttons. */
+/** One toolbar for all rows. It moves into the hovered row, so that Tab leads from that row to its buttons. */
 export function Toolbar({ list, active }: { list: RoomId; active: Store<HTMLElement | null> }) {
     const row = useValue(active);
     const [place] = useState(() => {
@@ -31,7 +32,7 @@ export function Toolbar({ list, active }: { list: RoomId; active: Store<HTMLElem
     return room && seq ? createPortal(<Buttons room={room} seq={Number(seq)} />, place) : null;
 }
 
-/** The toolbar goes when the focus leaves its row, and while somebody types: until the pointer is moved again. */
+/** Hides the toolbar when the focus leaves its row, and from a key press until the pointer moves again. */
 function hideWhileWriting(active: Store<HTMLElement | null>, list: RoomId): () => void {
     const ends = new AbortController();
     const on = (name: string, listener: (event: Event) => void) =>
@@ -59,7 +60,7 @@ function hideWhileWriting(active: Store<HTMLElement | null>, list: RoomId): () =
 
 function Buttons({ room, seq }: { room: RoomId; seq: Seq }) {
     const message = useMessage(room, seq);
-    useAccess(room);
+    useRights({ room });
     const isEditing = useEditing(room) === seq;
     if (!message || isEditing) return null;
     const allowed = allowedOn(message);

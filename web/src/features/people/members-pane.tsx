@@ -4,12 +4,12 @@ import { useState } from "react";
 import { VList } from "virtua";
 import { useAccess, useCommunities, useMe, usePresence } from "@/lib/client.ts";
 import { numberOf } from "@/lib/format.ts";
+import { useRights } from "@/lib/rights.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
-import { useRights } from "@/parts/room/rights.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
 import { Avatar } from "@/ui/avatar.tsx";
@@ -24,7 +24,8 @@ import { usePresences } from "./use-presences.ts";
 /** The room's members and their presence. */
 export default function MembersPane({ room: id }: { room: RoomId }) {
     const room = useRoomFacts(id);
-    const may = useRights(room?.community ?? null);
+    const may = useRights({ room: id });
+    const mayInCommunity = useRights({ community: room?.community ?? "" });
     const [query, setQuery] = useState("");
     const hasOwnMembers = room?.private || room?.kind === "group";
     const { users, isCut, more, refusal, retry } = useMembers(id);
@@ -40,7 +41,7 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
               run: () => openDialog({ kind: "add-people", room: id }),
           }
         : room?.community &&
-          may("invite") && {
+          mayInCommunity("invite") && {
               label: text("people.invite"),
               run: () => openDialog({ kind: "invite", community: room.community ?? "" }),
           };

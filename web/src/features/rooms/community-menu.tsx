@@ -2,17 +2,17 @@ import { isUnread } from "@hubbub/sdk";
 import { CheckCheck, ChevronDown, LogOut, Plus, Settings, UserPlus } from "lucide-react";
 import { useLocation } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
+import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
-import { useRights } from "@/parts/room/rights.ts";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
 import css from "./community-menu.module.css";
 
-/** The name of a community, and what can be done there. */
+/** A community's name, which opens its menu. */
 export function CommunityMenu({ id }: { id: string }) {
     const community = useCommunities().get(id);
-    const may = useRights(id);
+    const may = useRights({ community: id });
     const [, navigate] = useLocation();
     if (!community) return null;
     const { name } = community;

@@ -21,17 +21,17 @@ import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { setPreferences } from "@/lib/preferences.ts";
 import { recentRooms } from "@/lib/recent-rooms.ts";
+import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { signOut } from "@/lib/sign-out.ts";
 import { type Key, text } from "@/lib/text/text.ts";
 import type { Person } from "@/parts/person/find-people.ts";
 import { type OpenDialog, openDialog } from "@/parts/room/open-dialog.ts";
-import { useRights } from "@/parts/room/rights.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { openSearch } from "@/parts/search/open-search.ts";
 import { Avatar } from "@/ui/avatar.tsx";
-import { DIRECT, useChosen } from "./chosen-community.ts";
+import { useChosen } from "./chosen-community.ts";
 import { isBlank, isListed } from "./direct-order.ts";
 import type { Findable } from "./quick-search.ts";
 import type { Lookup } from "./use-lookup.ts";
@@ -41,7 +41,7 @@ export interface Target extends Findable {
     readonly icon: ReactNode;
     readonly note: string;
     readonly isUnread?: boolean;
-    /** Where it leads. A conversation may have to be begun first. */
+    /** Its address. A conversation may have to be created first. */
     readonly path?: () => string | Promise<string>;
     /** What it does, if it is no place. */
     readonly run?: () => unknown;
@@ -65,7 +65,7 @@ export function useTargets(query: string, lookup: Lookup): Target[] {
     ];
 }
 
-/** What has no such name may have been said. */
+/** Offers to search the messages for the query. */
 export const searchTarget = (query: string): Target => ({
     key: "search",
     name: text("switcher.search", { query }),
@@ -138,7 +138,7 @@ const communityTarget = ({ id, name }: Community, note: Key, weight: number): Ta
 function useActions(): Target[] {
     const chosen = useChosen();
     const me = useMe();
-    const may = useRights(chosen === DIRECT ? null : chosen);
+    const may = useRights({ community: chosen });
     const isOperator = me !== null && "owner" in me && me.owner;
     const action = (key: Key, icon: ReactNode, run: () => unknown): Target => ({
         key,

@@ -5,10 +5,10 @@ import { useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
 import { usePreferences } from "@/lib/preferences.ts";
+import { useRights } from "@/lib/rights.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
-import { useRights } from "@/parts/room/rights.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Part } from "@/ui/part.tsx";
@@ -75,7 +75,7 @@ const CommunityName = ({ id }: { id: string }) => <h2>{useCommunities().get(id)?
 function Sections({ chosen }: { chosen: Chosen }) {
     const rooms = useListedRooms();
     const levels = useLevels();
-    const may = useRights(chosen === DIRECT ? null : chosen);
+    const may = useRights({ community: chosen });
     const [path] = useLocation();
     /** A thread opens beside its room, so both count as open. */
     const [, , open = "", pane, thread = ""] = path.split("/");

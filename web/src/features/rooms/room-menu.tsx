@@ -4,12 +4,12 @@ import { useLocation } from "wouter";
 import { client } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { isPhone } from "@/lib/media.ts";
+import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
-import { useRights } from "@/parts/room/rights.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { openSearch } from "@/parts/search/open-search.ts";
 import { IconButton } from "@/ui/button.tsx";
@@ -27,9 +27,9 @@ function closeConversation(id: RoomId): void {
     client.read(id, head);
 }
 
-/** What can be done with a room beside reading it. */
+/** The menu in a room's header. */
 export function RoomMenu({ room }: { room: RoomEntry }) {
-    const may = useRights(room.community);
+    const may = useRights({ room: room.id });
     const [, navigate] = useLocation();
     const hasOwnMembers = room.kind === "group" || (room.private && room.kind !== "dm");
     const mayManage = !isConversation(room) && may("manageRoom");

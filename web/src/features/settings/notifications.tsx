@@ -1,8 +1,9 @@
 import { useState } from "react";
 import { useRooms } from "@/lib/client.ts";
-import { type Level, setLevel, useLevels } from "@/lib/notification-levels.ts";
+import { type Level, useLevels } from "@/lib/notification-levels.ts";
 import { setPreferences, usePreferences } from "@/lib/preferences.ts";
 import { text } from "@/lib/text/text.ts";
+import { setLevel } from "@/parts/room/sync-levels.ts";
 import { Button } from "@/ui/button.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { Switch } from "@/ui/switch.tsx";

@@ -1,13 +1,8 @@
 /** The English texts that the first script needs to show a room. All others belong in `en.ts`. */
 
 export const coreEnglish = {
-    "common.cancel": "Cancel",
-    "common.close": "Close",
-    "common.save": "Save",
     "common.retry": "Try again",
     "common.loading": "Loading…",
-    "common.copy": "Copy",
-    "common.copied": "Copied",
     "common.someone": "Someone",
 
     "composer.placeholder": "Message {room}",
@@ -18,7 +13,6 @@ export const coreEnglish = {
 
     "markdown.role": "@role",
     "markdown.unknownRoom": "unknown room",
-    "markdown.spoiler": "(spoiler)",
     "markdown.showSpoiler": "Spoiler: show",
     "markdown.done": "Done:",
     "markdown.toDo": "To do:",
@@ -62,16 +56,12 @@ export const coreEnglish = {
     "rooms.muted": "muted",
     "rooms.back": "Back to the list",
     "rooms.topic": "Topic of {room}",
-    "rooms.pins": "Pinned messages",
-    "rooms.members": "Members",
 
     "shell.skip": "Skip to writing",
-    "shell.resize": "Width of the pane",
     "shell.reload": "Reload",
     "shell.gone": "You cannot see this community, or it is not there any more.",
     "shell.failed": "This part of the page has failed. Reloading mostly helps.",
     "shell.missing": "This part of the page could not be loaded. Check your connection, then reload.",
-    "shell.noRoom": "You cannot see this room, or it is not there any more.",
     "shell.goHome": "Go to your rooms",
 
     "status.online": "Online",

@@ -102,6 +102,12 @@ export const english = {
     "banners.outdated": "A new version of Hubbub is here.",
     "banners.forgetful": "This browser keeps nothing for Hubbub: close the page, and what is not sent is lost.",
 
+    "common.copied": "Copied",
+    "common.copy": "Copy",
+    "common.save": "Save",
+    "common.close": "Close",
+    "common.cancel": "Cancel",
+
     "community.title": "Community",
     "community.overview": "Overview",
     "community.rooms": "Rooms",
@@ -383,6 +389,7 @@ export const english = {
     "invites.revokeOf": "Revoke {code}",
     "invites.revokeAsk": "Nobody can join with it any more. Those who did stay.",
 
+    "markdown.spoiler": "(spoiler)",
     "markdown.copyCode": "Copy code",
     "markdown.noCopy": "The browser does not let this page copy. Select the code and copy it yourself.",
 
@@ -526,7 +533,8 @@ export const english = {
     "notifications.try": "Show me one",
     "notifications.sample": "This is what a notification looks like.",
     "notifications.rooms": "Rooms with their own setting",
-    "notifications.roomsHint": "Change it for any room in its menu.",
+    "notifications.roomsHint": "Change it for any room in its menu. It applies on all your devices.",
+    "notifications.notSaved": "Your notification setting was not saved.",
     "notifications.noRooms": "All rooms tell you of mentions and replies.",
     "notifications.all": "Every message",
     "notifications.mentions": "Mentions and replies",
@@ -699,6 +707,8 @@ export const english = {
     "room.deleteAsk":
         "All messages of {room} go, for everybody and for good. To keep them for reading, archive it instead.",
 
+    "rooms.members": "Members",
+    "rooms.pins": "Pinned messages",
     "rooms.mentionsBelow": "Mentions further down",
     "rooms.add": "Add a community",
     "rooms.newCommunity": "New community…",
@@ -831,6 +841,9 @@ export const english = {
     "settings.signOut": "Sign out",
     "settings.operator": "Run this server",
     "settings.licences": "Open-source licences",
+
+    "shell.noRoom": "You cannot see this room, or it is not there any more.",
+    "shell.resize": "Width of the pane",
 
     "shortcuts.lead": "Everything here works without a mouse.",
 

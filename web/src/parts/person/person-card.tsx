@@ -1,9 +1,10 @@
-import { asRefusal, can, readMember, removeMember, removeRoomMember, type Timestamp } from "@hubbub/sdk";
+import { asRefusal, readMember, removeMember, removeRoomMember, type Timestamp } from "@hubbub/sdk";
 import { Crown, MessageCircle, Pencil } from "lucide-react";
 import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { useLocation } from "wouter";
-import { client, useAccess, useCommunities, useMe, usePresence, useUser } from "@/lib/client.ts";
+import { client, useCommunities, useMe, usePresence, useUser } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
+import { useRights } from "@/lib/rights.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
@@ -15,7 +16,7 @@ import { toast } from "@/ui/toasts.tsx";
 import css from "./person-card.module.css";
 import { type ShownPerson, shownPerson } from "./show-person.ts";
 
-/** Who somebody is, beside where they were clicked. */
+/** A person's profile card, shown next to the clicked name. */
 export default function PersonCard({ user: id, opener, room: roomId }: ShownPerson) {
     const card = useRef<HTMLDivElement>(null);
     const user = useUser(id);
@@ -118,16 +119,17 @@ interface RemoveProps {
     onDone: () => void;
 }
 
-/** For who may: takes somebody out of a private room, or else out of the community. */
+/** Removes a person from a private room, or else from the community, if the reader has the right. */
 function Remove({ id, name, roomId, onDone }: RemoveProps) {
     const [isAsking, ask] = useState(false);
     const [busy, setBusy] = useState(false);
-    const permissions = useAccess(roomId)?.permissions;
+    const may = useRights({ room: roomId });
     const room = useRoomFacts(roomId);
     const community = useCommunities().get(room?.community ?? "");
+    const mayInCommunity = useRights({ community: room?.community ?? "" });
     if (!room || !community || community.owner === id) return null;
-    const isOfRoom = room.private && can(permissions, "manageRoom");
-    if (!isOfRoom && !can(permissions, "kick")) return null;
+    const isOfRoom = room.private && may("manageRoom");
+    if (!isOfRoom && !mayInCommunity("kick")) return null;
 
     const place = isOfRoom ? `#${room.name}` : community.name;
     const remove = async () => {

@@ -1,7 +1,18 @@
-/** Rooms, the members of those that have members of their own, and rights. */
+/** Rooms, their members, rights and notification levels. */
 
 import type { Api, CallOptions } from "../api.ts";
-import type { CommunityId, CreateRoom, Explained, Member, Page, Room, RoomId, UpdateRoom, UserId } from "../types.ts";
+import type {
+    CommunityId,
+    CreateRoom,
+    Explained,
+    Member,
+    NotificationLevel,
+    Page,
+    Room,
+    RoomId,
+    UpdateRoom,
+    UserId,
+} from "../types.ts";
 import { query } from "./query.ts";
 
 export const createRoom = (api: Api, community: CommunityId, body: CreateRoom): Promise<Room> =>
@@ -15,7 +26,7 @@ export const updateRoom = (api: Api, room: RoomId, changes: UpdateRoom): Promise
 
 export const deleteRoom = (api: Api, room: RoomId): Promise<null> => api.call("DELETE", `/v1/rooms/${room}`);
 
-/** A page of who can read the room; with `q` those whose name begins so. */
+/** A page of the people who can read the room. `q` filters by the start of a name. */
 export const listRoomMembers = (
     api: Api,
     room: RoomId,
@@ -32,6 +43,17 @@ export const removeRoomMember = (api: Api, room: RoomId, user: UserId): Promise<
 
 export const leaveRoom = (api: Api, room: RoomId): Promise<null> => removeRoomMember(api, room, "@me");
 
-/** What somebody may do in a room, and what says so. */
+/** A person's rights in a room, and where each comes from. */
 export const explainRights = (api: Api, room: RoomId, user: UserId): Promise<Explained> =>
     api.call("GET", `/v1/rooms/${room}/permissions/${user}/explain`);
+
+/** The rooms for which the person has chosen a notification level. */
+export const listNotificationLevels = (api: Api): Promise<{ room: RoomId; level: NotificationLevel }[]> =>
+    api.list("/v1/users/@me/notification-levels");
+
+export const setNotificationLevel = (api: Api, room: RoomId, level: NotificationLevel): Promise<null> =>
+    api.call("PUT", `/v1/rooms/${room}/notification-level`, { level }, { keepalive: true });
+
+/** Returns the room to the default level. */
+export const clearNotificationLevel = (api: Api, room: RoomId): Promise<null> =>
+    api.call("DELETE", `/v1/rooms/${room}/notification-level`, undefined, { keepalive: true });

@@ -1,0 +1,54 @@
+/** Changes notification levels on the server and follows them there. `lib/notification-levels.ts` reads them. */
+
+import { asRefusal, NotificationLevels, type RoomId } from "@hubbub/sdk";
+import { client } from "@/lib/client.ts";
+import { LEVELS_COPY, type Level, type Levels, LOCAL_LEVELS } from "@/lib/notification-levels.ts";
+import { load, save } from "@/lib/storage.ts";
+import { text } from "@/lib/text/text.ts";
+import { why } from "@/lib/why.ts";
+import { toast } from "@/ui/toasts.tsx";
+
+/** Refusals after which another upload would fail too. */
+const FINAL = ["bad_request", "forbidden", "not_found", "not_member"];
+
+const levels = new NotificationLevels(client);
+const { notificationLevels, rooms } = client.state;
+
+export function setLevel(room: RoomId, level: Level): void {
+    levels.set(room, level === "mentions" ? null : level).then(
+        () => dropLocal(room),
+        (error) => toast(`${text("notifications.notSaved")} ${why(asRefusal(error))}`),
+    );
+}
+
+/** Returns a function that stops following. */
+export function followLevels(): () => void {
+    const saveCopy = () => save(LEVELS_COPY, notificationLevels.get());
+    const stopCopying = notificationLevels.subscribe(saveCopy);
+    const stopFollowing = levels.follow(() => {
+        uploadLocal();
+        saveCopy();
+    });
+    return () => {
+        stopCopying();
+        stopFollowing();
+    };
+}
+
+/** Uploads the levels that an earlier release stored in this browser, except where the server already has one. */
+function uploadLocal(): void {
+    for (const [room, level] of Object.entries(load<Levels>(LOCAL_LEVELS, {}))) {
+        // It may be a room of another account that uses this browser.
+        if (!rooms.get().has(room)) continue;
+        const uploaded = notificationLevels.get()[room] ? Promise.resolve() : levels.set(room, level);
+        uploaded.then(
+            () => dropLocal(room),
+            (error) => FINAL.includes(asRefusal(error).code) && dropLocal(room),
+        );
+    }
+}
+
+function dropLocal(room: RoomId): void {
+    const { [room]: _, ...others } = load<Levels>(LOCAL_LEVELS, {});
+    save(LOCAL_LEVELS, Object.keys(others).length ? others : null);
+}
