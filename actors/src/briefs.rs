@@ -1,7 +1,8 @@
-//! Users and communities in the short form that clients are told of.
+//! Users and communities in the short form that clients get.
 
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
+    permissions::Permissions,
     rest,
     time::Timestamp,
 };
@@ -29,11 +30,20 @@ pub struct CommunityBrief<'a> {
     owner: UserId,
     public: bool,
     created_at: Timestamp,
+    permissions: Permissions,
 }
 
-/// A community as its members see it.
+/// A community as a member with these rights sees it.
 #[must_use]
-pub fn community_brief(community: &Community) -> CommunityBrief<'_> {
+pub fn community_brief(community: &Community, permissions: Permissions) -> CommunityBrief<'_> {
     let Community { id, name, description, owner, public, created_at, .. } = community;
-    CommunityBrief { id: *id, name, description, owner: *owner, public: *public, created_at: *created_at }
+    CommunityBrief {
+        id: *id,
+        name,
+        description,
+        owner: *owner,
+        public: *public,
+        created_at: *created_at,
+        permissions,
+    }
 }

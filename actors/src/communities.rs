@@ -113,6 +113,12 @@ impl Communities {
         Ok(rest_community_with(community, count.or_unavailable()?))
     }
 
+    /// Adds the caller's rights. A failed read leaves them out, so that it cannot turn a finished change into an error.
+    async fn with_rights(&self, caller: Caller, community: rest::Community) -> rest::Community {
+        let permissions = self.deps.directory.rights(caller.user, community.id).await.ok();
+        rest::Community { permissions, ..community }
+    }
+
     /// Records what has been done already. A failure is logged, not answered: a caller who gets an error would do it again.
     async fn record_or_warn(&self, log: RoomId, by: UserId, body: EventBody) {
         if let Err(refusal) = self.deps.rooms.record(log, by, body, Vec::new()).await {
@@ -129,27 +135,18 @@ impl Communities {
         let description = optional_line("description", wanted.description, TOPIC_CHARS_MAX)?;
         let now = self.deps.env.now();
         let community = facts::Community {
-            id: CommunityId::from_raw(self.deps.env.next_id()),
-            name,
             description,
-            owner: caller.user,
             public: wanted.public,
-            member_permissions: Permissions::MEMBER,
-            created_at: now,
+            ..facts::Community::new(CommunityId::from_raw(self.deps.env.next_id()), name, caller.user, now)
         };
-        let general = rooms::new_room(&self.deps.env, community.id, "general".to_owned(), RoomKind::Text);
+        let general = new_room(&self.deps.env, community.id, "general".to_owned(), RoomKind::Text);
         let log = facts::Room {
             id: community.id.log(),
             kind: RoomKind::Community,
             name: String::new(),
             ..general.clone()
         };
-        let member = facts::Member {
-            community: community.id,
-            user: caller.user,
-            extra_permissions: Permissions::NONE,
-            joined_at: now,
-        };
+        let member = facts::Member::new(community.id, caller.user, now);
         let effects = vec![
             Effect::PutCommunity(Box::new(community.clone())),
             Effect::PutRoom(Box::new(log)),
@@ -166,8 +163,8 @@ impl Communities {
         ];
         self.deps.invalidator.facts_changed(facts).await;
         self.record_or_warn(community.id.log(), caller.user, made).await;
-        self.push_community(caller.user, &community);
-        Ok(rest_community_with(&community, 1))
+        self.push_community(caller.user, &community, Permissions::ALL);
+        Ok(rest::Community { permissions: Some(Permissions::ALL), ..rest_community_with(&community, 1) })
     }
 
     /// A community the caller is a member of, or a public one.
@@ -175,8 +172,8 @@ impl Communities {
     /// # Errors
     /// `not_found`, `unavailable`.
     pub async fn get(&self, caller: Caller, id: CommunityId) -> Result<rest::Community, Refusal> {
-        self.rights(caller, id).await?;
-        self.rest_community(&*self.facts(id).await?).await
+        let permissions = Some(self.rights(caller, id).await?);
+        Ok(rest::Community { permissions, ..self.rest_community(&*self.facts(id).await?).await? })
     }
 
     /// The caller's communities.
@@ -187,7 +184,7 @@ impl Communities {
         let read = self.deps.env.store.communities_of(caller.user).await;
         let mut shown = Vec::new();
         for community in read.or_unavailable()? {
-            shown.push(self.rest_community(&community).await?);
+            shown.push(self.with_rights(caller, self.rest_community(&community).await?).await);
         }
         Ok(shown)
     }
@@ -234,7 +231,7 @@ impl Communities {
         if public == Some(false) {
             self.unpublish_rooms(caller, id).await;
         }
-        Ok(rest_community_with(&community, members))
+        Ok(self.with_rights(caller, rest_community_with(&community, members)).await)
     }
 
     /// Deletes a community; only its owner may. Its logs stay in the store, out of reach.
@@ -345,6 +342,7 @@ fn rest_community_with(community: &facts::Community, member_count: u64) -> rest:
         public: community.public,
         created_at: community.created_at,
         member_count,
+        permissions: None,
     }
 }
 
@@ -355,4 +353,9 @@ fn rest_member(member: &facts::Member, user: &facts::User) -> rest::Member {
         roles: Vec::new(),
         imported: user.imported,
     }
+}
+
+/// The facts of a new room.
+pub(crate) fn new_room(env: &Env, community: CommunityId, name: String, kind: RoomKind) -> facts::Room {
+    facts::Room::new(RoomId::from_raw(env.next_id()), Some(community), kind, name, env.now())
 }

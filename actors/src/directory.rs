@@ -6,6 +6,7 @@
 //!   was read from the store before the change is not put into the cache after it.
 //! * [`Directory::current_permissions`] gives the rights as of now, never those of a membership that was ended
 //!   before: whoever removes a right raises the version first.
+//! * Rights that end at a known time carry it, so a cached [`Access`] expires without any event.
 
 mod batch_reads;
 mod counted_cache;
@@ -30,24 +31,31 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, RoomId, Seq, UserId},
     permissions::Permissions,
-    ports::Placement,
+    ports::{Clock, Placement},
     room::RoomKind,
+    time::Timestamp,
 };
 use hubbub_storage::{
     BatchLoadError, ErrorChain, Store,
     facts::{Community, Member, Room, User},
 };
-use moka::sync::Cache;
 
 use self::{
-    batch_reads::BatchReads, counted_cache::CountedCache, heads::Heads, memberships::Memberships,
-    rights::permissions_in,
+    batch_reads::BatchReads,
+    counted_cache::CountedCache,
+    heads::Heads,
+    memberships::Memberships,
+    rights::{permissions_in, rights_change_at},
 };
+use crate::{
+    answer::{OrUnavailable as _, unavailable},
+    bounded_cache::BoundedCache,
+};
+
 pub use self::{
     counted_cache::{CACHES, CacheStatus},
     rights::{community_rights, is_listed, is_published, room_rights},
 };
-use crate::answer::{OrUnavailable as _, unavailable};
 
 /// Rooms, communities and users kept: about 500 bytes each, 50 MB in all.
 const FACTS_MAX: u64 = 100_000;
@@ -62,6 +70,8 @@ pub struct Access {
     /// The rights.
     pub permissions: Permissions,
     version: u64,
+    /// When the rights change without a change of facts.
+    expires_at: Option<Timestamp>,
 }
 
 /// See the module.
@@ -69,6 +79,7 @@ pub struct Directory {
     store: Arc<dyn Store>,
     reads: BatchReads,
     placement: Arc<dyn Placement>,
+    clock: Arc<dyn Clock>,
     /// Raised whenever a fact changes that may take a right away.
     version: AtomicU64,
     rooms: CountedCache<RoomId, Option<Arc<Room>>>,
@@ -89,18 +100,19 @@ impl std::fmt::Debug for Directory {
 impl Directory {
     /// An empty cache over `store`.
     #[must_use]
-    pub fn new(store: Arc<dyn Store>, placement: Arc<dyn Placement>) -> Self {
+    pub fn new(store: Arc<dyn Store>, placement: Arc<dyn Placement>, clock: Arc<dyn Clock>) -> Self {
         Self {
             reads: BatchReads::of(&store),
             store,
             placement,
+            clock,
             version: AtomicU64::new(0),
             rooms: CountedCache::with_capacity(FACTS_MAX),
             communities: CountedCache::with_capacity(FACTS_MAX),
             users: CountedCache::with_capacity(FACTS_MAX),
             lists: CountedCache::with_capacity(FACTS_MAX / 10),
             memberships: CountedCache::with_capacity(FACTS_MAX),
-            counts: Cache::builder().max_capacity(FACTS_MAX).time_to_live(COUNT_AGE_MAX).build().into(),
+            counts: BoundedCache::new(FACTS_MAX).expiring_after(COUNT_AGE_MAX).into(),
             heads: Heads::default(),
         }
     }
@@ -267,7 +279,7 @@ impl Directory {
     pub async fn rights(&self, user: UserId, community: CommunityId) -> Result<Permissions, Refusal> {
         let facts = self.community(community).await?.ok_or_else(|| Refusal::not_found("community"))?;
         let member = self.member(community, user).await?;
-        Ok(community_rights(&facts, user, member.as_deref()))
+        Ok(community_rights(&facts, user, member.as_deref(), self.clock.now()))
     }
 
     /// What a user may do in a room.
@@ -283,14 +295,19 @@ impl Directory {
             None => facts.clone(),
         };
         let in_room = if above.own_membership() { self.room_member(above.id, user).await? } else { true };
-        let (rights, is_public) = match above.community {
+        let (rights, expires_at, is_public) = match above.community {
             Some(id) => {
                 let community = self.community(id).await?.ok_or_else(|| Refusal::not_found("room"))?;
                 let member = self.member(id, user).await?;
-                let rights = community_rights(&community, user, member.as_deref());
-                (Some(rights), community.public && !above.private)
+                let now = self.clock.now();
+                let rights = community_rights(&community, user, member.as_deref(), now);
+                (
+                    Some(rights),
+                    member.and_then(|member| rights_change_at(&member, now)),
+                    community.public && !above.private,
+                )
             }
-            None => (None, false),
+            None => (None, None, false),
         };
         let permissions = permissions_in(&facts, rights, in_room);
         let is_log = facts.kind == RoomKind::Community;
@@ -298,14 +315,15 @@ impl Directory {
         {
             return Err(Refusal::forbidden("view the community's log"));
         }
-        granted(facts, permissions, is_public, version)
+        granted(Access { room: facts, permissions, version, expires_at }, is_public)
     }
 
     /// The rights of `access` as of now, without waiting: `None` when they must be asked for anew,
     /// because somebody's rights changed meanwhile and these are no longer in memory.
     #[must_use]
     pub fn current_permissions(&self, access: &Access, user: UserId) -> Option<Permissions> {
-        if self.version.load(Ordering::Acquire) == access.version {
+        let has_expired = access.expires_at.is_some_and(|end| end <= self.clock.now());
+        if self.version.load(Ordering::Acquire) == access.version && !has_expired {
             return Some(access.permissions);
         }
         let facts = self.rooms.get(&access.room.id)??;
@@ -335,7 +353,7 @@ impl Directory {
     fn cached_rights(&self, user: UserId, community: CommunityId) -> Option<Permissions> {
         let member = self.memberships.get(&user)?.of(community);
         let community = self.communities.get(&community)??;
-        Some(community_rights(&community, user, member.as_deref()))
+        Some(community_rights(&community, user, member.as_deref(), self.clock.now()))
     }
 
     /// How the caches have done.
@@ -360,9 +378,9 @@ impl Directory {
     }
 }
 
-fn granted(room: Arc<Room>, permissions: Permissions, is_public: bool, version: u64) -> Result<Access, Refusal> {
-    if permissions.has(Permissions::VIEW) {
-        return Ok(Access { room, permissions, version });
+fn granted(access: Access, is_public: bool) -> Result<Access, Refusal> {
+    if access.permissions.has(Permissions::VIEW) {
+        return Ok(access);
     }
     Err(if is_public {
         Refusal::new(ErrorCode::NotMember, "join the community first")

@@ -8,6 +8,7 @@ mod placing;
 
 use std::{sync::Arc, time::Duration};
 
+use futures_util::future::BoxFuture;
 use hubbub_protocol::{
     ids::{RoomId, SessionId, UserId},
     push::Push,
@@ -19,13 +20,13 @@ use ractor::Actor;
 use serde::Serialize;
 use tokio::task::JoinHandle;
 
-pub use self::observing::{RoomObserved, SupervisorsObserved, UserObserved};
 use self::parts::Parts;
 use crate::{
     communities::Communities,
     directory::Directory,
     env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
     meter::Meters,
+    notification_levels::NotificationLevels,
     peers::{Fact, HubInbox},
     people::{PeopleActor, PeopleState},
     room::Rooms,
@@ -33,6 +34,8 @@ use crate::{
     shard::ShardActor,
     tails,
 };
+
+pub use self::observing::{RoomObserved, SupervisorsObserved, UserObserved};
 
 /// How long a drain waits for what is in flight.
 const DRAIN_WAIT: Duration = Duration::from_secs(10);
@@ -89,30 +92,38 @@ impl Hub {
     ///
     /// # Errors
     /// [`StoreError`] when old resume states cannot be swept, which shows that the store is unfit.
-    pub async fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> Result<Self, StoreError> {
-        let now = ports.clock.now();
-        store.forget_resume_states(now.plus_ms(-KEEP_MS)).await?;
-        let parts = parts::start(store, ports, config);
-        let shards = Arc::new(parts::shards(&parts));
-        let mut supervisors = Vec::new();
-        for _ in 0..parts.env.ports.placement.shard_bits().count() {
-            let (actor, _) = Actor::spawn(None, ShardActor, shards.clone()).await.map_err(cannot_start)?;
-            supervisors.push(actor.get_cell());
-        }
-        let (users, sessions) = (parts.users.registry().clone(), parts.sessions.clone());
-        let people = PeopleState::new(parts.env.clone(), users, sessions);
-        let (people, _) = Actor::spawn(None, PeopleActor, people).await.map_err(cannot_start)?;
-        parts.supervisors.set(supervisors, people.get_cell());
-        parts.users.start();
-        let keepers = vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
-        let more = [
-            tokio::spawn(parts.invalidator.clone().run()),
-            tokio::spawn(put_hints(parts.clone())),
-            tokio::spawn(parts.member_lists.clone().run()),
-        ];
-        let keepers: Vec<_> = keepers.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
-        let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
-        Ok(Self { parts, sessions, communities, keepers: Arc::new(Mutex::new(keepers)) })
+    pub fn start(
+        store: Arc<dyn Store>,
+        ports: Ports,
+        config: HubConfig,
+    ) -> BoxFuture<'static, Result<Self, StoreError>> {
+        // Boxed so that it is compiled, and optimised, in this crate.
+        Box::pin(async move {
+            let now = ports.clock.now();
+            store.forget_resume_states(now.plus_ms(-KEEP_MS)).await?;
+            let parts = parts::start(store, ports, config);
+            let shards = Arc::new(parts::shards(&parts));
+            let mut supervisors = Vec::new();
+            for _ in 0..parts.env.ports.placement.shard_bits().count() {
+                let (actor, _) = Actor::spawn(None, ShardActor, shards.clone()).await.map_err(cannot_start)?;
+                supervisors.push(actor.get_cell());
+            }
+            let (users, sessions) = (parts.users.registry().clone(), parts.sessions.clone());
+            let people = PeopleState::new(parts.env.clone(), users, sessions);
+            let (people, _) = Actor::spawn(None, PeopleActor, people).await.map_err(cannot_start)?;
+            parts.supervisors.set(supervisors, people.get_cell());
+            parts.users.start();
+            let keepers =
+                vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
+            let more = [
+                tokio::spawn(parts.invalidator.clone().run()),
+                tokio::spawn(put_hints(parts.clone())),
+                tokio::spawn(parts.member_lists.clone().run()),
+            ];
+            let keepers: Vec<_> = keepers.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
+            let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
+            Ok(Self { parts, sessions, communities, keepers: Arc::new(Mutex::new(keepers)) })
+        })
     }
 
     /// The store.
@@ -161,6 +172,12 @@ impl Hub {
     #[must_use]
     pub fn communities(&self) -> Communities {
         self.communities.clone()
+    }
+
+    /// The notification levels.
+    #[must_use]
+    pub fn notification_levels(&self) -> NotificationLevels {
+        parts::notification_levels(&self.parts)
     }
 
     /// The sessions.

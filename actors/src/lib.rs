@@ -2,6 +2,7 @@
 
 pub mod answer;
 pub mod appender;
+pub mod bounded_cache;
 pub mod briefs;
 pub mod budget;
 pub mod caller;
@@ -15,6 +16,7 @@ pub mod local_shards;
 pub mod markers;
 mod member_lists;
 pub mod meter;
+pub mod notification_levels;
 pub mod observed;
 pub mod peers;
 pub mod people;
@@ -27,6 +29,7 @@ pub mod shard;
 pub mod slots;
 pub mod supervision;
 pub mod tails;
+pub mod testing;
 pub mod user;
 pub mod user_locks;
 

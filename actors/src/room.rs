@@ -25,5 +25,5 @@ pub use self::{
     dependencies::Dependencies,
     handle::Rooms,
     message::{RoomMessage, RoomRef, RoomStatus},
-    request::{Archived, Change, NewPost, RoomReply, RoomRequest},
+    request::{Change, ImportedEvent, NewPost, RoomReply, RoomRequest},
 };

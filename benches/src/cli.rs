@@ -1,18 +1,16 @@
 //! The command line: what can be measured, and with which settings.
 
-use std::net::SocketAddr;
-use std::path::PathBuf;
-use std::str::FromStr;
-use std::time::Duration;
+use std::{net::SocketAddr, path::PathBuf, str::FromStr, time::Duration};
 
 use anyhow::{Result, ensure};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
-use crate::pages::PagesArgs;
-use crate::peer::Spec;
-use crate::peer::hubbub::default_binary;
-use crate::schedule::{Arrivals, CASES, Case, Timing};
-use crate::search::SearchArgs;
+use crate::{
+    pages::PagesArgs,
+    peer::{Spec, launch::NodeArgs},
+    schedule::{Arrivals, CASES, Case, Timing},
+    search::setup::SearchArgs,
+};
 
 /// Longest wait for deliveries still under way when the last message of a run has been sent.
 const DRAIN_MAX: Duration = Duration::from_secs(10);
@@ -244,13 +242,6 @@ pub(crate) enum FloorMode {
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct NodeArgs {
-    /// The node's program [default: `hubbub` beside this program]
-    #[arg(long, value_name = "PATH")]
-    pub(crate) hubbub: Option<PathBuf>,
-}
-
-#[derive(Debug, Args)]
 pub(crate) struct StoreArgs {
     /// An empty PostgreSQL database [default: a server of its own, as tests/postgres starts it]
     #[arg(long, value_name = "URL", env = "HUBBUB_BENCH_POSTGRES", hide_env_values = true)]
@@ -318,14 +309,6 @@ pub(crate) struct GatherArgs {
     /// Print a JSON line instead of a table
     #[arg(long)]
     pub(crate) json: bool,
-}
-
-impl NodeArgs {
-    pub(crate) fn binary(&self) -> Result<PathBuf> {
-        let path = self.hubbub.clone().map_or_else(default_binary, Ok)?;
-        ensure!(path.is_file(), "there is no node at {}: build it, or name it by --hubbub", path.display());
-        Ok(path)
-    }
 }
 
 fn case_named(name: &str) -> Result<Case, String> {

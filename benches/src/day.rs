@@ -6,23 +6,26 @@
 
 pub(crate) mod recorded;
 
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use anyhow::{Result, ensure};
 use serde::Serialize;
 use tokio::time::sleep_until;
 
 use self::recorded::Line;
-use crate::ledger::Verdict;
-use crate::load::per;
-use crate::participants::{Action, JoinedClients, ScheduledAction};
-use crate::peer::Peer;
-use crate::peer::hubbub::HubbubPeer;
-use crate::processes::Usage;
-use crate::reconnect::latency_of;
-use crate::recorder::Latency;
-use crate::schedule::{Due, Schedule};
+use crate::{
+    ledger::Verdict,
+    load::per,
+    participants::{JoinedClients, ScheduledAction, shared::Action},
+    peer::{Peer, hubbub::HubbubPeer},
+    processes::Usage,
+    reconnect::latency_of,
+    recorder::Latency,
+    schedule::{Due, Schedule},
+};
 
 const LEAD: Duration = Duration::from_millis(500);
 const DRAIN_MAX: Duration = Duration::from_secs(30);
@@ -90,10 +93,10 @@ pub(crate) async fn live(
     let after = Usage::of(&peer.parts())?;
     let outcome = participants.finish().await?;
     let (deliveries, bytes) = {
-        let recorder = crate::participants::lock(&outcome.shared.recorder);
+        let recorder = crate::participants::shared::lock(&outcome.shared.recorder);
         (recorder.delivered(), recorder.received_bytes())
     };
-    let ack = crate::participants::lock(&outcome.shared.recorder).answer_latency();
+    let ack = crate::participants::shared::lock(&outcome.shared.recorder).answer_latency();
     Ok(DayReport {
         peer: peer.name().to_owned(),
         run,
@@ -109,7 +112,7 @@ pub(crate) async fn live(
         rss_kib: after.rss_kib(),
         delivery: latency_of(&outcome.shared.recorder),
         ack,
-        resumed: crate::participants::lock(&outcome.shared.returns).len(),
+        resumed: crate::participants::shared::lock(&outcome.shared.returns).len(),
         other_refusals: outcome.shared.counts.other_refusals.into_inner(),
         verdict: outcome.verdict,
     })

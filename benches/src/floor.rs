@@ -15,23 +15,19 @@
 mod member;
 pub(crate) mod wire;
 
-use std::cell::RefCell;
-use std::collections::HashMap;
-use std::net::SocketAddr;
-use std::rc::Rc;
+use std::{cell::RefCell, collections::HashMap, net::SocketAddr, rc::Rc};
 
 use anyhow::{Context, Result};
-use tokio::net::{TcpListener, TcpStream};
-use tokio::task;
+use tokio::{
+    net::{TcpListener, TcpStream},
+    task,
+};
 
-use self::member::Member;
-use self::wire::Request;
-use crate::report;
-use crate::scratch;
-use crate::ws::{self, Inbox, handshake};
-
-/// Frames one member may be behind: 30 s of the fastest case (100 messages/s in one room) with a factor of 10.
-const BACKLOG_FRAMES_MAX: usize = 30_000;
+use self::{member::Member, wire::Request};
+use crate::{
+    output, scratch,
+    ws::{self, Inbox, handshake},
+};
 
 #[derive(Debug, Default)]
 struct Room {
@@ -73,7 +69,7 @@ impl Rooms {
 /// Serves on `listen` until the process is told to end. Must run inside a `LocalSet`.
 pub(crate) async fn serve(listen: SocketAddr) -> Result<()> {
     let listener = TcpListener::bind(listen).await.with_context(|| format!("cannot listen on {listen}"))?;
-    report::note(&format!("listening on http://{}", listener.local_addr()?));
+    output::note(&format!("listening on http://{}", listener.local_addr()?));
     let rooms = Rc::new(Rooms::default());
     loop {
         let (stream, _) = listener.accept().await.context("accepting a connection")?;

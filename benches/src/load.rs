@@ -5,23 +5,26 @@
 //! read at the two ends of the window, so what joining and draining cost is not in the figures. The ledgers cover the
 //! whole run.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::{
+    collections::BTreeMap,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use anyhow::Result;
 use serde::Serialize;
 use tokio::time::{sleep, sleep_until};
 
-use crate::clients::Clients;
-use crate::ledger::{self, Verdict};
-use crate::pacer;
-use crate::peer::{Acknowledgement, Peer};
-use crate::processes::{Role, Usage};
-use crate::procfs;
-use crate::recorder::Latency;
-use crate::report;
-use crate::schedule::{Case, Schedule, Timing};
+use crate::{
+    clients::Clients,
+    ledger::{self, Verdict},
+    output, pacer,
+    peer::{Acknowledgement, Peer},
+    processes::{Role, Usage},
+    procfs,
+    recorder::Latency,
+    schedule::{Case, Schedule, Timing},
+};
 
 /// Clients joining at the same time, where joining is not what is measured.
 const JOINING_AT_ONCE: usize = 32;
@@ -83,7 +86,7 @@ pub(crate) async fn run(peer: &Arc<dyn Peer>, case: Case, timing: Timing, run: u
     let clients = case.clients();
     let rooms = peer.prepare(case.rooms, clients).await?;
     let mut all_clients = Clients::join(peer, &rooms, clients, JOINING_AT_ONCE).await?;
-    report::note(&format!("{}, {}, run {run}: {clients} clients have joined", peer.name(), case.name));
+    output::note(&format!("{}, {}, run {run}: {clients} clients have joined", peer.name(), case.name));
     let schedule = Arc::new(Schedule::new(case, timing, Instant::now() + LEAD));
     all_clients.listen(&schedule);
     let pace =

@@ -17,6 +17,7 @@ mod limits;
 mod link;
 mod load;
 mod observers;
+mod output;
 mod pacer;
 mod pages;
 mod parallel;
@@ -31,6 +32,7 @@ mod report;
 mod resuming_cases;
 mod resuming_client;
 mod roundtrip;
+mod runtimes;
 mod saturate;
 mod scan;
 mod schedule;
@@ -44,17 +46,18 @@ mod turns;
 mod wire;
 mod ws;
 
-use std::path::Path;
-use std::pin::pin;
-use std::time::Duration;
+use std::{path::Path, pin::pin, time::Duration};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 use clap::Parser;
-use tokio::runtime::{Builder, Runtime};
-use tokio::signal::unix::{SignalKind, signal};
-use tokio::task::LocalSet;
+use tokio::{
+    runtime::Runtime,
+    signal::unix::{SignalKind, signal},
+    task::LocalSet,
+};
 
 use self::cli::{Cli, Command, FloorMode, Storm, Together};
+use crate::runtimes::{runtime, two_threads};
 
 /// The one that a node has: some of its parts are measured in this process.
 #[global_allocator]
@@ -87,7 +90,7 @@ fn main() -> Result<()> {
         Command::Import { file, node, json } => {
             let report = import::import(&node.binary()?, &file)?;
             if json {
-                return report::json("import", &report);
+                return crate::output::json("import", &report);
             }
             report::import(&report)
         }
@@ -96,7 +99,7 @@ fn main() -> Result<()> {
             let every = usize::from(one_room_in);
             let report = two_threads()?.block_on(replay::replay(&binary, &file, clients, every, connections))?;
             if json {
-                report::json("replay", &report)?;
+                crate::output::json("replay", &report)?;
             } else {
                 report::replay(&report)?;
             }
@@ -105,14 +108,6 @@ fn main() -> Result<()> {
         }
         Command::Roundtrip { archives, node, json } => run_roundtrips(&archives, &node.binary()?, json),
     }
-}
-
-fn runtime() -> Result<Runtime> {
-    Builder::new_current_thread().enable_all().build().context("starting the runtime")
-}
-
-fn two_threads() -> Result<Runtime> {
-    Builder::new_multi_thread().worker_threads(2).enable_all().build().context("starting the runtime")
 }
 
 fn run(case: impl Future<Output = Result<()>>) -> Result<()> {
@@ -141,7 +136,7 @@ fn run_roundtrips(archives: &[Together], binary: &Path, json: bool) -> Result<()
         let report = runtime()?.block_on(roundtrip::roundtrip(binary, files))?;
         clean &= report.is_clean();
         if json {
-            report::json("roundtrip", &report)?;
+            crate::output::json("roundtrip", &report)?;
         } else {
             report::roundtrip_row(&report)?;
         }

@@ -2,29 +2,38 @@
 //!
 //! Readers have a thread and a runtime of their own, so that they do not hold up the clock of those who send.
 
-use std::collections::BTreeSet;
-use std::path::PathBuf;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::{
+    collections::BTreeSet,
+    path::PathBuf,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use reqwest::Client;
-use reqwest::header::{ACCEPT_ENCODING, CONTENT_ENCODING};
-use tokio::task::{JoinHandle, JoinSet};
-use tokio::time::{Instant, sleep, sleep_until};
+use reqwest::{
+    Client,
+    header::{ACCEPT_ENCODING, CONTENT_ENCODING},
+};
+use tokio::{
+    task::{JoinHandle, JoinSet},
+    time::{Instant, sleep, sleep_until},
+};
 
-use crate::cli::NodeArgs;
-use crate::compare::median;
-use crate::load::{self, RunReport, per};
-use crate::peer::hubbub::HubbubPeer;
-use crate::peer::{Kind, Peer, Spec};
-use crate::processes::Usage;
-use crate::recorder::{Latency, summary};
-use crate::report::{self, Figure};
-use crate::schedule::{Arrivals, Case, Timing};
-use crate::texts::Texts;
+use crate::{
+    compare::median,
+    load::{self, RunReport, per},
+    output,
+    peer::{Kind, Peer, Spec, hubbub::HubbubPeer, launch::NodeArgs},
+    processes::Usage,
+    recorder::{Latency, summary},
+    report::{self, Figure},
+    schedule::{Arrivals, Case, Timing},
+    texts::Texts,
+};
 
 /// Pages that are read in turn.
 const PAGES_MAX: usize = 100;
@@ -86,7 +95,7 @@ pub(crate) async fn measure(args: PagesArgs) -> Result<()> {
     let peer = Arc::new(HubbubPeer::start(&Spec::plain(Kind::Hubbub), &args.node.binary()?).await?);
     let first = peer.publish_room(&texts).await?;
     let (pages, first_bytes) = pages_from(&first).await?;
-    report::note(&format!("{} pages, from {first} on", pages.len()));
+    output::note(&format!("{} pages, from {first} on", pages.len()));
 
     let (length, before) = (Duration::from_secs(args.seconds), Usage::of(&peer.parts())?);
     let readers = Readers::start(&pages, args.connections, None);
@@ -123,10 +132,10 @@ async fn beside(args: &PagesArgs, peer: &Arc<HubbubPeer>, pages: &Arc<[String]>)
         let readers = Readers::start(pages, args.connections, Some(PAGES_PER_S));
         among_readers.push(load::run(&peer, case, timing, run).await?);
         let read = readers.stop().await?;
-        report::note(&format!("{:.0} pages a second were read, p99 {:.1} ms", read.per_s, read.latency.p99_ms));
+        output::note(&format!("{:.0} pages a second were read, p99 {:.1} ms", read.per_s, read.latency.p99_ms));
     }
     if !alone.iter().chain(&among_readers).all(RunReport::is_clean) {
-        report::note("NOT clean: messages were lost, refused, unsent or out of order");
+        output::note("NOT clean: messages were lost, refused, unsent or out of order");
     }
     let ack =
         |runs: &[RunReport], of: fn(&Latency) -> f64| median(&runs.iter().collect::<Vec<_>>(), |run| of(&run.ack));
@@ -166,7 +175,7 @@ async fn pages_from(first: &str) -> Result<(Arc<[String]>, usize)> {
         let page = address.join(&link.replace("&amp;", "&"))?.to_string();
         match get(&client, &page).await {
             Ok(()) => pages.push(page),
-            Err(error) => report::note(&format!("left out: {error:#}")),
+            Err(error) => output::note(&format!("left out: {error:#}")),
         }
     }
     let packed = client.get(&pages[0]).header(ACCEPT_ENCODING, "gzip").send().await?;
@@ -186,7 +195,7 @@ impl Readers {
     fn start(pages: &Arc<[String]>, connections: usize, per_s: Option<u32>) -> Self {
         let (pages, stopped) = (Arc::clone(pages), Arc::<AtomicBool>::default());
         let stop = StopOnDrop(Arc::clone(&stopped));
-        let reading = move || crate::runtime()?.block_on(read(&pages, connections, per_s, &stopped));
+        let reading = move || crate::runtimes::runtime()?.block_on(read(&pages, connections, per_s, &stopped));
         Self { reading: tokio::task::spawn_blocking(reading), stop }
     }
 

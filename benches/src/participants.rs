@@ -2,42 +2,35 @@
 //!
 //! Only Hubbub has sessions to be resumed, so this is not for other peers; [`clients`](crate::clients) is.
 
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread;
-use std::time::{Duration, Instant};
+pub(crate) mod shared;
+
+use std::{
+    sync::{Arc, Mutex, PoisonError, atomic::Ordering},
+    thread,
+    time::{Duration, Instant},
+};
 
 use anyhow::{Context, Result};
-use tokio::sync::mpsc::{Sender, channel};
-use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::{
+    sync::mpsc::{Sender, channel},
+    task::JoinSet,
+    time::sleep,
+};
 
-use crate::ledger::{self, Ledger, Verdict};
-use crate::parallel::in_parallel;
-use crate::peer::hubbub::{HubbubPeer, Session};
-use crate::recorder::Recorder;
-use crate::resuming_client::{ClientConfig, ResumingClient};
-use crate::schedule::Schedule;
+use self::shared::{Action, Counts, Shared, lock};
+use crate::{
+    ledger::{self, Ledger, Verdict},
+    parallel::in_parallel,
+    peer::hubbub::{HubbubPeer, Session},
+    recorder::Recorder,
+    resuming_client::{ClientConfig, ResumingClient},
+    schedule::Schedule,
+};
 
 /// Actions that one client may be behind: half a minute away, at 30 a second. What is beyond is not done, and counted.
 const ACTIONS_MAX: usize = 1_024;
 /// Silence after everything has arrived, in which a double would still be noticed.
 const SETTLE: Duration = Duration::from_millis(300);
-
-/// What a client does.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Action {
-    /// Sends the message of this number.
-    Send(u32),
-    /// Puts a reaction to the newest message it was shown.
-    React,
-    /// Says that it is typing.
-    Type,
-    /// Reads the newest page of its room.
-    Page,
-    /// Drops its connection and resumes.
-    Reconnect,
-}
 
 /// An action, whose it is, and when it is due from the start of the schedule.
 #[derive(Debug, Clone, Copy)]
@@ -45,41 +38,6 @@ pub(crate) struct ScheduledAction {
     pub(crate) after: Duration,
     pub(crate) client: usize,
     pub(crate) action: Action,
-}
-
-/// A client that was away.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Resumption {
-    pub(crate) back: Instant,
-    pub(crate) failures: u32,
-}
-
-/// Counts over all clients.
-#[derive(Debug, Default)]
-pub(crate) struct Counts {
-    /// Clients without a connection now.
-    pub(crate) away: AtomicU64,
-    /// Sessions that no node knew any more.
-    pub(crate) sessions_lost: AtomicU64,
-    /// Sends answered with "again".
-    pub(crate) again: AtomicU64,
-    /// Answers to requests that are no sends, and those of them that were refusals.
-    pub(crate) other_answers: AtomicU64,
-    pub(crate) other_refusals: AtomicU64,
-    /// Actions for which a client was too far behind.
-    pub(crate) skipped: AtomicU64,
-}
-
-/// What all clients of a run share.
-#[derive(Debug)]
-pub(crate) struct Shared {
-    pub(crate) peer: Arc<HubbubPeer>,
-    pub(crate) schedule: Schedule,
-    pub(crate) recorder: Mutex<Recorder>,
-    pub(crate) returns: Mutex<Vec<Resumption>>,
-    /// Numbers of messages, as they were answered.
-    pub(crate) answers: Mutex<Vec<(u32, Instant)>>,
-    pub(crate) counts: Counts,
 }
 
 /// Clients that have joined and do nothing yet.
@@ -227,10 +185,6 @@ impl Participants {
         verdict.closed = shared.counts.away.load(Ordering::Relaxed);
         Ok(Outcome { verdict, shared })
     }
-}
-
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

@@ -9,23 +9,25 @@ mod ejabberd;
 pub(crate) mod floor;
 pub(crate) mod hubbub;
 mod installed;
+pub(crate) mod launch;
 mod rest;
 mod socketio;
 mod spec;
 
 use std::fmt::Debug;
-use std::sync::Arc;
 
 use anyhow::Result;
 use async_trait::async_trait;
 use uuid::Uuid;
 
+use crate::{
+    link::Link,
+    processes::Part,
+    scan::{self, Heard},
+    ws::Inbox,
+};
+
 pub(crate) use self::spec::{Kind, Spec};
-use crate::cli::NodeArgs;
-use crate::link::Link;
-use crate::processes::Part;
-use crate::scan::{self, Heard};
-use crate::ws::Inbox;
 
 /// How a client learns that its message was taken.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,17 +75,4 @@ pub(crate) trait Peer: Send + Sync + Debug + 'static {
 
     /// Ends the server and checks that it ended well.
     async fn stop(&self) -> Result<()>;
-}
-
-/// Starts the server that `spec` names, empty.
-pub(crate) async fn start(spec: &Spec, node: &NodeArgs) -> Result<Arc<dyn Peer>> {
-    Ok(match spec.kind {
-        Kind::Floor => Arc::new(floor::FloorPeer::start().await?),
-        Kind::Hubbub | Kind::HubbubPg | Kind::Hubbub2 | Kind::Hubbub3 => {
-            Arc::new(hubbub::HubbubPeer::start(spec, &node.binary()?).await?)
-        }
-        Kind::SocketIo => Arc::new(socketio::SocketIoPeer::start("socketio", 1).await?),
-        Kind::SocketIo2 => Arc::new(socketio::SocketIoPeer::start("socketio2", 2).await?),
-        Kind::Ejabberd => Arc::new(ejabberd::EjabberdPeer::start().await?),
-    })
 }

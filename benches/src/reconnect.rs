@@ -3,19 +3,25 @@
 //! In a cluster the last node is killed and its clients go to the others; a single node is started again at once.
 //! Senders are spread as everybody is, so some of them are cut off too and repeat what had no answer.
 
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use anyhow::{Result, ensure};
 use serde::Serialize;
 use tokio::time::{sleep, sleep_until};
 
-use crate::ledger::Verdict;
-use crate::participants::{Action, JoinedClients, Resumption, ScheduledAction};
-use crate::peer::Peer;
-use crate::peer::hubbub::HubbubPeer;
-use crate::recorder::{Latency, summary};
-use crate::schedule::{Arrivals, Case, Schedule, Timing};
+use crate::{
+    ledger::Verdict,
+    participants::{
+        JoinedClients, ScheduledAction,
+        shared::{Action, Resumption},
+    },
+    peer::{Peer, hubbub::HubbubPeer},
+    recorder::{Latency, summary},
+    schedule::{Arrivals, Case, Schedule, Timing},
+};
 
 /// Within which a session must be back to count.
 const BACK_WITHIN: Duration = Duration::from_secs(10);
@@ -136,7 +142,7 @@ pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Res
 }
 
 pub(crate) fn latency_of(recorder: &std::sync::Mutex<crate::recorder::Recorder>) -> Latency {
-    crate::participants::lock(recorder).delivery_latency()
+    crate::participants::shared::lock(recorder).delivery_latency()
 }
 
 /// Cues for every message of a schedule.

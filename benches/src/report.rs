@@ -3,81 +3,24 @@
 mod figures;
 mod many;
 
-use std::io::{self, Write};
+use anyhow::Result;
 
-use anyhow::{Context, Result};
-use serde::Serialize;
-
-use crate::compare::Summary;
-use crate::import::ImportReport;
-use crate::ledger::Verdict;
-use crate::load::RunReport;
-use crate::processes::Role;
-use crate::replay::ReplayReport;
-use crate::roundtrip::RoundtripReport;
-use crate::store::StoreReport;
-use crate::transport::TransportReport;
+use crate::{
+    compare::Summary,
+    import::ImportReport,
+    ledger::Verdict,
+    load::RunReport,
+    output::{head, mib, note, row, say},
+    processes::Role,
+    replay::ReplayReport,
+    roundtrip::RoundtripReport,
+};
 
 pub(crate) use self::figures::{Figure, Pair, figures, pairs, settings};
 pub(crate) use self::many::{
     climbs, day_head, day_row, failover_head, failover_row, gather_head, gather_row, gather_summaries, step_head,
     step_row, storm_head, storm_row,
 };
-
-/// Says `line` on standard error, where it disturbs no table.
-pub(crate) fn note(line: &str) {
-    // Whoever started the program may have closed this stream; there is nobody else to tell.
-    let _ = writeln!(io::stderr(), "{line}");
-}
-
-fn say(text: &str) -> Result<()> {
-    let mut output = io::stdout().lock();
-    let written = output.write_all(text.as_bytes()).and_then(|()| output.flush());
-    written.context("writing to standard output")
-}
-
-/// One JSON line, marked by what it is.
-pub(crate) fn json(kind: &str, value: &impl Serialize) -> Result<()> {
-    let mut line = serde_json::to_value(value)?;
-    line["kind"] = kind.into();
-    say(&format!("{line}\n"))
-}
-
-/// Rows of the store's runs.
-pub(crate) fn stores(reports: &[StoreReport]) -> Result<()> {
-    say("| run | messages/s | messages/append | p50 / p99 ms at the rate | rate kept |\n|---|---|---|---|---|\n")?;
-    for report in reports {
-        let answer = report.answer;
-        say(&format!(
-            "| {} | {:.0} | {:.0} | {:.1} / {:.1} | {} |\n",
-            report.run,
-            report.messages_per_s,
-            report.messages_per_append,
-            answer.p50_ms,
-            answer.p99_ms,
-            report.rate_kept
-        ))?;
-    }
-    Ok(())
-}
-
-/// Rows of the transport's runs.
-pub(crate) fn transports(reports: &[TransportReport]) -> Result<()> {
-    say("| run | way | ask p50 / p99 us | CPU us/ask | frames/s | CPU us/frame |\n|---|---|---|---|---|---|\n")?;
-    for report in reports {
-        say(&format!(
-            "| {} | {} | {:.0} / {:.0} | {:.1} | {:.0} | {:.2} |\n",
-            report.run,
-            report.way,
-            report.rtt_p50_us,
-            report.rtt_p99_us,
-            report.cpu_us_per_ask,
-            report.frames_per_s,
-            report.cpu_us_per_frame
-        ))?;
-    }
-    Ok(())
-}
 
 const RUN_HEAD: [&str; 13] = [
     "case",
@@ -268,21 +211,6 @@ pub(crate) fn roundtrip_row(report: &RoundtripReport) -> Result<()> {
         yes(report.exports_equal),
         report.rooms_unlike.to_string(),
     ]))
-}
-
-fn mib(kib: f64) -> String {
-    format!("{:.1}", kib / 1_024.0)
-}
-
-/// The first two lines of a Markdown table, whose rows can then follow one by one.
-fn head(names: &[&str]) -> String {
-    let rule: Vec<String> = names.iter().map(|name| "-".repeat(name.len())).collect();
-    row(names) + &row(&rule)
-}
-
-fn row(cells: &[impl AsRef<str>]) -> String {
-    let cells: Vec<&str> = cells.iter().map(AsRef::as_ref).collect();
-    format!("| {} |\n", cells.join(" | "))
 }
 
 #[cfg(test)]

@@ -1,18 +1,17 @@
 //! Cases whose clients come back: storms, failovers and the mixed day, on servers that take turns.
 
-use std::path::PathBuf;
-use std::sync::Arc;
+use std::{path::PathBuf, sync::Arc};
 
 use anyhow::{Result, ensure};
 
-use crate::cli::{DayArgs, TurnArgs};
-use crate::day::{self, Day, recorded};
-use crate::failover;
-use crate::limits;
-use crate::peer::hubbub::HubbubPeer;
-use crate::peer::{Peer, Spec};
-use crate::reconnect::{self, Storm};
-use crate::report;
+use crate::{
+    cli::{DayArgs, TurnArgs},
+    day::{self, Day, recorded},
+    failover, limits, output,
+    peer::{Peer, Spec, hubbub::HubbubPeer},
+    reconnect::{self, Storm},
+    report,
+};
 
 async fn started(spec: &Spec, turns: &TurnArgs) -> Result<Arc<HubbubPeer>> {
     ensure!(spec.kind.is_ours(), "`{spec}` has no sessions to resume: measure a peer of Hubbub");
@@ -30,7 +29,7 @@ pub(crate) async fn storm(storm: Storm, peers: &[Spec], turns: &TurnArgs) -> Res
             let peer = started(&Spec { counts_statements: true, ..spec.clone() }, turns).await?;
             let report = reconnect::storm(&peer, storm, run).await?;
             peer.stop().await?;
-            if turns.json { report::json("storm", &report)? } else { report::storm_row(&report)? }
+            if turns.json { output::json("storm", &report)? } else { report::storm_row(&report)? }
         }
     }
     Ok(())
@@ -46,7 +45,7 @@ pub(crate) async fn failover(peers: &[Spec], turns: &TurnArgs) -> Result<()> {
         let peer = started(spec, turns).await?;
         for run in 1..=turns.runs {
             let report = failover::failover(&peer, failover::CASE, run).await?;
-            if turns.json { report::json("failover", &report)? } else { report::failover_row(&report)? }
+            if turns.json { output::json("failover", &report)? } else { report::failover_row(&report)? }
         }
         peer.stop().await?;
     }
@@ -65,7 +64,7 @@ pub(crate) async fn day(args: DayArgs) -> Result<()> {
     };
     let turns = &args.turns;
     if !turns.json {
-        report::note(&format!("the busiest days of: {archives}"));
+        output::note(&format!("the busiest days of: {archives}"));
         report::day_head()?;
     }
     let day = Day { clients: args.clients, speed: args.speed };
@@ -74,7 +73,7 @@ pub(crate) async fn day(args: DayArgs) -> Result<()> {
             let peer = started(spec, turns).await?;
             let report = day::live(&peer, &lines, &archives, day, run).await?;
             peer.stop().await?;
-            if turns.json { report::json("day", &report)? } else { report::day_row(&report)? }
+            if turns.json { output::json("day", &report)? } else { report::day_row(&report)? }
         }
     }
     Ok(())

@@ -7,26 +7,30 @@
 //! - A message is answered once in the books, however often it was sent.
 //! - An answer that says "again" is not entered; any other refusal is.
 
-use std::collections::BTreeMap;
-use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, atomic::Ordering},
+    time::{Duration, Instant},
+};
 
 use hubbub_client::Backoff;
 use serde_json::Value;
-use tokio::sync::mpsc::Receiver;
-use tokio::time::{Interval, MissedTickBehavior, interval_at, sleep, sleep_until};
+use tokio::{
+    sync::mpsc::Receiver,
+    time::{Interval, MissedTickBehavior, interval_at, sleep, sleep_until},
+};
 use uuid::Uuid;
 
-use crate::ledger::{Entry, Ledger};
-use crate::link::Link;
-use crate::participants::{Action, Resumption, Shared, lock};
-use crate::peer::Peer;
-use crate::peer::hubbub::Session;
-use crate::scan::{Heard, text_of};
-use crate::schedule::BODY_BYTES;
-use crate::scratch;
-use crate::ws::{self, Inbox};
+use crate::{
+    ledger::{Entry, Ledger},
+    link::Link,
+    participants::shared::{Action, Resumption, Shared, lock},
+    peer::{Peer, hubbub::Session},
+    scan::{Heard, text_of},
+    schedule::BODY_BYTES,
+    scratch,
+    ws::{self, Inbox},
+};
 
 /// How often it says that it is there: within the 30 s a node announces.
 const HEARTBEAT: Duration = Duration::from_secs(20);

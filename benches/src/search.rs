@@ -4,70 +4,40 @@
 //! at even times whether or not the others are answered, and their latency counts from then.
 
 mod postgres;
+pub(crate) mod setup;
 mod store;
 
-use std::fs;
-use std::path::PathBuf;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
+use std::{
+    fs,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
 
-use anyhow::{Context, Result, bail, ensure};
-use clap::Args;
-use hubbub_protocol::shard::ShardId;
-use hubbub_protocol::time::Timestamp;
-use hubbub_search::query::{self, Names, Zone};
+use anyhow::{Context, Result, ensure};
 use hubbub_search::{Request, Scope, Searcher, Settings};
-use rand::SeedableRng;
-use rand::rngs::StdRng;
+use rand::{SeedableRng, rngs::StdRng};
 use tempfile::TempDir;
-use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::{
+    task::JoinSet,
+    time::{Instant, sleep, sleep_until},
+};
 
-use self::store::{BITS, EndlessStore};
-use crate::procfs;
-use crate::recorder::{Latency, summary};
-use crate::report::{self, Figure};
-use crate::texts::Texts;
+use self::{
+    setup::{MESSAGES, MIB, SearchArgs, index, merged, request_for},
+    store::{BITS, EndlessStore},
+};
+use crate::{
+    output, procfs,
+    recorder::{Latency, summary},
+    report::{self, Figure},
+    texts::Texts,
+};
 
-const MESSAGES: u64 = 10_000_000;
-/// Hits of one answer, as a client asks for them.
-const HITS: usize = 25;
 /// Seconds of searches before those that count.
 const WARM_UP_S: u32 = 5;
-/// How often progress is told.
-const TELL_EVERY: Duration = Duration::from_secs(5);
-/// Longest wait until what was indexed is merged.
-const MERGED_WITHIN: Duration = Duration::from_secs(300);
-const MIB: f64 = 1_048_576.0;
-
-#[derive(Debug, Args)]
-pub(crate) struct SearchArgs {
-    /// Messages that are indexed [default: 10,000,000, and 1,000,000 beside PostgreSQL]
-    #[arg(long)]
-    messages: Option<u64>,
-    /// Seconds for which is searched
-    #[arg(long, default_value_t = 30)]
-    queries_for: u32,
-    /// Searches a second
-    #[arg(long, default_value_t = 50)]
-    rate: u32,
-    /// Messages a second that come in meanwhile
-    #[arg(long, default_value_t = 1_000)]
-    incoming: u32,
-    /// Archives whose lines are the messages, as JSON lines in *.jsonl.gz [default: $HUBBUB_CORPORA, or made-up ones]
-    #[arg(long, value_name = "FOLDER")]
-    archives: Option<PathBuf>,
-    /// Keep the index in this folder, and go on with the one that is there
-    #[arg(long, value_name = "FOLDER")]
-    index: Option<PathBuf>,
-    /// Compare with the full text search of PostgreSQL, over the same messages and in turns
-    #[arg(long, conflicts_with_all = ["index", "rate", "incoming"])]
-    beside_postgres: bool,
-    /// Print JSON lines instead of a table
-    #[arg(long)]
-    json: bool,
-}
 
 /// How the searches went that were due at a rate.
 struct Answers {
@@ -147,49 +117,6 @@ async fn alone(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec<Figure>> {
     Ok(figures)
 }
 
-/// Follows all of `store` until everything can be found; returns how long that took.
-async fn index(searcher: &Searcher, store: &EndlessStore) -> Result<Duration> {
-    let (begun, mut told) = (Instant::now(), Instant::now());
-    searcher.follow((0..BITS.count()).map(ShardId));
-    loop {
-        // Looking costs the index some work.
-        sleep(Duration::from_millis(200)).await;
-        let status = searcher.status();
-        if let Some(failure) = status.failure {
-            bail!("{failure}");
-        }
-        if status.documents > 0 && status.behind == 0 {
-            report::note(&format!("{} messages are indexed after {:.1?}", status.documents, begun.elapsed()));
-            return Ok(begun.elapsed());
-        }
-        if told.elapsed() >= TELL_EVERY {
-            told = Instant::now();
-            let per_s = status.documents as f64 / begun.elapsed().as_secs_f64();
-            let (documents, mib) = (status.documents, status.bytes as f64 / MIB);
-            report::note(&format!("{documents} of {} messages, {per_s:.0} a second, {mib:.0} MiB", store.count()));
-        }
-    }
-}
-
-/// Waits until this program has nothing more to do: after many commits, parts of the index are still put together.
-async fn merged(searcher: &Searcher) -> Result<()> {
-    let begun = Instant::now();
-    report::note(&format!("waiting until the index is at rest, {MERGED_WITHIN:?} at most"));
-    // After a search the last messages are committed within this time.
-    searcher.search(request_for("rest", &EndlessStore::rooms_of_reader().collect())?).await?;
-    sleep(Duration::from_secs(3)).await;
-    while begun.elapsed() < MERGED_WITHIN {
-        let before = procfs::own_cpu()?;
-        sleep(Duration::from_secs(1)).await;
-        if procfs::own_cpu()?.saturating_sub(before) < Duration::from_millis(100) {
-            report::note(&format!("at rest after {:.0?}", begun.elapsed()));
-            return Ok(());
-        }
-    }
-    report::note("parts of the index are still put together: searching all the same");
-    Ok(())
-}
-
 /// Searches at even times while messages come in.
 async fn answer_at_rate(
     args: &SearchArgs,
@@ -212,7 +139,7 @@ async fn answer_at_rate(
             (number >= warm, due.elapsed(), found.map(|found| (found.complete, found.hits.is_empty())))
         });
         if number.is_multiple_of(args.rate * 10) {
-            report::note(&format!("{number} searches, {} messages", store.count()));
+            output::note(&format!("{number} searches, {} messages", store.count()));
         }
     }
     let (mut times, mut empty, mut refused, mut incomplete) = (Vec::new(), 0, 0, 0);
@@ -236,12 +163,6 @@ async fn answer_at_rate(
 /// What somebody searches for next, in all rooms of `scope`.
 fn request(texts: &Texts, scope: &Scope, dice: &mut StdRng) -> Result<Request> {
     request_for(&texts.query(dice), scope)
-}
-
-fn request_for(text: &str, scope: &Scope) -> Result<Request> {
-    let parsed = query::parse(text, &Zone::utc(Timestamp(1_800_000_000_000)));
-    let query = parsed.and_then(|parsed| parsed.resolve(&Names::default()));
-    Ok(Request::new(query.with_context(|| format!("searching for `{text}`"))?, scope.clone(), HITS))
 }
 
 /// Lets so many messages come a second, for ever.

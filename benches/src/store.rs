@@ -7,21 +7,23 @@
 
 mod owner;
 
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use anyhow::{Context, Result, ensure};
 use hubbub_storage::{LogStore, PostgresConfig, PostgresStore};
 use hubbub_tests::postgres::Server;
 use serde::Serialize;
-use tokio::runtime::Builder;
-use tokio::sync::mpsc;
-use tokio::task::JoinSet;
+use tokio::{runtime::Builder, sync::mpsc, task::JoinSet};
 
 use self::owner::{EVENTS_MAX, Owner};
-use crate::cli::StoreArgs;
-use crate::recorder::{Latency, summary};
-use crate::report;
+use crate::{
+    cli::StoreArgs,
+    output::{self, say},
+    recorder::{Latency, summary},
+};
 
 /// Messages that may wait for a lane: two seconds at 2,000 a second over four lanes, and some.
 const WAITING_MAX: usize = 8_192;
@@ -50,9 +52,9 @@ pub(crate) fn measure(args: &StoreArgs) -> Result<()> {
         Builder::new_multi_thread().worker_threads(2).enable_all().build().context("starting the runtime")?;
     let reports = runtime.block_on(run(args, &url))?;
     if args.json {
-        return reports.iter().try_for_each(|report| report::json("store", report));
+        return reports.iter().try_for_each(|report| output::json("store", report));
     }
-    report::stores(&reports)
+    stores(&reports)
 }
 
 async fn run(args: &StoreArgs, url: &str) -> Result<Vec<StoreReport>> {
@@ -143,4 +145,22 @@ async fn serve(mut owner: Owner, mut waiting: mpsc::Receiver<Instant>) -> Result
         answered.extend(batch.drain(..).map(|at| at.elapsed()));
     }
     Ok((owner, answered))
+}
+
+/// Rows of the store's runs.
+pub(crate) fn stores(reports: &[StoreReport]) -> Result<()> {
+    say("| run | messages/s | messages/append | p50 / p99 ms at the rate | rate kept |\n|---|---|---|---|---|\n")?;
+    for report in reports {
+        let answer = report.answer;
+        say(&format!(
+            "| {} | {:.0} | {:.0} | {:.1} / {:.1} | {} |\n",
+            report.run,
+            report.messages_per_s,
+            report.messages_per_append,
+            answer.p50_ms,
+            answer.p99_ms,
+            report.rate_kept
+        ))?;
+    }
+    Ok(())
 }

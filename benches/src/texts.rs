@@ -1,18 +1,16 @@
 //! What people say, as much of it as is wanted: the lines of archives, then the same again with their words shuffled.
 
-use std::collections::HashMap;
-use std::io::{BufRead, BufReader};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::HashMap,
+    io::{BufRead, BufReader},
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, ensure};
-use rand::rngs::StdRng;
-use rand::seq::SliceRandom;
-use rand::{RngExt, SeedableRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use serde::Deserialize;
 
-use crate::archives;
-use crate::day::recorded::archives_in;
-use crate::report;
+use crate::{archives, day::recorded::archives_in, output};
 
 /// Lines taken of one archive: enough for its words, and few enough for all of them to stay in memory.
 const LINES_MAX: usize = 50_000;
@@ -47,7 +45,7 @@ impl Texts {
         let are_real = !lines.is_empty();
         let texts = Self::of(if are_real { lines } else { made_up(MADE_UP.0) })?;
         let (lines, words) = (texts.lines.len(), texts.words.len());
-        report::note(&format!("{lines} {} lines with {words} words", if are_real { "real" } else { "made-up" }));
+        output::note(&format!("{lines} {} lines with {words} words", if are_real { "real" } else { "made-up" }));
         Ok(texts)
     }
 

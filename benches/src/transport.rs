@@ -11,6 +11,7 @@
 
 mod quic;
 mod tcp;
+mod way;
 
 use std::time::{Duration, Instant};
 
@@ -19,18 +20,15 @@ use hdrhistogram::Histogram;
 use serde::Serialize;
 use tokio::runtime::Builder;
 
-use crate::cli::TransportArgs;
-use crate::procfs::own_cpu;
-use crate::report;
+use self::way::Way;
+use crate::{
+    cli::TransportArgs,
+    output::{self, say},
+    procfs::own_cpu,
+};
 
-/// Bytes of an ask and of its answer.
-const ASK_BYTES: usize = 64;
-/// Bytes of a frame of the stream: a message and its envelope.
-const FRAME_BYTES: usize = 400;
 /// Longest round trip told apart.
 const RTT_NS_MAX: u64 = 60_000_000_000;
-/// Longest wait for what is under way when a measurement ends.
-const ARRIVES_WITHIN: Duration = Duration::from_secs(10);
 
 /// What one way came to in one run.
 #[derive(Debug, Clone, Serialize)]
@@ -49,18 +47,6 @@ pub(crate) struct TransportReport {
     pub(crate) cpu_us_per_frame: f64,
 }
 
-/// Two ends that are linked.
-trait Way {
-    /// Its name in the table.
-    const NAME: &'static str;
-
-    /// Sends [`ASK_BYTES`] and waits until they are back.
-    async fn ask(&mut self) -> Result<()>;
-
-    /// Sends frames of [`FRAME_BYTES`] until `end`, and waits until all are there; returns how many.
-    async fn stream(&mut self, end: Instant) -> Result<u64>;
-}
-
 /// Runs it and says what came of it.
 pub(crate) fn measure(args: &TransportArgs) -> Result<()> {
     ensure!(args.seconds > 0 && args.runs > 0, "nothing is nothing to measure");
@@ -68,9 +54,9 @@ pub(crate) fn measure(args: &TransportArgs) -> Result<()> {
         Builder::new_multi_thread().worker_threads(2).enable_all().build().context("starting the runtime")?;
     let reports = runtime.block_on(run(args))?;
     if args.json {
-        return reports.iter().try_for_each(|report| report::json("transport", report));
+        return reports.iter().try_for_each(|report| output::json("transport", report));
     }
-    report::transports(&reports)
+    transports(&reports)
 }
 
 async fn run(args: &TransportArgs) -> Result<Vec<TransportReport>> {
@@ -114,14 +100,20 @@ fn each(time: Duration, count: u64) -> f64 {
     time.as_secs_f64() * 1e6 / count.max(1) as f64
 }
 
-/// A frame of the stream, by its number.
-fn frame(number: u64) -> [u8; FRAME_BYTES] {
-    let mut bytes = [7; FRAME_BYTES];
-    bytes[..8].copy_from_slice(&number.to_le_bytes());
-    bytes
-}
-
-/// The number of a frame.
-fn number(frame: &[u8]) -> Option<u64> {
-    Some(u64::from_le_bytes(frame.get(..8)?.try_into().ok()?))
+/// Rows of the transport's runs.
+pub(crate) fn transports(reports: &[TransportReport]) -> Result<()> {
+    say("| run | way | ask p50 / p99 us | CPU us/ask | frames/s | CPU us/frame |\n|---|---|---|---|---|---|\n")?;
+    for report in reports {
+        say(&format!(
+            "| {} | {} | {:.0} / {:.0} | {:.1} | {:.0} | {:.2} |\n",
+            report.run,
+            report.way,
+            report.rtt_p50_us,
+            report.rtt_p99_us,
+            report.cpu_us_per_ask,
+            report.frames_per_s,
+            report.cpu_us_per_frame
+        ))?;
+    }
+    Ok(())
 }

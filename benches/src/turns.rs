@@ -1,24 +1,29 @@
 //! Servers that take turns: what else the machine does hits all of them alike, and medians are compared.
 
-use std::sync::Arc;
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use anyhow::{Result, ensure};
 
-use crate::cli::{CompareArgs, GatherArgs, NodeArgs, SaturateArgs};
-use crate::compare::{self, summarise};
-use crate::idle::{self, IdleConnections};
-use crate::limits;
-use crate::load::RunReport;
-use crate::peer::{self, Peer, Spec};
-use crate::report;
-use crate::saturate::{self, Climb};
+use crate::{
+    cli::{CompareArgs, GatherArgs, SaturateArgs},
+    compare::{self, summarise},
+    idle::{self, IdleConnections},
+    limits,
+    load::RunReport,
+    output,
+    peer::{
+        Peer, Spec,
+        launch::{self, NodeArgs},
+    },
+    report,
+    saturate::{self, Climb},
+};
 
 /// Starts all of `specs`; they are there for the whole comparison.
 async fn started(specs: &[Spec], node: &NodeArgs) -> Result<Vec<Arc<dyn Peer>>> {
     let mut peers = Vec::with_capacity(specs.len());
     for spec in specs {
-        peers.push(peer::start(spec, node).await?);
+        peers.push(launch::start(spec, node).await?);
     }
     Ok(peers)
 }
@@ -39,12 +44,12 @@ pub(crate) async fn compare(args: CompareArgs) -> Result<()> {
     if !json {
         report::run_head()?;
     }
-    let show = |run: &RunReport| if json { report::json("run", run) } else { report::run_row(run) };
+    let show = |run: &RunReport| if json { output::json("run", run) } else { report::run_row(run) };
     let reports = compare::compare(&peers, &args.cases, args.runs.runs, timing, show).await?;
     stopped(&peers).await?;
     let summaries = summarise(&reports);
     if json {
-        return summaries.iter().try_for_each(|summary| report::json("summary", summary));
+        return summaries.iter().try_for_each(|summary| output::json("summary", summary));
     }
     report::summaries(&summaries)?;
     report::settings(&summaries)
@@ -61,7 +66,7 @@ pub(crate) async fn saturate(args: SaturateArgs) -> Result<()> {
     if !json {
         report::step_head()?;
     }
-    let show = |step: &saturate::StepReport| if json { report::json("step", step) } else { report::step_row(step) };
+    let show = |step: &saturate::StepReport| if json { output::json("step", step) } else { report::step_row(step) };
     let mut reports = Vec::new();
     for run in 1..=args.runs.runs {
         for peer in &peers {
@@ -70,7 +75,7 @@ pub(crate) async fn saturate(args: SaturateArgs) -> Result<()> {
     }
     stopped(&peers).await?;
     if json {
-        return reports.iter().try_for_each(|report| report::json("climb", report));
+        return reports.iter().try_for_each(|report| output::json("climb", report));
     }
     report::climbs(&reports)
 }
@@ -87,11 +92,11 @@ pub(crate) async fn gather(connections: usize, hold: Duration, args: GatherArgs)
     for run in 1..=args.runs {
         for spec in &args.peers {
             let spec = Spec { users: args.users, ..spec.clone() };
-            let peer = peer::start(&spec, &args.node).await?;
+            let peer = launch::start(&spec, &args.node).await?;
             let report = idle::gather(&peer, idle_connections, run).await?;
             peer.stop().await?;
             if args.json {
-                report::json("gather", &report)?
+                output::json("gather", &report)?
             } else {
                 report::gather_row(&report)?
             }
@@ -100,7 +105,7 @@ pub(crate) async fn gather(connections: usize, hold: Duration, args: GatherArgs)
     }
     let summaries = idle::summarise(&reports);
     if args.json {
-        return summaries.iter().try_for_each(|summary| report::json("gathers", summary));
+        return summaries.iter().try_for_each(|summary| output::json("gathers", summary));
     }
     report::gather_summaries(&summaries)
 }

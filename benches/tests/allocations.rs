@@ -19,7 +19,7 @@ use std::{
 };
 
 use futures_util::future::join_all;
-use hubbub::{edge::socket::Socket, metrics::EdgeMeters};
+use hubbub::{edge::socket::Socket, meters::EdgeMeters};
 use hubbub_actors::{Caller, Connection};
 use hubbub_protocol::{
     error::CloseCode,

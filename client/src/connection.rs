@@ -36,7 +36,7 @@ use crate::{
     incoming::Incoming,
     restore::acts_on_a_seq,
     socket::{Socket, SocketError},
-    task::{Command, Reply, Task},
+    task_state::{Command, Reply, Task},
 };
 
 /// How long a node may take from the connection to its answer: as long as it gives the client to identify.

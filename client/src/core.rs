@@ -33,12 +33,14 @@ use hubbub_protocol::{
 };
 use serde_json::Value;
 
-pub(crate) use self::healing::Fetched;
 use crate::{
     error::RequestError,
-    track::{RoomEvent, Step, Track},
+    room_event::RoomEvent,
+    track::{Step, Track},
     update::Update,
 };
+
+pub(crate) use self::healing::Fetched;
 
 /// Requests that may await an answer: what a session may have, less two for heartbeats and fresh tokens.
 pub(crate) const IN_FLIGHT_MAX: usize = limits::IN_FLIGHT_MAX - 2;
@@ -93,7 +95,7 @@ pub(crate) struct Core {
     /// Rooms that were refused for now.
     later: Vec<Follow>,
     pending: BTreeMap<u32, PendingRequest>,
-    healing: healing::Healing,
+    healing: Healing,
     /// How far the rooms of a `resume` will have got when the node says `resumed`.
     promised: BTreeMap<RoomId, Seq>,
     /// The last restore of the store, as the last `hello` told it, and whether there has been a `hello`.
@@ -112,7 +114,7 @@ impl Core {
             queue: VecDeque::new(),
             later: Vec::new(),
             pending: BTreeMap::new(),
-            healing: healing::Healing::default(),
+            healing: Healing::default(),
             promised: BTreeMap::new(),
             restored_at: None,
             has_connected: false,
@@ -186,7 +188,7 @@ impl Core {
         self.queue.clear();
         self.later.clear();
         self.promised.clear();
-        self.healing = healing::Healing::default();
+        self.healing = Healing::default();
     }
 
     /// The session is not known to the node: the next connection begins another.
@@ -224,6 +226,14 @@ impl Core {
         };
         steps.into_iter().filter(wanted).map(|step| Effect::Notify(update(step))).collect()
     }
+}
+
+/// Who is being healed, and who waits for it.
+#[derive(Debug, Default)]
+pub(crate) struct Healing {
+    /// With the pages in a row that were of no use.
+    now: BTreeMap<RoomId, u32>,
+    next: VecDeque<RoomId>,
 }
 
 #[cfg(test)]

@@ -12,8 +12,8 @@ use crate::{
     core::Fetched,
     error::RequestError,
     rest::{EventPage, Rest, RestError},
+    room_event::RoomEvent,
     token::TokenSource,
-    track::RoomEvent,
 };
 
 /// Events fetched at once: as many as a page may have.

@@ -23,7 +23,7 @@ use crate::{
     config::Config,
     error::RequestError,
     retry,
-    task::{Command, Shared, Task},
+    task_state::{Command, Shared, Task},
     update::Updates,
 };
 

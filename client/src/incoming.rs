@@ -5,7 +5,7 @@ use hubbub_protocol::{frame::Format, push::Push};
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::track::RoomEvent;
+use crate::room_event::RoomEvent;
 
 /// A frame of the node's.
 #[derive(Debug, Clone, PartialEq)]

@@ -1,6 +1,6 @@
 //! REST, with types: what the command line, the tests and the healing of gaps ask.
 
-use std::{fmt, sync::Once, time::Duration};
+use std::{fmt, time::Duration};
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -74,12 +74,6 @@ struct Events<'a> {
 
 /// A page of a room's log: pushes, and the seq after which the next page begins.
 pub type EventPage = (Vec<Bytes>, Option<Seq>);
-
-pub(crate) fn install_provider() {
-    static ONCE: Once = Once::new();
-    // Another part of the program may have installed one, which serves as well.
-    ONCE.call_once(|| drop(rustls::crypto::ring::default_provider().install_default()));
-}
 
 impl Rest {
     /// Calls the node at `base`, such as `http://127.0.0.1:8080` or `127.0.0.1:8080`, as nobody.

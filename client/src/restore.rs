@@ -5,7 +5,7 @@
 
 use hubbub_protocol::{ids::Seq, op::Op, time::Timestamp};
 
-use crate::track::RoomEvent;
+use crate::room_event::RoomEvent;
 
 /// A stretch no longer than a page of the log is read from its beginning; a longer one is halved.
 const STRETCH_MAX: u64 = 100;

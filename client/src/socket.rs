@@ -16,7 +16,10 @@ use tokio_tungstenite::{
     },
 };
 
-use crate::{incoming::Incoming, rest::install_provider, trust};
+use crate::{
+    incoming::Incoming,
+    trust::{self, install_provider},
+};
 
 /// Largest frame taken from a node: a page of 100 messages of 32 KiB, four times over.
 const FRAME_BYTES_MAX: usize = 16 * 1024 * 1024;

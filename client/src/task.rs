@@ -10,12 +10,9 @@
 //! The task ends when the last [`crate::Client`] is dropped, or when the node refuses for good. Its fetches end with the
 //! connection that needed them.
 
-use std::{sync::Arc, time::Duration};
-
-use hubbub_protocol::{error::CloseCode, op::Op};
-use serde_json::Value;
+use hubbub_protocol::error::CloseCode;
 use tokio::{
-    sync::{mpsc, oneshot, watch},
+    sync::{mpsc, watch},
     time::Instant,
 };
 
@@ -25,44 +22,10 @@ use crate::{
     connection::{Connection, ConnectionEnd},
     core::Core,
     error::RequestError,
+    task_state::{Command, Shared, Task},
     update::Update,
     update_queue::UpdateQueue,
 };
-
-/// Where an answer goes.
-pub(crate) type Reply = oneshot::Sender<Result<Value, RequestError>>;
-
-/// A request of a handle.
-#[derive(Debug)]
-pub(crate) struct Command {
-    pub(crate) op: Op,
-    /// [`Shared::restores`] when the application asked.
-    pub(crate) restores: u32,
-    pub(crate) reply: Reply,
-}
-
-/// What handles can look at.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Shared {
-    /// The answer to the last `identify`.
-    pub(crate) identified: Option<Arc<Value>>,
-    /// The code with which the node refused for good.
-    pub(crate) ended: Option<u16>,
-    /// How often the node's store was found restored from a backup.
-    pub(crate) restores: u32,
-}
-
-/// One client.
-#[derive(Debug)]
-pub(crate) struct Task {
-    pub(crate) config: Config,
-    pub(crate) core: Core,
-    pub(crate) updates: UpdateQueue,
-    pub(crate) commands: mpsc::Receiver<Command>,
-    pub(crate) shared: watch::Sender<Shared>,
-    /// What `reconnect` asked for.
-    pub(crate) reconnect_after: Option<Duration>,
-}
 
 impl Task {
     pub(crate) fn new(

@@ -5,18 +5,16 @@
 
 use std::{
     path::{Path, PathBuf},
-    sync::{Arc, OnceLock},
+    sync::{Arc, Once, OnceLock},
 };
 
 use rustls::{
     ClientConfig, RootCertStore,
     pki_types::{
         CertificateDer,
-        pem::{self, PemObject},
+        pem::{self, PemObject as _},
     },
 };
-
-use crate::rest::install_provider;
 
 /// Why a file of roots cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -88,4 +86,10 @@ pub fn http() -> reqwest::ClientBuilder {
         Some(config) => reqwest::Client::builder().tls_backend_preconfigured(config),
         None => reqwest::Client::builder(),
     }
+}
+
+pub(crate) fn install_provider() {
+    static ONCE: Once = Once::new();
+    // Another part of the program may have installed one, which serves as well.
+    ONCE.call_once(|| drop(rustls::crypto::ring::default_provider().install_default()));
 }

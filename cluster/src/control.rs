@@ -21,6 +21,7 @@
 mod apply;
 mod apply_members;
 mod apply_shards;
+pub mod ca_facts;
 pub mod command;
 pub mod member;
 pub mod shard;

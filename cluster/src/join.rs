@@ -36,6 +36,7 @@ mod service;
 mod token;
 mod verifier;
 
+pub use answer::TokenFacts;
 pub use answer::{JoinRefusal, Welcome};
 pub use base32::cluster_id;
 pub use client::{Admission, Applicant, JoinError, join};
@@ -44,7 +45,7 @@ pub use inbox::JoinInbox;
 pub use renewal::Renewal;
 pub use request::Application;
 pub use sealing::{SealingKey, UnsealError};
-pub use service::{JoinService, JoinServiceParts, TokenFacts};
+pub use service::{JoinService, JoinServiceParts};
 pub use token::{JoinToken, TokenParseError, pin_of};
 
 pub(crate) use endpoint::{JoinEndpoint, is_joiner};

@@ -17,6 +17,7 @@
 //! Rate limits and cookies belong to [`crate::http`].
 
 pub mod accounts;
+mod admission;
 pub mod keys;
 mod mac;
 pub mod name;
@@ -34,7 +35,7 @@ pub mod tokens;
 
 use std::{fmt::Debug, sync::Arc, time::Duration};
 
-use hubbub_actors::caller::Caller;
+use hubbub_actors::{bounded_cache::BoundedCache, caller::Caller};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, TsidGenerator},
@@ -42,10 +43,8 @@ use hubbub_protocol::{
     ports::Clock,
     time::Timestamp,
 };
-use hubbub_storage::{BatchLoadError, ErrorChain, Store, StoreError};
+use hubbub_storage::{BatchLoadError, ErrorChain, Store, StoreError, refusal::store_refusal};
 use jsonwebtoken::jwk::JwkSet;
-use moka::future::Cache;
-use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 
@@ -56,10 +55,10 @@ use self::{
     session_status::SessionStatuses,
     token::{Claims, TokenError},
 };
-use crate::{backup::restored::restored_at, store::store_refusal};
+use crate::{config::values::Registration, store::restored::restored_at};
 
-/// Longest life of an access token.
-pub const ACCESS_TTL_MAX: Duration = Duration::from_secs(15 * 60);
+pub use self::token::ACCESS_TTL_MAX;
+
 /// Longest life of a token that an operator makes to last.
 pub const LASTING_TTL_MAX: Duration = Duration::from_secs(365 * 24 * 3_600);
 /// Life of a refresh token from its last use, unless the operator says otherwise.
@@ -71,20 +70,6 @@ const VERIFIED_MAX: u64 = 100_000;
 const USE_RECORDED_EVERY: Duration = Duration::from_secs(5 * 60);
 /// Tokens whose use was recorded lately; at about 100 bytes each, 1 MB.
 const RECENTLY_USED_MAX: u64 = 10_000;
-
-/// Who may make an account.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Serialize, Deserialize, clap::ValueEnum, utoipa::ToSchema,
-)]
-#[serde(rename_all = "lowercase")]
-pub enum Registration {
-    /// Anyone.
-    Open,
-    /// Whoever has an invite.
-    Invite,
-    /// Operators alone.
-    Closed,
-}
 
 /// Settings of signing in.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -158,10 +143,10 @@ struct Parts {
     config: AuthConfig,
     passwords: Passwords,
     keys: KeyRing,
-    verified: Cache<[u8; 32], Claims>,
+    verified: BoundedCache<[u8; 32], Claims>,
     sessions: SessionStatuses,
     /// Tokens whose use was recorded lately.
-    recently_used: moka::sync::Cache<DeviceId, ()>,
+    recently_used: BoundedCache<DeviceId, ()>,
     refresh: RefreshTokens,
     /// When the store was last restored; that needs all its nodes stopped.
     restored_at: Option<Timestamp>,
@@ -191,11 +176,8 @@ impl Auth {
         let access_ttl = config.access_ttl.min(ACCESS_TTL_MAX);
         let parts = Parts {
             keys: KeyRing::open(Arc::clone(&store), clock.now()).await?,
-            verified: Cache::builder().max_capacity(VERIFIED_MAX).time_to_live(access_ttl).build(),
-            recently_used: moka::sync::Cache::builder()
-                .max_capacity(RECENTLY_USED_MAX)
-                .time_to_live(USE_RECORDED_EVERY)
-                .build(),
+            verified: BoundedCache::new(VERIFIED_MAX).expiring_after(access_ttl),
+            recently_used: BoundedCache::new(RECENTLY_USED_MAX).expiring_after(USE_RECORDED_EVERY),
             sessions: SessionStatuses::new(Arc::clone(&store), access_ttl),
             refresh: RefreshTokens::new(&refresh_key),
             restored_at: restored_at(&*store).await?,
@@ -249,14 +231,14 @@ impl Auth {
     async fn claims(&self, token: &str) -> Result<Claims, VerifyError> {
         let parts = &*self.parts;
         let digest: [u8; 32] = Sha256::digest(token).into();
-        if let Some(claims) = parts.verified.get(&digest).await {
+        if let Some(claims) = parts.verified.get(&digest) {
             return Ok(claims);
         }
         let keys = parts.keys.at(self.now()).await;
         let keys = keys.map_err(|error| VerifyError::Store(BatchLoadError::Store(Arc::new(error))))?;
         let AuthConfig { issuer, audience, .. } = &parts.config;
         let claims = token::verify(token, &keys, issuer, audience)?;
-        parts.verified.insert(digest, claims.clone()).await;
+        parts.verified.insert(digest, claims.clone());
         Ok(claims)
     }
 

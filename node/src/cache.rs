@@ -2,6 +2,7 @@
 
 use std::{str::FromStr, sync::Arc};
 
+use futures_util::future::BoxFuture;
 use hubbub_storage::{HintCache, NoCache, RedisCache, RedisUrl, Store, StoreError};
 
 use crate::{failure::Failure, membership::Membership};
@@ -10,12 +11,6 @@ use crate::{failure::Failure, membership::Membership};
 const NO_CLUSTER: &str = "alone";
 /// The name under which the store keeps the key of hints.
 pub const KEY: &str = "cache-key";
-
-/// Whether `url` names a cache that there is, or none.
-#[must_use]
-pub fn is_known(url: &str) -> bool {
-    url.is_empty() || RedisUrl::from_str(url).is_ok()
-}
 
 /// Where the cache is, as an operator may see it: without a password; empty when there is none.
 #[must_use]
@@ -28,23 +23,26 @@ pub fn display_url(url: &str) -> String {
 ///
 /// # Errors
 /// A sentence with the remedy: the URL is none, or the store does not have the installation's secret.
-pub async fn open(
-    url: &str,
-    membership: Option<&Membership>,
-    store: &dyn Store,
-) -> Result<Arc<dyn HintCache>, Failure> {
-    if url.is_empty() {
-        return Ok(Arc::new(NoCache));
-    }
-    let cache = to_redis(url, membership, &secret(store).await?).map_err(Failure::Usage)?;
-    match cache.probe().await {
-        Ok(_) => tracing::info!(redis = %cache.url(), "hints are shared by Redis"),
-        Err(why) => tracing::warn!(
-            redis = %cache.url(),
-            "Redis does not answer ({why}): the node goes on without it, and tries again"
-        ),
-    }
-    Ok(Arc::new(cache))
+pub fn open<'a>(
+    url: &'a str,
+    membership: Option<&'a Membership>,
+    store: &'a dyn Store,
+) -> BoxFuture<'a, Result<Arc<dyn HintCache>, Failure>> {
+    // Boxed so that it is compiled, and optimised, in this crate.
+    Box::pin(async move {
+        if url.is_empty() {
+            return Ok(Arc::new(NoCache) as Arc<dyn HintCache>);
+        }
+        let cache = to_redis(url, membership, &secret(store).await?).map_err(Failure::Usage)?;
+        match cache.probe().await {
+            Ok(_) => tracing::info!(redis = %cache.url(), "hints are shared by Redis"),
+            Err(why) => tracing::warn!(
+                redis = %cache.url(),
+                "Redis does not answer ({why}): the node goes on without it, and tries again"
+            ),
+        }
+        Ok(Arc::new(cache))
+    })
 }
 
 /// A cache without a word in the log.
@@ -63,11 +61,12 @@ async fn secret(store: &dyn Store) -> Result<Vec<u8>, StoreError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::config::urls::is_cache_url;
 
     #[test]
     fn a_url_is_known_when_it_is_empty_or_names_a_redis() {
-        assert!(is_known("") && is_known("redis://:secret@127.0.0.1:6379/1"));
-        assert!(!is_known("127.0.0.1:6379") && !is_known("rediss://127.0.0.1"));
+        assert!(is_cache_url("") && is_cache_url("redis://:secret@127.0.0.1:6379/1"));
+        assert!(!is_cache_url("127.0.0.1:6379") && !is_cache_url("rediss://127.0.0.1"));
         assert_eq!(display_url("redis://:secret@127.0.0.1:6379/1"), "redis://127.0.0.1:6379/1");
         assert_eq!(display_url(""), "");
     }

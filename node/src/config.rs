@@ -12,17 +12,22 @@
 pub mod address;
 pub mod given;
 pub mod keys;
+pub mod log_filter;
 pub mod networks;
 pub mod origins;
+pub mod peer_address;
 pub mod reference;
 pub mod setting;
 pub mod units;
+pub mod urls;
+pub mod values;
 pub mod variables;
 
-use std::{collections::BTreeMap, fmt, path::Path};
+use std::{collections::BTreeMap, path::Path};
 
 use figment::value::Value;
 
+pub use self::given::Problem;
 pub use self::{
     given::Origin,
     keys::{
@@ -36,23 +41,6 @@ use self::{
     keys::{KEYS, Key, TABLES},
 };
 use crate::failure::Failure;
-
-/// One thing that is wrong.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Problem {
-    /// The key it is about, if it is about one.
-    pub key: Option<String>,
-    /// Where it stands.
-    pub origin: Origin,
-    /// What is wrong, and what to do.
-    pub message: String,
-}
-
-impl fmt::Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.origin, self.message)
-    }
-}
 
 /// The configuration as far as it could be read.
 #[derive(Debug, Default)]

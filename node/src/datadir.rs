@@ -1,5 +1,6 @@
 //! The data directory: one node's files, and the lock that keeps a second node out.
 
+mod access;
 pub mod owner;
 pub mod socket;
 
@@ -12,13 +13,13 @@ use std::{
 
 use hubbub_cluster::disk;
 
+use self::access::FORMAT_FILE;
 use crate::failure::Failure;
+
+pub use self::socket::admin_socket;
 
 /// The layout this program writes.
 const FORMAT: u32 = 1;
-
-/// The file that says so.
-const FORMAT_FILE: &str = "format";
 
 /// A data directory that this process has locked until it is dropped.
 #[derive(Debug)]
@@ -34,7 +35,7 @@ impl DataDir {
     /// A sentence with the remedy: in use, not writable, or of a newer version.
     pub fn lock(path: &Path) -> Result<Self, Failure> {
         let unfit = |error: io::Error| unwritable(path, &error);
-        owner::check(path)?;
+        access::check(path)?;
         // Keys and password hashes are in it: it is this user's alone.
         disk::make_folder(path).map_err(unfit)?;
         let file = path.join("lock");
@@ -84,14 +85,6 @@ pub fn make_private(folder: &Path) -> io::Result<()> {
     disk::make_folder(folder)?;
     let mode = fs::metadata(folder)?.permissions().mode();
     fs::set_permissions(folder, Permissions::from_mode(mode & !0o007))
-}
-
-/// The operator's socket of the node that holds `path`, as this process reaches it.
-#[must_use]
-pub fn admin_socket(path: &Path) -> PathBuf {
-    let socket = path.join("admin.sock");
-    // Without such a directory, connecting reports that.
-    socket::address(&socket).unwrap_or(socket)
 }
 
 fn in_use(path: &Path, lock: &mut File) -> Failure {
@@ -144,6 +137,12 @@ fn check_format(path: &Path) -> Result<(), Failure> {
             file.display()
         ))),
     }
+}
+
+/// The file of the embedded store in `data_dir`.
+#[must_use]
+pub fn embedded_file(data_dir: &Path) -> PathBuf {
+    data_dir.join("hubbub.sqlite")
 }
 
 #[cfg(test)]

@@ -13,56 +13,13 @@ pub mod checks;
 mod clocks;
 pub mod collect;
 pub mod facts;
+mod finding;
 mod members;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::finding::{Finding, State};
 pub use facts::Facts;
-
-/// How something stands, from well to bad.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, utoipa::ToSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum State {
-    /// As it should be.
-    Ok,
-    /// It works, and somebody should know.
-    Warning,
-    /// It does not work, or messages are in danger.
-    Fault,
-}
-
-/// What one check found.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub struct Finding {
-    /// What was looked at, such as `disk`; docs/trouble.md lists them.
-    pub check: String,
-    /// How it stands.
-    pub state: State,
-    /// What was found, as a sentence.
-    pub found: String,
-    /// What to do; nothing when all is well.
-    pub remedy: Option<String>,
-}
-
-impl Finding {
-    /// All is well.
-    #[must_use]
-    pub fn ok(check: &str, found: impl Into<String>) -> Self {
-        Self { check: check.to_owned(), state: State::Ok, found: found.into(), remedy: None }
-    }
-
-    /// Somebody should know.
-    #[must_use]
-    pub fn warning(check: &str, found: impl Into<String>, remedy: impl Into<String>) -> Self {
-        Self { check: check.to_owned(), state: State::Warning, found: found.into(), remedy: Some(remedy.into()) }
-    }
-
-    /// Something does not work.
-    #[must_use]
-    pub fn fault(check: &str, found: impl Into<String>, remedy: impl Into<String>) -> Self {
-        Self { state: State::Fault, ..Self::warning(check, found, remedy) }
-    }
-}
 
 /// What a look at a node found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]

@@ -14,13 +14,9 @@
 
 use std::{error::Error, io, path::Path};
 
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    ports::Clock,
-};
+use hubbub_archive::replay::node::ReplayError;
+use hubbub_protocol::error::{ErrorCode, Refusal};
 use hubbub_storage::{ErrorChain, StoreError};
-
-use crate::{auth::token, clock::SystemClock};
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
@@ -62,7 +58,6 @@ const SPEAK_TLS: &str = "no plain HTTP is spoken there: if that is the node, wri
 const NAME_PORT: &str = "nothing listens there: start the node, or correct the address, whose port is 8080 unless the node is \
                          told another";
 const TRY_AGAIN: &str = "try again in a moment, and if that fails too, `hubbub doctor` says why";
-const RENEW_TOKEN: &str = "make another with `hubbub token NAME`; one made with `--ttl \"30 days\"` lasts so long";
 
 /// What to do about one cause of a connection that was not made.
 fn remedy(cause: &(dyn Error + 'static)) -> Option<&'static str> {
@@ -149,17 +144,6 @@ impl Failure {
         })
     }
 
-    /// The same failure of a request with `token`, with the remedy where that has expired.
-    #[must_use]
-    pub fn with_token(self, token: &str) -> Self {
-        match self {
-            Self::Refused(text) if token::has_expired(token, SystemClock.now()) => {
-                Self::Refused(format!("{text}: {RENEW_TOKEN}"))
-            }
-            other => other,
-        }
-    }
-
     /// The same, about a file.
     #[must_use]
     pub fn about(self, file: &str) -> Self {
@@ -195,6 +179,27 @@ impl From<Refusal> for Failure {
             | ErrorCode::NotMember
             | ErrorCode::RegistrationClosed => Self::Refused(message),
             _ => Self::Failed(message),
+        }
+    }
+}
+
+impl From<Failure> for ReplayError {
+    fn from(failure: Failure) -> Self {
+        Self::Node(Box::new(failure))
+    }
+}
+
+impl From<ReplayError> for Failure {
+    fn from(error: ReplayError) -> Self {
+        match error {
+            // A failure that only passed through the replay keeps its exit code.
+            ReplayError::Node(cause) => {
+                cause.downcast().map_or_else(|other| Self::Failed(other.to_string()), |own| *own)
+            }
+            ReplayError::Refusal(refusal) => refusal.into(),
+            ReplayError::SignedOut(text) => Self::Refused(text),
+            ReplayError::Unreachable(text) => Self::NotRunning(text),
+            ReplayError::Failed(text) => Self::Failed(text),
         }
     }
 }

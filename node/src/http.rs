@@ -33,17 +33,17 @@ pub mod error;
 pub mod events;
 pub mod guard;
 pub mod invites;
-pub mod limits;
 pub mod messages;
+pub mod notification_levels;
 pub mod path;
 pub mod peer;
-pub mod published;
 pub mod query;
 pub mod rooms;
 pub mod search;
 pub mod signed_in;
 pub mod tokens;
 pub mod users;
+pub mod well_known;
 
 use std::sync::Arc;
 
@@ -85,8 +85,28 @@ impl Modify for Security {
 )]
 struct Api;
 
+/// The operators' routes.
+///
+/// They are rarely called and slow to optimise. This function, and the `routes` of each file, are `#[inline]` so that the
+/// handlers are compiled in the crate of the command line, which is not optimised (docs/decisions/0015-build-time.md).
+#[inline]
+fn admin_routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .merge(admin::routes())
+        .merge(admin_actors::routes())
+        .merge(admin_users::routes())
+        .merge(admin_communities::routes())
+        .merge(admin_archive::routes())
+        .merge(admin_cluster::routes())
+        .merge(admin_nodes::routes())
+        .merge(admin_doctor::routes())
+        .merge(admin_hot::routes())
+        .merge(admin_logs::routes())
+        .merge(admin_search::routes())
+}
+
 /// Every route, with its description.
-fn routes() -> OpenApiRouter<App> {
+fn routes(admin: OpenApiRouter<App>) -> OpenApiRouter<App> {
     OpenApiRouter::with_openapi(Api::openapi())
         .merge(auth::routes())
         .merge(users::routes())
@@ -95,50 +115,49 @@ fn routes() -> OpenApiRouter<App> {
         .merge(rooms::routes())
         .merge(messages::routes())
         .merge(events::routes())
+        .merge(notification_levels::routes())
         .merge(search::routes())
         .merge(invites::routes())
-        .merge(admin::routes())
-        .merge(admin_actors::routes())
-        .merge(admin_users::routes())
-        .merge(admin_communities::routes())
         .merge(tokens::routes())
-        .merge(admin_archive::routes())
-        .merge(admin_cluster::routes())
-        .merge(admin_nodes::routes())
-        .merge(admin_doctor::routes())
-        .merge(admin_hot::routes())
-        .merge(admin_logs::routes())
-        .merge(admin_search::routes())
-        .merge(published::routes())
+        .merge(admin)
+        .merge(well_known::routes())
 }
 
 /// The description of the interface.
 #[must_use]
+#[inline]
 pub fn openapi() -> utoipa::openapi::OpenApi {
-    routes().into_openapi()
+    routes(admin_routes()).into_openapi()
 }
 
-fn assembled(app: &App) -> Router<App> {
-    let (router, api) = routes().split_for_parts();
-    router
+fn assembled(app: &App, admin: OpenApiRouter<App>) -> Router {
+    let (router, api) = routes(admin).split_for_parts();
+    let router = router
         .fallback(guard::no_such_path)
         .method_not_allowed_fallback(guard::no_such_method)
         .layer(CatchPanicLayer::custom(guard::panicked))
         .layer(DefaultBodyLimit::max(body::BODY_BYTES_MAX))
-        .layer(Extension(published::Description::of(&api)))
-        .layer(middleware::from_fn_with_state(Arc::clone(app), guard::wrap))
+        .layer(Extension(well_known::Description::of(&api)))
+        .layer(middleware::from_fn_with_state(Arc::clone(app), guard::wrap));
+    path::by_plain_paths(router.with_state(Arc::clone(app)))
 }
 
 /// The router of the public listener. Whoever serves it gives each connection's address along
 /// (`into_make_service_with_connect_info::<SocketAddr>()` or an `Extension(ConnectInfo(..))`);
 /// requests without one are not counted by address.
+#[inline]
 pub fn public(app: &App) -> Router {
-    path::by_plain_paths(assembled(app).with_state(Arc::clone(app)))
+    assembled(app, admin_routes())
 }
 
 /// The router of the node's own socket: the same paths, and whoever reaches it is an operator.
+#[inline]
 pub fn over_socket(app: &App) -> Router {
-    discard_unread(public(app).layer(Extension(signed_in::OverSocket)))
+    as_operator(public(app))
+}
+
+fn as_operator(router: Router) -> Router {
+    discard_unread(router.layer(Extension(signed_in::OverSocket)))
 }
 
 #[cfg(test)]

@@ -1,10 +1,9 @@
-//! A node of Hubbub: the edge, REST, sign-in and the command line around the actors.
+#![doc = include_str!("../README.md")]
 
-pub mod archive;
 pub mod auth;
 pub mod backup;
+pub mod backup_runs;
 pub mod cache;
-pub mod cli;
 pub mod clock;
 pub mod config;
 pub mod datadir;
@@ -14,16 +13,17 @@ pub mod edge;
 pub mod failure;
 pub mod health;
 pub mod http;
+pub mod limits;
 pub mod logs;
 pub mod member;
 pub mod membership;
+pub mod meters;
 pub mod metrics;
 pub mod net;
 pub mod node;
 pub mod node_status;
+pub mod output;
 pub mod pages;
-pub mod program;
-pub mod replay;
 pub mod scratch;
 pub mod search;
 pub mod serve;
@@ -31,8 +31,8 @@ pub mod startup;
 pub mod state;
 pub mod store;
 pub mod store_cluster;
-pub mod textfile;
+pub mod store_upgrade;
 pub mod web;
 
-#[cfg(test)]
-mod testing;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;

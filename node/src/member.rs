@@ -24,9 +24,9 @@ use hubbub_storage::ErrorChain;
 use tokio::task::JoinHandle;
 
 use crate::{
-    config::ClusterSettings,
+    config::{ClusterSettings, peer_address::PeerListen},
     failure::Failure,
-    membership::{FORMATS, FoundingFile, Membership, address::PeerListen},
+    membership::{FORMATS, FoundingFile, Membership},
 };
 
 /// A member.
@@ -180,4 +180,22 @@ async fn check_bootstrapped(cluster: &Cluster, first: Bootstrap) -> Result<(), F
 }
 
 #[cfg(test)]
-mod tests;
+mod tests {
+    use std::io::ErrorKind;
+
+    use super::*;
+
+    #[test]
+    fn a_port_that_another_node_has_is_a_conflict_with_its_remedy() {
+        let taken = |kind: std::io::ErrorKind| TransportError::Listen {
+            listen: ([127, 0, 0, 1], 7401).into(),
+            source: kind.into(),
+        };
+        let refused = not_listening(&taken(ErrorKind::AddrInUse), PeerListen::Auto);
+        assert_eq!(refused.exit_code(), 6);
+        assert!(
+            refused.to_string().contains("127.0.0.1:7401") && refused.to_string().contains("`cluster.advertise`")
+        );
+        assert_eq!(not_listening(&taken(ErrorKind::AddrNotAvailable), PeerListen::Auto).exit_code(), 1);
+    }
+}

@@ -18,6 +18,7 @@ pub mod address;
 mod directory_id;
 mod files;
 mod founding;
+mod layout;
 mod removed;
 mod renewed;
 
@@ -33,58 +34,24 @@ use hubbub_cluster::{
 };
 use hubbub_protocol::ids::NodeId;
 use rustls::pki_types::CertificateDer;
-use serde::{Deserialize, Serialize};
 
+use self::{
+    layout::{CERTIFICATE, FORM, KEY, NODE, NodeFile, PEM_CERTIFICATE, PEM_KEY, RAFT, ROOTS, SEALING},
+    removed::{NOTE, over},
+};
+use crate::{
+    config::{ClusterSettings, StoreConfig, keys::variable, peer_address, urls::EMBEDDED},
+    datadir::DataDir,
+    failure::Failure,
+    store::location,
+};
+
+pub use self::layout::directory;
 pub use directory_id::DirectoryId;
 pub use founding::{FirstToken, FoundingFile};
 
-use crate::{
-    config::{ClusterSettings, StoreConfig, keys::variable},
-    datadir::DataDir,
-    failure::Failure,
-    store::{EMBEDDED, location},
-};
-
 /// The formats between nodes that this program speaks.
 pub const FORMATS: VersionRange = VersionRange { min: 1, max: 1 };
-/// The form of `node.json`.
-const FORM: u32 = 1;
-
-const NODE: &str = "node.json";
-const KEY: &str = "key.pem";
-const CERTIFICATE: &str = "certificate.pem";
-const ROOTS: &str = "roots.pem";
-const SEALING: &str = "sealing.key";
-const RAFT: &str = "raft";
-
-const PEM_KEY: &str = "PRIVATE KEY";
-const PEM_CERTIFICATE: &str = "CERTIFICATE";
-
-/// Where everything of the cluster stands, below the data directory `data`.
-#[must_use]
-pub fn directory(data: &Path) -> PathBuf {
-    data.join("cluster")
-}
-
-/// `node.json`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-struct NodeFile {
-    form: u32,
-    node: NodeId,
-    cluster: String,
-    name: String,
-    zone: String,
-    region: String,
-    capacity: u32,
-    role: Role,
-    addresses: Vec<String>,
-    election_slot: u8,
-    id_slot: u16,
-    shard_bits: u8,
-    data_dir: String,
-    inode: u64,
-    seeds: Vec<(NodeId, Vec<String>)>,
-}
 
 /// A node's membership, as its data directory tells it.
 #[derive(Debug)]
@@ -213,7 +180,7 @@ impl Membership {
     /// Where other nodes reach it: what the configuration says now, else what was said when it joined.
     #[must_use]
     pub fn advertised(&self, config: &ClusterSettings) -> Vec<String> {
-        address::host_port(&config.advertise).map_or_else(|_| self.addresses.clone(), |set| vec![set])
+        peer_address::host_port(&config.advertise).map_or_else(|_| self.addresses.clone(), |set| vec![set])
     }
 
     /// What the founder says of itself.
@@ -391,6 +358,25 @@ pub fn rejoin(data: &DataDir) -> Result<(NodeKey, DirectoryId), Failure> {
     files::write_private(&path, files::to_pem(PEM_KEY, &[key.to_pkcs8()]).as_bytes())
         .map_err(|error| files::write_failure(&path, &error))?;
     Ok((key, place))
+}
+
+impl Membership {
+    /// Removes the founding file: the cluster is not founded again.
+    ///
+    /// # Errors
+    /// When the file stays.
+    pub fn remove_founding(&self) -> Result<(), Failure> {
+        FoundingFile::remove(&self.directory)
+    }
+}
+
+impl Membership {
+    /// Notes that the cluster has removed this node; returns what its process ends with.
+    pub fn end(&self) -> Failure {
+        // Without the note the next start finds out from the first member that it reaches.
+        let _ = files::write_private(&self.directory.join(NOTE), b"");
+        over(self.node)
+    }
 }
 
 #[cfg(test)]

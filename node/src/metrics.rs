@@ -1,9 +1,8 @@
 //! What a node tells of itself in numbers: `/metrics`.
 //!
 //! * [`catalog`] declares every metric; [`reference`](mod@reference) writes docs/metrics.md from it.
-//! * [`ops`] counts requests on sockets and what was left out for slow clients, [`routes`] REST requests; how long
-//!   messages take is measured in [`hubbub_actors::meter`].
-//! * [`collect`] reads them and the rest of the node at each scrape into a [`page`].
+//! * [`collect`] reads the [`meters`](crate::meters), [`hubbub_actors::meter`] and the rest of the node into a [`page`] at
+//!   each scrape.
 //!
 //! # Invariant
 //!
@@ -11,10 +10,8 @@
 
 pub mod catalog;
 pub mod collect;
-pub mod ops;
 pub mod page;
 pub mod reference;
-pub mod routes;
 
 use prometheus::{
     Encoder, Registry, TextEncoder,
@@ -23,11 +20,7 @@ use prometheus::{
     proto::MetricFamily,
 };
 
-pub use self::{
-    collect::Parts,
-    ops::{EdgeMeters, OpRow, op_names},
-    routes::{PAGES, Routes},
-};
+pub use self::collect::Parts;
 
 /// The metrics of a node.
 #[derive(Debug)]

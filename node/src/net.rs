@@ -29,6 +29,12 @@ use tokio::{
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tower::ServiceExt;
 
+use self::{
+    idle::{Activity, Unwanted},
+    proxies::{OverHttps, Remote},
+};
+use crate::failure::Failure;
+
 mod connection_limit;
 mod idle;
 pub mod proxies;
@@ -38,23 +44,16 @@ mod tests;
 mod tls;
 pub mod unread_bodies;
 
+pub use self::idle::HEAD_WITHIN;
 pub use self::{
-    connection_limit::{ConnectionLimit, ConnectionPermit, Connections},
+    connection_limit::{ConnectionLimit, ConnectionPermit},
     proxies::Proxies,
     stream::Stream,
     tls::Tls,
 };
-use self::{
-    idle::{Activity, Unwanted},
-    proxies::Remote,
-};
-use crate::{failure::Failure, http::peer::OverHttps};
 
 /// Connections that may wait to be accepted: a reconnect storm's first second.
 const BACKLOG: u32 = 4_096;
-/// How long a client may take to send its first request, and may be idle on a listener that is nearly full. It is also
-/// the idle timeout of the operators' listener, which has few places.
-pub const HEAD_WITHIN: Duration = Duration::from_secs(75);
 /// How often a client of HTTP/2 is asked whether it is still there.
 const ASKED_EVERY: Duration = Duration::from_secs(60);
 /// Requests that one HTTP/2 connection may make at once; a browser makes a dozen.

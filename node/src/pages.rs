@@ -15,6 +15,7 @@ mod by_name;
 mod cache;
 mod calendar;
 mod day;
+mod day_lookup;
 mod document;
 mod facts;
 mod feed;
@@ -22,11 +23,14 @@ mod html;
 mod lists;
 mod markup;
 mod message;
+mod namesakes;
 mod paging;
 mod people;
 mod room;
 mod shorten;
+mod showing;
 mod source;
+mod span;
 mod titles;
 mod trail;
 
@@ -48,13 +52,11 @@ use hubbub_protocol::error::{ErrorCode, Refusal};
 
 use self::{
     address::Page,
-    cache::{Cache, Key, Made},
+    cache::{Cache, KEEP, Key, Made},
     source::Source,
 };
-use crate::{metrics::PAGES, state::App, web};
+use crate::{meters::PAGES, state::App, web};
 
-/// How long others may keep a page: so long words may be seen after they were deleted here.
-const KEEP: &str = "public, max-age=30";
 /// Longest that somebody waits for a page.
 const WAIT_MAX: Duration = Duration::from_secs(10);
 const ROBOTS: &str = include_str!("../../web/first/robots.txt");

@@ -53,14 +53,15 @@ use hubbub_search::Searcher;
 use parking_lot::RwLock;
 use tokio::sync::Semaphore;
 
+use crate::{
+    config::SearchSettings,
+    limits::{Limit, UserLimit},
+};
+
 pub use self::{
     following::follow,
     status::{SearchState, SearchStatus},
     wire::SearchInbox,
-};
-use crate::{
-    config::SearchSettings,
-    http::limits::{Limit, UserLimit},
 };
 
 /// Searches of one user: 60 at once, then 10 a second, as many as somebody types letters.

@@ -4,6 +4,7 @@ mod announcing;
 mod background;
 mod listeners;
 mod signals;
+pub(crate) mod starting;
 
 use std::{path::Path, sync::Arc, time::Duration};
 
@@ -11,13 +12,8 @@ use tokio_util::sync::CancellationToken;
 
 use self::{background::Background, listeners::Listeners, signals::Signals};
 use crate::{
-    config::NodeConfig,
-    datadir::DataDir,
-    edge::shared::Edge,
-    failure::Failure,
-    logs::Levels,
-    node::Node,
-    store::{location, upgrade},
+    config::NodeConfig, datadir::DataDir, edge::shared::Edge, failure::Failure, logs::Levels, node::Node,
+    store::location, store_upgrade,
 };
 
 /// How long a stopping node waits for its connections to end.
@@ -39,7 +35,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     let listeners = Listeners::start(data_dir, config, &stopping)?;
     let startup = listeners.startup();
     let start = async {
-        upgrade::before_serving(&data, &startup.config.store).await?;
+        store_upgrade::before_serving(&data, &startup.config.store).await?;
         Node::start(&startup, data, levels).await
     };
     let started = tokio::select! {

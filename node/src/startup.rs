@@ -1,38 +1,15 @@
-//! What a node answers while it starts.
-//!
-//! Its listeners take connections from the first moment on. Who asks for something while the store is opened, or while
-//! a member waits for its cluster, is answered by the node once it is up, or after [`PATIENCE`] is told what it waits
-//! for. Operators see the cluster and the doctor's findings meanwhile.
+//! The state of a node that is still starting, and what it is waiting for.
 
 use std::{
     path::{Path, PathBuf},
     sync::{Arc, OnceLock},
-    time::Duration,
 };
-
-use axum::{
-    Json, Router,
-    extract::{Request, State},
-    response::{IntoResponse, Response},
-    routing::get,
-};
-use hubbub_protocol::error::{ErrorCode, Refusal};
-use tokio::sync::SetOnce;
-use tower::ServiceExt;
 
 use crate::{
     config::NodeConfig,
-    doctor::{Report, collect},
-    http::{admin_nodes::ClusterView, error::ApiError},
     member::{Member, quorum::problem},
     net::Proxies,
-    state::Settings,
 };
-
-/// How long a request waits for the node to be up: most starts take less.
-const PATIENCE: Duration = Duration::from_secs(1);
-/// When a client is told to ask again.
-const RETRY_MS: u64 = 1_000;
 
 /// A node that is starting.
 pub struct Startup {
@@ -83,82 +60,21 @@ impl Startup {
             None => "the node is starting: its cluster takes it in".to_owned(),
         }
     }
-
-    fn refusal(&self) -> ApiError {
-        Refusal::new(ErrorCode::Unavailable, self.waits_for()).after_ms(RETRY_MS).into()
-    }
-
-    /// What operators can see before the node is up.
-    pub fn operator_routes(self: &Arc<Self>) -> Router {
-        Router::new()
-            .route("/v1/admin/settings", get(settings))
-            .route("/v1/admin/cluster", get(cluster))
-            .route("/v1/admin/doctor", get(doctor))
-            .with_state(self.clone())
-    }
-}
-
-async fn settings(State(startup): State<Arc<Startup>>) -> Json<Settings> {
-    Json(Settings::of(&startup.config))
-}
-
-async fn cluster(State(startup): State<Arc<Startup>>) -> Response {
-    match startup.member() {
-        Some(member) => Json(ClusterView::of(member)).into_response(),
-        None => startup.refusal().into_response(),
-    }
-}
-
-async fn doctor(State(startup): State<Arc<Startup>>) -> Json<Report> {
-    Json(Report::of(&collect::starting(&startup).await))
-}
-
-/// The routes of one listener, replaced once when the node has started.
-#[derive(Debug)]
-pub struct StartupRouter {
-    startup: Arc<Startup>,
-    open: SetOnce<Router>,
-}
-
-impl StartupRouter {
-    /// One that answers what the node waits for.
-    #[must_use]
-    pub fn new(startup: &Arc<Startup>) -> Arc<Self> {
-        Arc::new(Self { startup: startup.clone(), open: SetOnce::new() })
-    }
-
-    /// From now on `routes` answer.
-    pub fn open(&self, routes: Router) {
-        // The first holds; a node comes up once.
-        let _ = self.open.set(routes);
-    }
-
-    /// What the listener serves: `before` while the node starts, and all else waits for the node.
-    pub fn routes(self: Arc<Self>, before: Router) -> Router {
-        let closed = self.clone();
-        let before = before.fallback(async move |request| closed.wait(request).await);
-        Router::new().fallback(async move |request: Request| {
-            let routes = self.open.get().unwrap_or(&before).clone();
-            routes.oneshot(request).await
-        })
-    }
-
-    async fn wait(&self, request: Request) -> Response {
-        match tokio::time::timeout(PATIENCE, self.open.wait()).await {
-            Ok(routes) => routes.clone().oneshot(request).await.into_response(),
-            Err(_) => self.startup.refusal().into_response(),
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use axum::{
+        Router,
         body::{Body, to_bytes},
+        extract::Request,
         http::StatusCode,
+        routing::get,
     };
+    use tower::ServiceExt as _;
 
     use super::*;
+    use crate::serve::starting::{PATIENCE, StartupRouter};
 
     async fn asked(routes: &Router, path: &str) -> (StatusCode, String) {
         let request = Request::builder().uri(path).body(Body::empty()).expect("a request");

@@ -1,6 +1,9 @@
 //! What every request handler of a node can reach.
 
-use std::sync::{Arc, OnceLock};
+use std::{
+    path::{Path, PathBuf},
+    sync::{Arc, OnceLock},
+};
 
 use hubbub_actors::Hub;
 use hubbub_protocol::{
@@ -13,17 +16,19 @@ use serde::Serialize;
 use tokio::sync::Mutex;
 
 use crate::{
-    auth::{Auth, Registration},
+    auth::Auth,
     backup::status::Backups,
-    config::NodeConfig,
-    doctor::collect::DoctorSettings,
-    http::limits::Limits,
+    cache,
+    config::{
+        NodeConfig, urls,
+        values::{Connections, Registration},
+    },
+    limits::Limits,
     logs::Levels,
     member::Member,
-    metrics::Routes,
+    meters::Routes,
     net::Proxies,
     search::SearchService,
-    store,
 };
 
 /// What an operator may know of how a node runs: `GET /v1/admin/settings`.
@@ -59,7 +64,7 @@ impl Settings {
             rate_limits: config.edge.rate_limits,
             listen: config.listen.public.to_string(),
             tls: config.listen.has_tls(),
-            store: store::display_url(&config.store.url),
+            store: urls::display_url(&config.store.url),
         }
     }
 }
@@ -124,5 +129,31 @@ impl AppState {
     #[must_use]
     pub fn next_id(&self) -> u64 {
         self.ids.next(u64::try_from(self.now().0).unwrap_or(0))
+    }
+}
+
+/// The part of a node's configuration that `doctor` needs.
+#[derive(Debug, Clone)]
+pub struct DoctorSettings {
+    /// The data directory.
+    pub data_dir: PathBuf,
+    /// `store.space_min`.
+    pub space_min_bytes: u64,
+    /// `limits.connections`.
+    pub connections: Connections,
+    /// `redis.url`, without a password; empty for none.
+    pub redis: String,
+}
+
+impl DoctorSettings {
+    /// Those of the node over `data_dir`.
+    #[must_use]
+    pub fn of(data_dir: &Path, config: &NodeConfig) -> Self {
+        Self {
+            data_dir: data_dir.to_owned(),
+            space_min_bytes: config.store.space_min.0,
+            connections: config.limits.connections,
+            redis: cache::display_url(&config.redis.url),
+        }
     }
 }

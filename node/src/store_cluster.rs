@@ -22,9 +22,13 @@ use hubbub_protocol::ids::NodeId;
 use hubbub_storage::{LogStore as _, PostgresConfig, PostgresStore, Store};
 use sha2::{Digest as _, Sha256};
 use tokio::time::Instant;
-use tokio_util::sync::CancellationToken;
 
-use crate::{config::StoreConfig, failure::Failure, membership::Membership, state::App, store};
+use crate::{
+    config::{StoreConfig, urls},
+    failure::Failure,
+    membership::Membership,
+    store,
+};
 
 /// Under which name the number is kept.
 pub const NAME: &str = "cluster";
@@ -33,8 +37,6 @@ const CONTEXT: &[u8] = b"hubbub cluster 1";
 /// How long the server may go on listing the sessions of a node that has just stopped.
 const DISCONNECTED_WITHIN: Duration = Duration::from_secs(2);
 const POLL_EVERY: Duration = Duration::from_millis(100);
-/// How soon an idle node is connected again after a restart of its database.
-const RECONNECT_EVERY: Duration = Duration::from_secs(2);
 
 /// Opens the configured database for this module's functions, which work on any schema and so upgrade none.
 ///
@@ -93,21 +95,6 @@ pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>)
     Ok(())
 }
 
-/// Keeps a single node connected to its database while it is idle, so that [`ensure_unused`] finds it.
-pub async fn stay_connected(app: App, stopping: CancellationToken) {
-    if app.member.get().is_some() || app.settings.store == store::EMBEDDED {
-        return;
-    }
-    let read_now_and_then = async {
-        loop {
-            tokio::time::sleep(RECONNECT_EVERY).await;
-            // Requests and `/readyz` report a store that is away.
-            let _ = of(app.store()).await;
-        }
-    };
-    stopping.run_until_cancelled(read_now_and_then).await;
-}
-
 /// The number of the cluster that is founded in the data directory `data_dir`. The same each time, so that an `init`
 /// that was cut off can be repeated there.
 #[must_use]
@@ -145,7 +132,7 @@ pub async fn claim(
         return Ok(());
     }
     let other = <[u8; 16]>::try_from(stored).map_or(0, u128::from_be_bytes);
-    let (url, other) = (store::display_url(url), cluster_id(other));
+    let (url, other) = (urls::display_url(url), cluster_id(other));
     Err(Failure::Conflict(format!(
         "{url} belongs to the cluster {other} already, and a database is one cluster's: add this node to that cluster \
          with `hubbub join`, or set `store.url` to a database of its own; only if every node of {other} is gone for \
@@ -166,7 +153,7 @@ pub async fn to_join(store: &dyn Store, url: &str) -> Result<ClusterId, Failure>
 /// # Errors
 /// [`Failure::Conflict`].
 pub async fn check(store: &dyn Store, url: &str, membership: Option<&Membership>) -> Result<(), Failure> {
-    let display = store::display_url(url);
+    let display = urls::display_url(url);
     let sentence = match (of(store).await?.map(cluster_id), membership) {
         (None, None) => return Ok(()),
         (Some(owner), Some(member)) if owner == member.cluster_id => return Ok(()),
@@ -188,7 +175,7 @@ fn other(display: &str, owner: &ClusterId, node: NodeId, own: &ClusterId) -> Str
 }
 
 fn no_cluster(url: &str) -> String {
-    let display = store::display_url(url);
+    let display = urls::display_url(url);
     format!(
         "{display} is the database of no cluster: set `store.url` to the one that the other members have; a new cluster \
          begins with `hubbub init` in an empty --data-dir"

@@ -1,15 +1,11 @@
 //! A node for tests: in memory, with a clock that stands until it is moved, asked without a socket.
 
-pub(crate) mod logged;
-pub(crate) mod status;
+pub mod logged;
+pub mod status;
 
 use std::{
     net::SocketAddr,
-    sync::{
-        Arc, OnceLock,
-        atomic::{AtomicI64, Ordering},
-    },
-    time::Duration,
+    sync::{Arc, OnceLock},
 };
 
 use axum::{
@@ -18,100 +14,41 @@ use axum::{
     extract::ConnectInfo,
     http::{HeaderMap, Request, StatusCode, header},
 };
-use hubbub_actors::{Hub, HubConfig, Ports, session::SessionTokens};
-use hubbub_protocol::{
-    ids::{DeviceId, Epoch, NodeId, SessionId, TsidGenerator, UserId},
-    peer::{BoxFuture, NoPeers},
-    ports::{Clock, Ownership, Placement},
-    shard::{ShardBits, ShardId},
-    time::Timestamp,
+use hubbub_actors::{
+    Hub, HubConfig,
+    testing::{ManualClock, ports},
 };
-use hubbub_storage::{NoCache, mem::MemStore};
+use hubbub_protocol::{
+    ids::{DeviceId, NodeId},
+    peer::{BoxFuture, NoPeers},
+    ports::Clock,
+};
+use hubbub_storage::mem::MemStore;
 use parking_lot::Mutex;
 use serde_json::Value;
 use tower::ServiceExt;
 
 use crate::{
-    auth::{Auth, AuthConfig, Registration, SignOut},
+    auth::{Auth, AuthConfig, SignOut},
     backup::status::Backups,
-    config::{NodeConfig, SearchSettings},
-    doctor::collect::DoctorSettings,
-    http::{self, limits::Limits},
+    config::{
+        NodeConfig, SearchSettings,
+        values::{Connections, Registration},
+    },
+    http,
+    limits::Limits,
     logs::Levels,
-    metrics::Routes,
-    net::Connections,
+    meters::Routes,
     search::SearchService,
-    state::{App, AppState, Settings},
+    state::{App, AppState, DoctorSettings, Settings},
 };
 
 /// A password that is long enough.
-pub(crate) const PASSWORD: &str = "correct horse battery";
-
-/// A clock that stands until it is moved.
-#[derive(Debug)]
-pub(crate) struct ManualClock(AtomicI64);
-
-impl ManualClock {
-    /// Moves it forward.
-    pub(crate) fn advance(&self, by: Duration) {
-        let ms = i64::try_from(by.as_millis()).expect("a test is short");
-        self.0.fetch_add(ms, Ordering::SeqCst);
-    }
-
-    /// Sets it back, as who finds that it was ahead.
-    pub(crate) fn set_back(&self, by: Duration) {
-        let ms = i64::try_from(by.as_millis()).expect("a test is short");
-        self.0.fetch_sub(ms, Ordering::SeqCst);
-    }
-}
-
-impl Clock for ManualClock {
-    fn now(&self) -> Timestamp {
-        Timestamp(self.0.load(Ordering::SeqCst))
-    }
-}
-
-/// Everything is on this node.
-#[derive(Debug)]
-pub(crate) struct SingleNode;
-
-impl Placement for SingleNode {
-    fn this_node(&self) -> NodeId {
-        NodeId(1)
-    }
-    fn shard_bits(&self) -> ShardBits {
-        ShardBits::new(8)
-    }
-    fn ownership(&self, _: ShardId) -> Ownership {
-        Ownership { owner: NodeId(1), epoch: Epoch(0), moving: false }
-    }
-    fn map_version(&self) -> u64 {
-        1
-    }
-    fn live_peers(&self) -> Arc<[NodeId]> {
-        Arc::from([])
-    }
-    fn fresh_epoch(&self, _: ShardId, stored: Epoch) -> BoxFuture<Option<Epoch>> {
-        Box::pin(std::future::ready(Some(stored.next())))
-    }
-}
-
-/// Sessions are not resumed where requests come without a socket.
-#[derive(Debug)]
-struct NoResume;
-
-impl SessionTokens for NoResume {
-    fn mint(&self, session: SessionId, _: UserId) -> String {
-        session.to_string()
-    }
-    fn open(&self, _: &str) -> Option<(SessionId, UserId)> {
-        None
-    }
-}
+pub const PASSWORD: &str = "correct horse battery";
 
 /// Remembers whose sockets were to be closed.
 #[derive(Debug, Default)]
-pub(crate) struct SignedOut(Mutex<Vec<DeviceId>>);
+pub struct SignedOut(Mutex<Vec<DeviceId>>);
 
 impl SignOut for SignedOut {
     fn sign_out(&self, sid: DeviceId) {
@@ -124,53 +61,53 @@ impl SignOut for SignedOut {
 
 impl SignedOut {
     /// Whether the sockets of `sid` were.
-    pub(crate) fn has(&self, sid: &str) -> bool {
+    pub fn has(&self, sid: &str) -> bool {
         self.0.lock().iter().any(|known| known.to_string() == sid)
     }
 }
 
 /// A node and its surroundings.
 #[derive(Debug)]
-pub(crate) struct World {
-    pub(crate) app: App,
-    pub(crate) store: Arc<MemStore>,
-    pub(crate) clock: Arc<ManualClock>,
-    pub(crate) signed_out: Arc<SignedOut>,
+pub struct World {
+    pub app: App,
+    pub store: Arc<MemStore>,
+    pub clock: Arc<ManualClock>,
+    pub signed_out: Arc<SignedOut>,
     router: Router,
 }
 
 /// An answer, read whole.
 #[derive(Debug)]
-pub(crate) struct Answer {
-    pub(crate) status: StatusCode,
-    pub(crate) headers: HeaderMap,
-    pub(crate) body: Value,
+pub struct Answer {
+    pub status: StatusCode,
+    pub headers: HeaderMap,
+    pub body: Value,
 }
 
 impl Answer {
     /// The code of an error, or nothing.
-    pub(crate) fn code(&self) -> &str {
+    pub fn code(&self) -> &str {
         self.body["error"]["code"].as_str().unwrap_or_default()
     }
 
     /// The field of an error, or nothing.
-    pub(crate) fn field(&self) -> &str {
+    pub fn field(&self) -> &str {
         self.body["error"]["field"].as_str().unwrap_or_default()
     }
 
     /// A text of the body, or nothing.
-    pub(crate) fn text(&self, name: &str) -> &str {
+    pub fn text(&self, name: &str) -> &str {
         self.body[name].as_str().unwrap_or_default()
     }
 
     /// A header, or nothing.
-    pub(crate) fn header(&self, name: &str) -> &str {
+    pub fn header(&self, name: &str) -> &str {
         let value = self.headers.get(name).map(|value| value.to_str());
         value.and_then(Result::ok).unwrap_or_default()
     }
 
     /// What the cookie `name` was set to.
-    pub(crate) fn cookie(&self, name: &str) -> Option<String> {
+    pub fn cookie(&self, name: &str) -> Option<String> {
         let set = self.headers.get_all(header::SET_COOKIE).iter();
         set.filter_map(|line| line.to_str().ok())
             .find_map(|line| line.strip_prefix(&format!("{name}=")))
@@ -181,26 +118,27 @@ impl Answer {
 
 impl World {
     /// A node where anyone may register.
-    pub(crate) async fn new() -> Self {
+    pub async fn new() -> Self {
         Self::with(Registration::Open, true).await
     }
 
     /// A node with this mode of registration, and with or without rate limits.
-    pub(crate) async fn with(registration: Registration, rate_limits: bool) -> Self {
+    pub async fn with(registration: Registration, rate_limits: bool) -> Self {
         let config = AuthConfig { registration, ..AuthConfig::default() };
-        let clock = ManualClock(AtomicI64::new(1_800_000_000_000));
+        let clock = ManualClock::default();
         Self::over(Arc::new(MemStore::new()), Arc::new(clock), config, rate_limits).await
     }
 
     /// The same node after a restart.
-    pub(crate) async fn restarted(&self) -> Self {
+    pub async fn restarted(&self) -> Self {
         let (store, clock) = (Arc::clone(&self.store), Arc::clone(&self.clock));
         Self::over(store, clock, self.app.auth.config().clone(), true).await
     }
 
     async fn over(store: Arc<MemStore>, clock: Arc<ManualClock>, config: AuthConfig, rate_limits: bool) -> Self {
         logged::begin();
-        let ids = Arc::new(TsidGenerator::new(1));
+        let ports = ports(clock.clone());
+        let (ids, placement) = (ports.ids.clone(), ports.placement.clone());
         let signed_out = Arc::new(SignedOut::default());
         let settings = Settings {
             version: "0.0.0".to_owned(),
@@ -213,15 +151,6 @@ impl World {
             store: "memory".to_owned(),
         };
         let auth = Auth::open(store.clone(), clock.clone(), ids.clone(), config, signed_out.clone());
-        let placement: Arc<dyn Placement> = Arc::new(SingleNode);
-        let ports = Ports {
-            clock: clock.clone(),
-            placement: placement.clone(),
-            bus: Arc::new(NoPeers(NodeId(1))),
-            tokens: Arc::new(NoResume),
-            ids: ids.clone(),
-            cache: Arc::new(NoCache),
-        };
         let hub = Hub::start(store.clone(), ports, HubConfig::default());
         let hub = hub.await.expect("actors start over a store in memory");
         let search = SearchService::new(
@@ -259,7 +188,7 @@ impl World {
     }
 
     /// Begins a request.
-    pub(crate) fn request(&self, method: &str, path: &str) -> TestRequest<'_> {
+    pub fn request(&self, method: &str, path: &str) -> TestRequest<'_> {
         let request = Request::builder().method(method).uri(path);
         let address: SocketAddr = "192.0.2.1:9".parse().expect("an address");
         let request = request.body(Body::empty()).expect("a request");
@@ -267,7 +196,7 @@ impl World {
     }
 
     /// Registers someone; gives what signing in answers.
-    pub(crate) async fn register(&self, name: &str) -> Value {
+    pub async fn register(&self, name: &str) -> Value {
         let body = serde_json::json!({"name": name, "password": PASSWORD});
         let answer = self.request("POST", "/v1/auth/register").json(&body).await;
         assert_eq!(answer.status, StatusCode::CREATED, "{:?}", answer.body);
@@ -275,7 +204,7 @@ impl World {
     }
 
     /// Makes an owner account; gives what signing in answers.
-    pub(crate) async fn owner(&self, name: &str) -> Value {
+    pub async fn owner(&self, name: &str) -> Value {
         let token = self.app.auth.setup_token().await.expect("the store works");
         let body = serde_json::json!({
             "token": token.expect("there is no owner yet"),
@@ -300,7 +229,7 @@ fn planted(signed_in: Value) -> Value {
 
 /// A request being put together.
 #[derive(Debug)]
-pub(crate) struct TestRequest<'a> {
+pub struct TestRequest<'a> {
     world: &'a World,
     request: Request<Body>,
 }
@@ -312,38 +241,38 @@ impl TestRequest<'_> {
     }
 
     /// From this address.
-    pub(crate) fn at(self, address: &str) -> Self {
+    pub fn at(self, address: &str) -> Self {
         let address = SocketAddr::new(address.parse().expect("an address"), 9);
         self.from(address)
     }
 
     /// With a header.
-    pub(crate) fn header(mut self, name: &'static str, value: &str) -> Self {
+    pub fn header(mut self, name: &'static str, value: &str) -> Self {
         let value = value.parse().expect("a header");
         self.request.headers_mut().append(name, value);
         self
     }
 
     /// As whoever `signed_in` is of.
-    pub(crate) fn by(self, signed_in: &Value) -> Self {
+    pub fn by(self, signed_in: &Value) -> Self {
         let token = signed_in["access_token"].as_str().expect("a token");
         self.header("authorization", &format!("Bearer {token}"))
     }
 
     /// With a body of any bytes, called JSON.
-    pub(crate) async fn raw(self, body: impl Into<Vec<u8>>) -> Answer {
+    pub async fn raw(self, body: impl Into<Vec<u8>>) -> Answer {
         let mut this = self.header("content-type", "application/json");
         *this.request.body_mut() = Body::from(body.into());
         this.send().await
     }
 
     /// With a JSON body.
-    pub(crate) async fn json(self, body: &Value) -> Answer {
+    pub async fn json(self, body: &Value) -> Answer {
         self.raw(body.to_string()).await
     }
 
     /// As it is.
-    pub(crate) async fn send(self) -> Answer {
+    pub async fn send(self) -> Answer {
         let response = self.world.router.clone().oneshot(self.request).await;
         let response = match response {
             Ok(response) => response,

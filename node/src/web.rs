@@ -23,15 +23,15 @@ use axum::{
     extract::{Request, State},
     http::Method,
     middleware::{self, Next},
-    response::Response,
+    response::{IntoResponse as _, Redirect, Response},
 };
+
+use self::{client::Client, first::FirstPage};
+use crate::state::App;
 
 pub(crate) use asset::Asset;
 pub use headers::with_headers;
 pub(crate) use preview::origin;
-
-use self::{client::Client, first::FirstPage};
-use crate::state::App;
 
 /// Answers what belongs to a page of the node `app`, and passes everything else to `api`.
 pub fn around(app: &App, api: Router) -> Router {
@@ -41,7 +41,11 @@ pub fn around(app: &App, api: Router) -> Router {
 
 async fn answer(State(pages): State<Arc<Pages>>, request: Request, next: Next) -> Response {
     let Some(asset) = pages.asset_for(request.method(), request.uri().path()) else {
-        return next.run(request).await;
+        let redirect = first::address_for(request.uri().path()).filter(|_| request.method() == Method::GET);
+        return match redirect {
+            Some(address) => Redirect::temporary(&address).into_response(),
+            None => next.run(request).await,
+        };
     };
     let (request, _) = request.into_parts();
     let preview = if asset.is_page() { preview::head(&pages.app, &request).await } else { None };

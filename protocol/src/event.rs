@@ -12,6 +12,7 @@
 mod body;
 mod class;
 mod content;
+mod error;
 mod head;
 pub mod redaction;
 
@@ -19,6 +20,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
+pub use self::error::EventError;
 pub use self::{
     body::{EventBody, EventKind},
     class::EventClass,
@@ -29,17 +31,6 @@ use crate::{
     ids::{MessageKey, RoomId, Seq, UserId},
     time::Timestamp,
 };
-
-/// Stored bytes that no version of ours wrote.
-#[derive(Debug, thiserror::Error)]
-pub enum EventError {
-    /// Not the JSON of a push.
-    #[error("the stored event is not the JSON we write")]
-    Json(#[from] serde_json::Error),
-    /// A kind of a later version.
-    #[error("the stored event is of the unknown kind `{0}`")]
-    Kind(String),
-}
 
 /// One durable change of a room.
 #[derive(Debug, Clone, PartialEq)]

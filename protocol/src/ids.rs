@@ -157,6 +157,10 @@ id!(
     CommunityId
 );
 id!(
+    /// An uploaded file.
+    FileId
+);
+id!(
     /// One signed-in device: a family of refresh tokens, listed under `/v1/auth/sessions`.
     DeviceId
 );
@@ -170,6 +174,7 @@ id!(
 
 id_as_text!(RoomId, "RoomId");
 id_as_text!(UserId, "UserId");
+id_as_text!(FileId, "FileId");
 id_as_text!(CommunityId, "CommunityId");
 // The name that the published description of the API has always had.
 id_as_text!(DeviceId, "SessionId");

@@ -1,5 +1,6 @@
 #![doc = include_str!("../README.md")]
 
+pub mod attachment;
 pub mod codec;
 pub mod emoji;
 pub mod error;
@@ -11,6 +12,7 @@ pub mod limits;
 pub mod markdown;
 pub mod message;
 pub mod names;
+pub mod notification;
 pub mod op;
 pub mod peer;
 pub mod permissions;

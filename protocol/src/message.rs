@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    attachment::Attachment,
     emoji::Emoji,
     event::{Event, EventBody, Imported, MessageContent, redaction::clear_words},
     ids::{MessageKey, RoomId, Seq, UserId},
@@ -35,8 +36,8 @@ pub struct MessageState {
     pub deleted: bool,
     /// The message it answers.
     pub reply_to: Option<Seq>,
-    /// Ids of its files; none once deleted.
-    pub files: Vec<String>,
+    /// Its files; none once deleted.
+    pub files: Vec<Attachment>,
     /// Whom the text mentions now.
     pub mentions: Mentions,
     /// The same people, nobody for everyone, each with the event that has mentioned them since.
@@ -248,8 +249,8 @@ pub struct Message {
     pub deleted: bool,
     /// The message it answers.
     pub reply_to: Option<Seq>,
-    /// Ids of its files.
-    pub files: Vec<String>,
+    /// Its files.
+    pub files: Vec<Attachment>,
     /// Whom it mentions.
     pub mentions: Mentions,
     /// Reactions, in order of first use.

@@ -13,7 +13,6 @@ mod write;
 
 use serde_json::Value;
 
-pub use self::{intents::Intents, kind::OpKind, read::page};
 use crate::{
     emoji::Emoji,
     error::Refusal,
@@ -24,6 +23,8 @@ use crate::{
     rest::SearchQuestion,
     secret::Secret,
 };
+
+pub use self::{intents::Intents, kind::OpKind};
 
 /// A frame without `id` and `op`: it cannot be answered, and the connection is closed with 4001.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -154,6 +155,22 @@ impl Request {
             object.get("id").and_then(Value::as_u64).and_then(|id| u32::try_from(id).ok()).ok_or(MalformedFrame)?;
         let op = object.get("op").and_then(Value::as_str).ok_or(MalformedFrame)?;
         Ok(Self { id, op: Op::read(op, Fields(object)) })
+    }
+}
+
+/// The window that `before`, `after` or `around` asks for.
+///
+/// # Errors
+/// `bad_request` when more than one is given.
+pub fn page(fields: Fields<'_>) -> Result<Page, Refusal> {
+    let given = (fields.maybe_seq("before")?, fields.maybe_seq("after")?, fields.maybe_seq("around")?);
+    match given {
+        (None, None, None) => Ok(Page::Newest),
+        (Some(seq), None, None) => Ok(Page::Before(seq)),
+        (None, Some(seq), None) => Ok(Page::After(seq)),
+        (None, None, Some(seq)) => Ok(Page::Around(seq)),
+        (None, ..) => Err(Refusal::field("around", "only one of `before`, `after` and `around` may be given")),
+        _ => Err(Refusal::field("before", "only one of `before`, `after` and `around` may be given")),
     }
 }
 

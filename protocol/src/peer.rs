@@ -19,17 +19,19 @@
 
 mod error;
 mod no_peers;
+mod stream;
 
 use std::{fmt::Debug, future::Future, pin::Pin, time::Duration};
 
 use bytes::Bytes;
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{
     codec::{self, CodecError},
     ids::NodeId,
 };
 
+pub use self::stream::{Class, Stream};
 pub use error::{Rejection, RequestError, SendError};
 pub use no_peers::NoPeers;
 
@@ -41,53 +43,6 @@ pub const PEER_MESSAGE_BYTES_MAX: usize = 1 << 20;
 
 /// A future that a port returns.
 pub type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
-
-/// What a stream carries: sets its priority and how much may wait in its queue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Class {
-    /// Consensus: elections, heartbeats, log entries. Before everything else.
-    Raft,
-    /// Placement, joins, handoffs, subscriptions.
-    Control,
-    /// What clients send, on its way to the room's owner.
-    Append,
-    /// Events that rooms fan out to subscribed nodes.
-    Deliver,
-    /// History, snapshots: large, and in no hurry. On a connection of its own.
-    Bulk,
-}
-
-impl Class {
-    /// All classes, most urgent first.
-    pub const ALL: [Self; 5] = [Self::Raft, Self::Control, Self::Append, Self::Deliver, Self::Bulk];
-
-    /// Number of streams: 8 where rooms share a class, so that one room's burst holds up an eighth of the others.
-    /// Raft has 2, so that heartbeats (stream 0) do not wait behind log entries (stream 1).
-    #[must_use]
-    pub const fn streams(self) -> u8 {
-        match self {
-            Self::Raft => 2,
-            Self::Control | Self::Bulk => 1,
-            Self::Append | Self::Deliver => 8,
-        }
-    }
-
-    /// The stream for a key's `hash`: a room always gets the same one, so its messages keep their order.
-    #[must_use]
-    pub const fn stream_for(self, hash: u64) -> Stream {
-        #[expect(clippy::cast_possible_truncation, reason = "the remainder is below a u8")]
-        Stream { class: self, number: (hash % self.streams() as u64) as u8 }
-    }
-}
-
-/// An ordered stream of messages from one node to another.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Stream {
-    /// What it carries.
-    pub class: Class,
-    /// Which of the class's streams, below [`Class::streams`].
-    pub number: u8,
-}
 
 /// A type that nodes send each other.
 pub trait PeerMessage: Serialize + DeserializeOwned {

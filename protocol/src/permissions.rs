@@ -114,6 +114,8 @@ impl Permissions {
             | Self::PIN.0
             | Self::MENTION_EVERYONE.0,
     );
+    /// The rights that a member keeps during a timeout.
+    pub const TIMED_OUT: Self = Self(Self::VIEW.0 | Self::HISTORY.0);
     /// None.
     pub const NONE: Self = Self(0);
 
@@ -121,6 +123,12 @@ impl Permissions {
     #[must_use]
     pub const fn has(self, wanted: Self) -> bool {
         self.0 & Self::ADMINISTRATOR.0 != 0 || self.0 & wanted.0 == wanted.0
+    }
+
+    /// The rights that are also in `other`.
+    #[must_use]
+    pub const fn within(self, other: Self) -> Self {
+        Self(self.0 & other.0)
     }
 
     /// These without those of `other`.

@@ -9,6 +9,7 @@ use crate::{
     emoji::Emoji,
     ids::{CommunityId, RoomId, Seq, UserId},
     limits::{FRAME_BYTES_MAX, IN_FLIGHT_MAX, SUBSCRIPTIONS_MAX, TEXT_CHARS_MAX},
+    notification::NotificationLevel,
     room::{Parent, RoomKind},
     time::Timestamp,
 };
@@ -141,6 +142,8 @@ pub enum Push {
     },
     /// A message wants the user's attention.
     Notify { room: RoomId, seq: Seq, reason: NotifyReason },
+    /// The user has set a room's notification level; `null` is the default level.
+    NotificationLevel { room: RoomId, level: Option<NotificationLevel> },
     /// Events `from` to `to` were not sent; fetch them.
     Gap { room: RoomId, from: Seq, to: Seq },
     /// Connect anew after this long.

@@ -4,11 +4,17 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::{
+    error::Refusal,
+    limits::{PAGE_DEFAULT, PAGE_MAX},
+};
+
 mod accounts;
 mod communities;
 mod directory;
 mod masked;
 mod messages;
+mod notifications;
 mod rooms;
 mod search;
 mod tokens;
@@ -17,6 +23,7 @@ pub use accounts::*;
 pub use communities::*;
 pub use directory::*;
 pub use messages::*;
+pub use notifications::*;
 pub use rooms::*;
 pub use search::*;
 pub use tokens::*;
@@ -28,4 +35,18 @@ pub struct Page<T> {
     pub items: Vec<T>,
     /// Where the next page begins; null on the last.
     pub next: Option<String>,
+}
+
+/// The number of items asked for.
+///
+/// # Errors
+/// `bad_request` for `limit`.
+pub fn limit_of(limit: Option<i64>) -> Result<usize, Refusal> {
+    let Some(limit) = limit else {
+        return Ok(PAGE_DEFAULT);
+    };
+    usize::try_from(limit)
+        .ok()
+        .filter(|limit| (1..=PAGE_MAX).contains(limit))
+        .ok_or_else(|| Refusal::field("limit", format!("`limit` must be from 1 to {PAGE_MAX}")))
 }

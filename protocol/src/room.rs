@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     ids::{CommunityId, RoomId, Seq},
+    permissions::Permissions,
     time::Timestamp,
 };
 
@@ -98,4 +99,8 @@ pub struct Room {
     pub head: Seq,
     /// When it was made.
     pub created_at: Timestamp,
+    /// The caller's rights in it. Absent if the caller has just lost access to it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>, nullable = false)]
+    pub permissions: Option<Permissions>,
 }

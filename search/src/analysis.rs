@@ -22,21 +22,20 @@ mod fold;
 mod language;
 mod pieces;
 mod stems;
+pub(crate) mod typed_word;
 mod units;
 
 use std::{ops::Range, sync::Arc};
 
 use hubbub_protocol::ids::UserId;
 
-pub(crate) use self::language::{Language, is_function_word};
 use self::{
     stems::Stems,
+    typed_word::Typed,
     units::{Source, Unit, units},
 };
 
-/// Stems of parts of identifiers and of names of emoji count so much of a word that stands for itself: `java` should find
-/// Java before `JavaScript`.
-pub(crate) const PART_WEIGHT: f32 = 0.4;
+pub(crate) use self::language::{Language, is_function_word};
 
 /// Something by which a text is found.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -85,19 +84,6 @@ pub(crate) fn person_of(word: &str) -> Option<UserId> {
 /// The people whom `text` mentions, in order.
 pub fn people_in(text: &str) -> impl Iterator<Item = UserId> {
     text.split("<@").skip(1).filter_map(|rest| rest.split_once('>')?.0.parse().ok())
-}
-
-/// A word of a search.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Typed {
-    /// As it was typed, but for case and accents.
-    pub(crate) word: String,
-    /// The stems that texts may have it by, each with what it counts.
-    pub(crate) stems: Vec<(String, f32)>,
-    /// Its place among the words.
-    pub(crate) position: u32,
-    /// Whether it is a pair of characters of a script without blanks.
-    pub(crate) is_pair: bool,
 }
 
 /// What is typed into a search, as its words.

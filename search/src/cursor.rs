@@ -11,8 +11,8 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    hit::{HITS_MAX, Hit},
     query::Sort,
-    request::{HITS_MAX, Hit},
 };
 
 /// Where a page ended.

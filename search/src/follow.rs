@@ -19,6 +19,7 @@ mod places;
 mod reading;
 mod rounds;
 mod shards;
+mod task;
 mod upkeep;
 
 pub(crate) use self::follower::Follower;

@@ -25,23 +25,19 @@ use std::{
     sync::Arc,
 };
 
-use hubbub_protocol::{
-    ids::{RoomId, Seq, ShardSeq},
-    shard::ShardId,
-    time::Timestamp,
-};
-use hubbub_storage::StoredEvent;
-use serde::{Deserialize, Serialize};
+use hubbub_protocol::{ids::RoomId, shard::ShardId};
+use hubbub_storage::feed::Watermark;
 use tantivy::{IndexReader, IndexSettings, ReloadPolicy, Searcher, SegmentReader, tokenizer::TokenizerManager};
 
 use self::{columns::Columns, directory::PacedDirectory, schema::Fields};
+use crate::{document::Key, tail::Change};
+
 pub(crate) use self::{
     lookup::{Lookup, Total},
     pace::Pace,
     rooms::IndexedRooms,
     writer::Writer,
 };
-use crate::{document::Key, tail::Change};
 
 /// A segment with fewer messages is the work of one commit or of a few.
 const UNMERGED_BELOW: u32 = 50_000;
@@ -57,26 +53,6 @@ fn indexes_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let is_number = |name: &OsStr| name.to_str().is_some_and(|name| name.parse::<u32>().is_ok());
     let is_ours = |entry: &DirEntry| is_number(&entry.file_name()) || entry.file_name() == REMOVED;
     Ok(fs::read_dir(folder)?.flatten().filter(is_ours).map(|entry| entry.path()).collect())
-}
-
-/// How far a shard is in the index: its last event there, which also tells whether the log is still the same one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Watermark {
-    /// The event's place in the feed of the shard.
-    pub(crate) shard_seq: ShardSeq,
-    /// Its room.
-    pub(crate) room: RoomId,
-    /// Its place there.
-    pub(crate) seq: Seq,
-    /// When it happened.
-    pub(crate) ts: Timestamp,
-}
-
-impl Watermark {
-    /// That of a shard whose last event in the index is `event`.
-    pub(crate) const fn of(event: &StoredEvent) -> Self {
-        Self { shard_seq: event.shard_seq, room: event.room, seq: event.seq, ts: event.ts }
-    }
 }
 
 /// How far each shard is in the index.

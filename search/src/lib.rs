@@ -7,6 +7,7 @@ mod cursor;
 mod document;
 mod follow;
 mod highlight;
+mod hit;
 mod index;
 mod matching;
 pub mod query;
@@ -21,6 +22,7 @@ pub use self::{
     highlight::Highlighter,
     matching::{ALIASES_MAX, Sought},
     query::Query,
-    request::{COUNTS_MAX, Correction, Counts, Found, HITS_MAX, Hit, Request, Scope, TOTAL_MAX, order},
+    request::{COUNTS_MAX, Correction, Counts, Found, Request, Scope, TOTAL_MAX, order},
     searcher::{SearchError, Searcher, Settings, State, Status, remove_index},
 };
+pub use crate::hit::{HITS_MAX, Hit};

@@ -7,19 +7,21 @@
 
 mod aliases;
 mod matcher;
+pub(crate) mod word;
 
 use std::{iter, ops::Range};
 
 use rustc_hash::FxHashMap;
 
-use self::aliases::Aliases;
-pub use self::aliases::{ALIASES_MAX, Sought};
-pub(crate) use self::matcher::Matcher;
+use self::{aliases::Aliases, word::Word};
 use crate::{
-    analysis::{Language, Token, Typed, TypedText, is_function_word, typed},
+    analysis::{Language, Token, TypedText, is_function_word, typed},
     query::{Query, Sort, Term},
     request::Correction,
 };
+
+pub use self::aliases::{ALIASES_MAX, Sought};
+pub(crate) use self::matcher::Matcher;
 
 /// Most words that are weighed. A line of a log that is pasted has more; its first ones tell it from others.
 const WORDS_MAX: usize = 40;
@@ -54,38 +56,6 @@ pub(crate) struct Purpose {
     pub(crate) weight: f32,
     /// Whether a message with it matches.
     pub(crate) is_needed: bool,
-}
-
-/// A word that is weighed.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Word {
-    /// As it was typed.
-    pub(crate) typed: String,
-    /// Its other forms that were typed, too.
-    forms: Vec<String>,
-    /// Its stems, each with what it counts.
-    pub(crate) stems: Vec<(String, f32)>,
-    /// Whether it stands on its own. Words of phrases are weighed too, and do not make a message match.
-    pub(crate) is_needed: bool,
-}
-
-impl Word {
-    /// Adds `word` to `words`, or to the one of which it is another form: *tests testing* tells no more than *tests*.
-    fn add(words: &mut Vec<Self>, word: Typed, is_needed: bool) {
-        let Some(known) = words.iter_mut().find(|known| known.stems.first() == word.stems.first()) else {
-            words.push(Self { typed: word.word, forms: Vec::new(), stems: word.stems, is_needed });
-            return;
-        };
-        known.is_needed |= is_needed;
-        for (stem, weight) in word.stems {
-            if !known.stems.iter().any(|(other, _)| *other == stem) {
-                known.stems.push((stem, weight));
-            }
-        }
-        if known.typed != word.word {
-            known.forms.push(word.word);
-        }
-    }
 }
 
 impl Plan {

@@ -9,9 +9,10 @@ use tantivy::fieldnorm::FieldNormReader;
 
 use crate::{
     document::Document,
+    hit::{HITS_MAX, Hit},
     matching::Plan,
     query::Sort,
-    request::{HITS_MAX, Hit, order},
+    request::order,
 };
 
 /// How soon a repeated word counts no more; 1.2 is usual for long texts.

@@ -3,7 +3,7 @@
 use std::{cmp::Ordering, collections::BTreeMap, ops::Range, sync::Arc};
 
 use hubbub_protocol::{
-    ids::{RoomId, Seq, UserId},
+    ids::{RoomId, UserId},
     shard::ShardId,
     time::Timestamp,
 };
@@ -11,11 +11,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     cursor::Cursor,
+    hit::Hit,
     query::{Query, Sort},
 };
 
-/// Most hits of one answer; the second ranking looks at so many.
-pub const HITS_MAX: usize = 1_000;
 /// Matches are counted up to here. More is `total: 10000` and takes no longer.
 pub const TOTAL_MAX: u64 = 10_000;
 /// Most rooms and authors in [`Counts`].
@@ -71,23 +70,6 @@ impl Request {
     pub const fn new(query: Query, scope: Scope, limit: usize) -> Self {
         Self { query, scope, shards: Vec::new(), limit, after: None, counts: false }
     }
-}
-
-/// A message that matches.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
-pub struct Hit {
-    /// Its room.
-    pub room: RoomId,
-    /// Its place there.
-    pub seq: Seq,
-    /// The room whose members may read it.
-    pub scope: RoomId,
-    /// When it was sent.
-    pub ts: Timestamp,
-    /// Its author.
-    pub by: UserId,
-    /// How well it matches, against the other hits of this answer; 0 when the newest come first.
-    pub score: f32,
 }
 
 /// The answer of a node, or of several.

@@ -20,10 +20,11 @@ use tokio::{sync::Semaphore, task::JoinHandle};
 use crate::{
     conditions::Conditions,
     follow::Follower,
+    hit::HITS_MAX,
     index::{Index, Lookup, Total},
     matching::{Plan, Sought},
     query::{Query, Sort},
-    request::{Counts, Found, HITS_MAX, Request, Scope},
+    request::{Counts, Found, Request, Scope},
 };
 
 /// How long a search waits for the newest messages to be read.

@@ -13,13 +13,16 @@ pub mod accounts;
 pub mod append;
 pub mod communities;
 pub mod deleted;
+pub mod feed;
 pub mod fence;
+mod fixtures;
 pub mod fold;
 pub mod history;
 pub mod invites;
 pub mod keys;
 pub mod markers;
 pub mod newest;
+pub mod notifications;
 pub mod open_communities;
 pub mod race;
 pub mod random;
@@ -33,7 +36,7 @@ mod world;
 ///
 /// ```text
 /// async fn fresh() -> (Arc<dyn Store>, tempfile::TempDir) { ... }
-/// hubbub_storage::conformance_tests!(fresh);
+/// crate::conformance_tests!(fresh);
 /// ```
 #[macro_export]
 macro_rules! conformance_tests {
@@ -162,6 +165,14 @@ macro_rules! conformance_tests {
                 a_use_that_is_given_back_lets_another_in,
                 of_many_who_come_at_once_only_so_many_get_in,
             ;
+            feed:
+                a_follower_gets_each_event_once_from_its_watermark_on,
+                a_follower_learns_that_the_feed_was_replaced,
+            ;
+            notifications:
+                a_level_is_set_replaced_paged_and_reset,
+                a_level_is_deleted_with_its_room_or_community,
+            ;
             markers:
                 a_marker_only_moves_forward,
                 who_may_read_a_room_from_now_on_begins_there,
@@ -207,6 +218,9 @@ mod tests {
         ("open_communities", include_str!("conformance/open_communities.rs")),
         ("rooms", include_str!("conformance/rooms.rs")),
         ("invites", include_str!("conformance/invites.rs")),
+        ("feed", include_str!("conformance/feed.rs")),
+        ("notifications", include_str!("conformance/notifications.rs")),
+        ("threads", include_str!("conformance/threads.rs")),
         ("markers", include_str!("conformance/markers.rs")),
     ];
 

@@ -1,17 +1,22 @@
-//! Changes of facts, as values: applied alone by [`crate::MetaStore::apply`], or in the same
+//! Changes of facts, as values: applied alone by [`EffectStore::apply`], or in the same
 //! transaction as the events that tell of them.
 //!
 //! Every effect is idempotent: applying it twice leaves what applying it once leaves. Nodes send effects
 //! to a room's owner as JSON, so a field is only ever added with a default.
 
+use std::fmt::Debug;
+
+use async_trait::async_trait;
 use hubbub_protocol::{
     ids::{CommunityId, RoomId, Seq, UserId},
     room::Parent,
 };
-
 use serde::{Deserialize, Serialize};
 
-use crate::facts::{Community, Invite, Member, Room, User};
+use crate::{
+    error::StoreError,
+    facts::{Community, Invite, Member, Room, User},
+};
 
 /// One change of facts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -122,6 +127,16 @@ pub enum Effect {
         /// The seq, for a message; else 0.
         seq: Seq,
     },
+}
+
+/// Applies effects that no event reports.
+#[async_trait]
+pub trait EffectStore: Send + Sync + Debug {
+    /// Applies effects in order, all or none.
+    ///
+    /// # Errors
+    /// [`StoreError::Taken`] if a user's name is taken.
+    async fn apply(&self, effects: &[Effect]) -> Result<(), StoreError>;
 }
 
 /// What kind of thing an archive's name names. The SQL stores use the number 5 for `sql/imported_spans.rs`.

@@ -1,4 +1,7 @@
-//! The facts around the log, as rows: what a store keeps and gives back.
+//! The facts that a store keeps beside the log.
+//!
+//! Each has a constructor that takes the required fields and gives the others their defaults. Build a fact with it, as in
+//! `Room { private: true, ..Room::new(…) }`, so that a new field changes only this file and the stores.
 
 use hubbub_protocol::{
     ids::{CommunityId, DeviceId, RoomId, Seq, SessionId, UserId},
@@ -34,6 +37,26 @@ pub struct User {
     pub created_at: Timestamp,
 }
 
+impl User {
+    /// An ordinary account that is displayed by its name.
+    #[must_use]
+    pub fn new(id: UserId, name: impl Into<String>, created_at: Timestamp) -> Self {
+        let name = name.into();
+        Self {
+            id,
+            display: name.clone(),
+            name,
+            email: None,
+            avatar: None,
+            owner: false,
+            disabled: false,
+            imported: false,
+            unnamed_on_web: false,
+            created_at,
+        }
+    }
+}
+
 /// One signed-in device.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
@@ -61,6 +84,32 @@ pub struct Session {
     pub token: bool,
 }
 
+impl Session {
+    /// A session that has just begun, on an unnamed device.
+    #[must_use]
+    pub const fn new(
+        id: DeviceId,
+        user: UserId,
+        refresh_hash: [u8; 32],
+        created_at: Timestamp,
+        expires_at: Timestamp,
+    ) -> Self {
+        Self {
+            id,
+            user,
+            device: String::new(),
+            refresh_hash,
+            previous: None,
+            created_at,
+            used_at: created_at,
+            expires_at,
+            ended_at: None,
+            address: None,
+            token: false,
+        }
+    }
+}
+
 /// A community.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Community {
@@ -80,6 +129,22 @@ pub struct Community {
     pub created_at: Timestamp,
 }
 
+impl Community {
+    /// An invite-only community whose members have the usual rights.
+    #[must_use]
+    pub fn new(id: CommunityId, name: impl Into<String>, owner: UserId, created_at: Timestamp) -> Self {
+        Self {
+            id,
+            name: name.into(),
+            description: String::new(),
+            owner,
+            public: false,
+            member_permissions: Permissions::MEMBER,
+            created_at,
+        }
+    }
+}
+
 /// A membership of a community.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Member {
@@ -91,6 +156,17 @@ pub struct Member {
     pub extra_permissions: Permissions,
     /// Since when.
     pub joined_at: Timestamp,
+    /// The end of a timeout. Until then the member may only read.
+    #[serde(default)]
+    pub timed_out_until: Option<Timestamp>,
+}
+
+impl Member {
+    /// A member with the community's usual rights.
+    #[must_use]
+    pub const fn new(community: CommunityId, user: UserId, joined_at: Timestamp) -> Self {
+        Self { community, user, extra_permissions: Permissions::NONE, joined_at, timed_out_until: None }
+    }
 }
 
 /// A room.
@@ -126,6 +202,32 @@ pub struct Room {
 }
 
 impl Room {
+    /// A room with default settings, which all members of its community can see.
+    #[must_use]
+    pub fn new(
+        id: RoomId,
+        community: Option<CommunityId>,
+        kind: RoomKind,
+        name: impl Into<String>,
+        created_at: Timestamp,
+    ) -> Self {
+        Self {
+            id,
+            community,
+            kind,
+            name: name.into(),
+            topic: String::new(),
+            private: false,
+            parent: None,
+            category: None,
+            position: 0,
+            slow_mode_s: 0,
+            archived: false,
+            published: false,
+            created_at,
+        }
+    }
+
     /// Whether the room has members of its own, rather than those of its community.
     #[must_use]
     pub const fn own_membership(&self) -> bool {
@@ -150,6 +252,14 @@ pub struct Invite {
     pub expires_at: Option<Timestamp>,
     /// When it was made.
     pub created_at: Timestamp,
+}
+
+impl Invite {
+    /// An unused invite without limit or expiry.
+    #[must_use]
+    pub fn new(code: impl Into<String>, community: CommunityId, by: UserId, created_at: Timestamp) -> Self {
+        Self { code: code.into(), community, by, max_uses: None, uses: 0, expires_at: None, created_at }
+    }
 }
 
 /// What a client session needs to go on after its node is gone: written behind, about once a second.

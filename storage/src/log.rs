@@ -20,7 +20,6 @@ use crate::{
     error::StoreError,
     info::{Durability, StoreInfo},
     pool::PoolStatus,
-    transfer::backup::Snapshot,
 };
 
 /// The result of activating a shard.
@@ -178,14 +177,6 @@ pub trait LogStore: Send + Sync + Debug {
     /// [`StoreError::Write`] with the reason.
     async fn probe_write(&self) -> Result<(), StoreError> {
         self.check_writes().await
-    }
-
-    /// A consistent snapshot to back up; `None` for a store in memory. Writers are not blocked.
-    ///
-    /// # Errors
-    /// [`StoreError::Read`].
-    async fn snapshot(&self) -> Result<Option<Snapshot>, StoreError> {
-        Ok(None)
     }
 
     /// State of the connection pools; empty for a store without any.

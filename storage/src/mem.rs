@@ -14,21 +14,34 @@
 //! Only as [`Faults`] asks, apart from that error. Nothing outlives the process.
 
 mod accounts;
+mod communities;
+mod effects;
 mod facts;
 mod faults;
+mod imports;
+mod invites;
 mod log;
-mod meta;
-mod open_communities;
-mod published;
+mod members;
+mod notifications;
+mod read_state;
+mod resume;
+mod room_log;
 mod rooms;
+mod secrets;
+mod sessions;
 mod shards;
 
 use hubbub_protocol::ids::{RoomId, Seq};
 use parking_lot::{Mutex, MutexGuard};
 
-pub use faults::{AppendFault, Faults};
+use crate::{
+    append::{AppendBatch, AppendOutcome, ShardAppend},
+    effect::Effect,
+    error::StoreError,
+    log::StoredEvent,
+};
 
-use crate::{error::StoreError, log::StoredEvent};
+pub use faults::{AppendFault, Faults};
 
 /// The store. Share it as an `Arc`; nodes that share one see one database.
 #[derive(Debug, Default)]
@@ -72,5 +85,32 @@ impl MemStore {
         self.faults.take_time().await;
         self.faults.check_write(what)?;
         Ok(self.state.lock())
+    }
+}
+
+impl State {
+    pub(crate) fn apply(&mut self, effects: &[Effect]) -> Result<(), StoreError> {
+        self.facts.apply_all(effects)?;
+        self.log.apply(effects);
+        Ok(())
+    }
+
+    pub(crate) fn append(&mut self, batch: &AppendBatch) -> Result<Vec<AppendOutcome>, StoreError> {
+        let outcomes: Vec<_> = batch.shards.iter().map(|part| self.log.outcome_of(part)).collect();
+        let with_outcomes = batch.shards.iter().zip(&outcomes);
+        let accepted: Vec<&ShardAppend> = with_outcomes
+            .filter(|(_, outcome)| **outcome == AppendOutcome::Committed)
+            .map(|(part, _)| part)
+            .collect();
+        for part in &accepted {
+            self.log.check_dense(part)?;
+        }
+        let effects: Vec<Effect> = accepted.iter().flat_map(|part| part.effects.clone()).collect();
+        self.facts.apply_all(&effects).map_err(|error| StoreError::Append(error.into()))?;
+        for part in accepted {
+            self.log.push(part);
+        }
+        self.log.apply(&effects);
+        Ok(outcomes)
     }
 }

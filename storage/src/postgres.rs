@@ -25,12 +25,13 @@ mod activate;
 mod append;
 mod blank;
 mod coalesce;
+mod database;
 mod diagnosis;
 mod effects;
-mod facts;
 mod failure;
 mod history;
 mod info;
+mod log;
 mod nodes;
 mod open;
 mod pool;
@@ -43,20 +44,20 @@ pub(crate) mod testing;
 mod tests;
 mod upgrade;
 mod url;
+mod version;
 mod watch;
 
 use std::{sync::Arc, time::Instant};
 
 use parking_lot::Mutex;
 
+use self::{coalesce::PageCoalescer, diagnosis::with_diagnosis, failure::WorkError, pool::Pool};
 use crate::{append::AppendBatch, error::StoreError};
 
 pub(crate) use blank::blank;
-pub use open::SCHEMA_VERSION;
 pub(crate) use rows::stored_text;
 pub use url::PostgresUrl;
-
-use self::{coalesce::PageCoalescer, diagnosis::with_diagnosis, failure::WorkError, pool::Pool};
+pub use version::SCHEMA_VERSION;
 
 /// How many connections a store may hold open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -96,7 +97,7 @@ impl PostgresStore {
     }
 }
 
-fn read_failed(what: &'static str) -> impl Fn(WorkError) -> StoreError {
+pub(crate) fn read_failed(what: &'static str) -> impl Fn(WorkError) -> StoreError {
     move |failure| match failure {
         WorkError::Refused(error) => error,
         WorkError::Failed(source) => StoreError::Read { what, source: with_diagnosis(source) },

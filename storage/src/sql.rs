@@ -1,23 +1,27 @@
-//! What our two SQL stores share: the statements of all facts, and rows into values.
+//! The code that the two SQL stores share: statements for all facts, and the conversion of rows into values.
 //!
-//! A store gives two ways in, [`Database::read`] and [`Database::write`], and has [`MetaStore`] for
-//! them ([`facts`]). Statements and rows are values here, so nothing in this module waits or connects.
-//!
-//! [`MetaStore`]: crate::MetaStore
+//! A store implements [`Database`], and gets the trait of every subject from the file of that name here. Statements and
+//! rows are plain values, so nothing in this module opens a connection.
 
 mod accounts;
 pub(crate) mod columns;
+mod communities;
 pub(crate) mod effects;
 pub(crate) mod events;
-mod facts;
 mod imported_spans;
-mod mentions;
+mod imports;
+mod invites;
+mod members;
 pub(crate) mod newest;
-mod open_communities;
-pub(crate) mod people;
-mod published;
+mod notifications;
+mod read_state;
 pub(crate) mod redaction;
+mod resume;
+mod rooms;
 pub(crate) mod rows;
+mod secrets;
+mod select;
+mod sessions;
 pub(crate) mod statement;
 pub(crate) mod tally;
 #[cfg(test)]
@@ -28,7 +32,10 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 
 use self::{columns::Columns, statement::Statement};
-use crate::{effect::Effect, error::StoreError};
+use crate::{
+    effect::{Effect, EffectStore},
+    error::StoreError,
+};
 
 /// What a list bound to a parameter holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,7 +93,14 @@ pub(crate) trait Database: Send + Sync + Debug {
     ) -> Result<WriteResult<Self::Row>, StoreError>;
 }
 
-/// A limit as a database takes it.
+#[async_trait]
+impl<D: Database> EffectStore for D {
+    async fn apply(&self, effects: &[Effect]) -> Result<(), StoreError> {
+        self.write("facts", D::effects(effects)).await.map(drop)
+    }
+}
+
+/// A limit as a parameter.
 pub(crate) fn limit_of(limit: usize) -> i64 {
     i64::try_from(limit).unwrap_or(i64::MAX)
 }

@@ -14,10 +14,11 @@
 mod append;
 mod blank;
 mod copy_guard;
-mod facts;
+mod database;
 mod fast_append;
 mod history;
 mod info;
+mod migrations;
 mod open;
 mod stopped;
 #[cfg(test)]
@@ -31,7 +32,7 @@ use tokio::{sync::Mutex, time::Instant};
 use crate::error::{Cause, StoreError};
 
 pub(crate) use blank::blank;
-pub use open::SCHEMA_VERSION;
+pub use migrations::SCHEMA_VERSION;
 pub(crate) use open::open_failed;
 
 /// How long a failed write is reported, unless another one succeeds before.

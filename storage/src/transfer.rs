@@ -10,74 +10,30 @@
 //! The source is read and not changed. Nobody may write to it meanwhile: the caller holds its directory.
 
 pub mod backup;
+mod cell;
 pub(crate) mod connection;
 pub(crate) mod digest;
+mod outcome;
 pub(crate) mod packed;
 pub(crate) mod shape;
 mod tables;
 
-use futures_util::TryStreamExt as _;
+use futures_util::{TryStreamExt as _, future::BoxFuture};
 use sqlx::{AssertSqlSafe, Connection as _, Executor as _, PgConnection, Row};
 
 use self::{
     connection::{BATCH_BYTES, BATCH_ROWS, StoreConnection},
     digest::Digests,
+    outcome::{source, target},
     shape::{Shape, shapes},
 };
 use crate::{
-    error::{Cause, ErrorChain, StoreError},
     log::LogStore,
     postgres::{PostgresConfig, PostgresStore, PostgresUrl},
     sqlite::SqliteStore,
 };
 
-/// How far a transfer has got. Each row counts twice: written, then read back.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Progress {
-    /// Steps done.
-    pub done: u64,
-    /// Steps in all.
-    pub total: u64,
-}
-
-/// What was transferred.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct TransferSummary {
-    /// Rows of all tables.
-    pub rows: u64,
-    /// Messages and other events among them.
-    pub events: u64,
-    /// Rooms whose logs were compared.
-    pub rooms: u64,
-}
-
-/// Why nothing was moved.
-#[derive(Debug, thiserror::Error)]
-pub enum TransferError {
-    /// The target is in use.
-    #[error("{0} is not empty: name an empty database, or drop this one's tables first")]
-    NotEmpty(String),
-    /// What was read back is not what was written.
-    #[error("{0} came out different in the target: nothing was moved; check the server's disk and memory")]
-    Differs(String),
-    /// The source cannot be read.
-    #[error("cannot read the source: {}", ErrorChain(&**.0))]
-    Source(#[source] Cause),
-    /// The target cannot be written.
-    #[error("cannot write the target: {}", ErrorChain(&**.0))]
-    Target(#[source] Cause),
-    /// One of them cannot be opened.
-    #[error(transparent)]
-    Open(#[from] StoreError),
-}
-
-fn source(error: sqlx::Error) -> TransferError {
-    TransferError::Source(error.into())
-}
-
-pub(crate) fn target(error: sqlx::Error) -> TransferError {
-    TransferError::Target(error.into())
-}
+pub use self::outcome::{Progress, TransferError, TransferSummary};
 
 /// Moves all of `from` to the database at `to`.
 ///
@@ -88,30 +44,41 @@ pub async fn to_postgres(
     to: &PostgresUrl,
     mut progress: impl FnMut(Progress) + Send,
 ) -> Result<TransferSummary, TransferError> {
-    // Makes the tables, and looks whether the server is fit.
-    PostgresStore::open(to, PostgresConfig::default()).await?.close().await;
-    let mut rows = StoreConnection::Sqlite(from.detached_reader().await.map_err(source)?);
-    let shapes = shapes();
-    let mut into = begin(to, &shapes).await?;
-    let mut total = 0;
-    for shape in &shapes {
-        total += rows.count(shape).await.map_err(source)?;
-    }
-    let mut steps = Progress { done: 0, total: total * 2 };
-    let mut step = |rows: u64| {
-        steps.done += rows;
-        progress(steps);
-    };
-    let mut written = Vec::new();
-    for shape in &shapes {
-        written.push(copy(shape, &mut rows, &mut into, &mut step).await?);
-    }
-    let moved = compare(&shapes, &written, &mut into, &mut step).await?;
-    into.run("COMMIT").await.map_err(target)?;
-    // Without statistics the first pages would be planned blindly.
-    into.run("ANALYZE").await.map_err(target)?;
-    into.close().await.map_err(target)?;
-    Ok(moved)
+    transfer(from, to, &mut progress).await
+}
+
+fn transfer<'a>(
+    from: &'a SqliteStore,
+    to: &'a PostgresUrl,
+    progress: &'a mut (dyn FnMut(Progress) + Send),
+) -> BoxFuture<'a, Result<TransferSummary, TransferError>> {
+    // Boxed so that it is compiled, and optimised, in this crate.
+    Box::pin(async move {
+        // Makes the tables, and looks whether the server is fit.
+        PostgresStore::open(to, PostgresConfig::default()).await?.close().await;
+        let mut rows = StoreConnection::Sqlite(from.detached_reader().await.map_err(source)?);
+        let shapes = shapes();
+        let mut into = begin(to, &shapes).await?;
+        let mut total = 0;
+        for shape in &shapes {
+            total += rows.count(shape).await.map_err(source)?;
+        }
+        let mut steps = Progress { done: 0, total: total * 2 };
+        let mut step = |rows: u64| {
+            steps.done += rows;
+            progress(steps);
+        };
+        let mut written = Vec::new();
+        for shape in &shapes {
+            written.push(copy(shape, &mut rows, &mut into, &mut step).await?);
+        }
+        let moved = compare(&shapes, &written, &mut into, &mut step).await?;
+        into.run("COMMIT").await.map_err(target)?;
+        // Without statistics the first pages would be planned blindly.
+        into.run("ANALYZE").await.map_err(target)?;
+        into.close().await.map_err(target)?;
+        Ok(moved)
+    })
 }
 
 /// Begins the transaction that fills the database at `to`, whose tables are there and empty.
@@ -145,7 +112,7 @@ async fn copy(
     let mut rows = from.rows(shape);
     while let Some(row) = rows.try_next().await.map_err(source)? {
         digests.add(shape, &row);
-        bytes += row.iter().map(digest::Cell::bytes).sum::<usize>();
+        bytes += row.iter().map(cell::Cell::bytes).sum::<usize>();
         batch.push(row);
         if batch.len() >= BATCH_ROWS || bytes >= BATCH_BYTES {
             bytes = 0;

@@ -40,19 +40,14 @@ impl Communities {
             return self.room(caller, room.id).await;
         }
         let room = facts::Room {
-            id: RoomId::from_raw(self.deps.env.next_id()),
-            community: None,
-            kind: if others.len() == 1 { RoomKind::Dm } else { RoomKind::Group },
-            name: String::new(),
-            topic: String::new(),
             private: true,
-            parent: None,
-            category: None,
-            position: 0,
-            slow_mode_s: 0,
-            archived: false,
-            published: false,
-            created_at: self.deps.env.now(),
+            ..facts::Room::new(
+                RoomId::from_raw(self.deps.env.next_id()),
+                None,
+                if others.len() == 1 { RoomKind::Dm } else { RoomKind::Group },
+                String::new(),
+                self.deps.env.now(),
+            )
         };
         let mut effects = vec![Effect::PutRoom(Box::new(room.clone()))];
         let people = others.iter().copied().chain([caller.user]);
@@ -66,7 +61,7 @@ impl Communities {
         for user in others {
             self.record_or_warn(room.id, caller.user, EventBody::MemberJoined { user }).await;
         }
-        Ok(self.rest_new_room(&room).await)
+        Ok(self.rest_new_room(caller, &room).await)
     }
 
     /// The caller's conversations.

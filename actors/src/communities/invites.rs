@@ -57,13 +57,9 @@ impl Communities {
         let now = self.deps.env.now();
         let life_ms = |life: u64| i64::try_from(life * 1_000).unwrap_or(i64::MAX);
         let invite = facts::Invite {
-            code,
-            community,
-            by: caller.user,
             max_uses: wanted.max_uses,
-            uses: 0,
             expires_at: wanted.expires_in_s.map(|life| now.plus_ms(life_ms(life))),
-            created_at: now,
+            ..facts::Invite::new(code, community, caller.user, now)
         };
         let body = EventBody::InviteUpdated { code: invite.code.clone(), revoked: false };
         let effects = vec![Effect::PutInvite(Box::new(invite.clone()))];

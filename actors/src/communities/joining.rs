@@ -37,47 +37,38 @@ impl Communities {
         let community = self.facts(id).await?;
         if self.deps.directory.member(id, caller.user).await?.is_some() {
             return Ok(rest::Joined {
-                community: self.rest_community(&community).await?,
+                community: self.get(caller, id).await?,
                 rooms: self.rooms(caller, id).await?,
             });
         }
-        let member = facts::Member {
-            community: id,
-            user: caller.user,
-            extra_permissions: Permissions::NONE,
-            joined_at: self.deps.env.now(),
-        };
+        let member = facts::Member::new(id, caller.user, self.deps.env.now());
         let count = self.deps.env.store.member_count(id).await.or_unavailable()?;
-        let open = self.rooms_for_member(&community, &member).await?;
+        let rights = community_rights(&community, caller.user, Some(&member), member.joined_at);
+        let open = self.open_rooms(id, rights).await?;
         let body = EventBody::MemberJoined { user: caller.user };
         self.deps.rooms.record(id.log(), caller.user, body, vec![Effect::PutMember(member)]).await?;
         self.deps.invalidator.facts_changed(vec![Fact::Member { community: id, user: caller.user }]).await;
-        self.push_community(caller.user, &community);
+        self.push_community(caller.user, &community, rights);
         let shown =
             self.rest_community(&community).await.unwrap_or_else(|_| rest_community_with(&community, count + 1));
         let rooms = match self.rooms(caller, id).await {
             Ok(rooms) => rooms,
-            Err(_) => self.rest_new_rooms(&open).await,
+            Err(_) => self.rest_new_rooms(caller, &open).await,
         };
-        Ok(rest::Joined { community: shown, rooms })
+        Ok(rest::Joined { community: rest::Community { permissions: Some(rights), ..shown }, rooms })
     }
 
-    /// The rooms that somebody will see who becomes this member.
-    async fn rooms_for_member(
-        &self,
-        community: &facts::Community,
-        member: &facts::Member,
-    ) -> Result<Vec<facts::Room>, Refusal> {
-        let rights = community_rights(community, member.user, Some(member));
-        let rooms = self.deps.directory.rooms_of(community.id).await?;
+    /// The rooms that a new member with these rights will see.
+    async fn open_rooms(&self, id: CommunityId, rights: Permissions) -> Result<Vec<facts::Room>, Refusal> {
+        let rooms = self.deps.directory.rooms_of(id).await?;
         let open = rooms.iter().filter(|room| !room.own_membership() && is_listed(room, rights));
         Ok(open.map(|room| (**room).clone()).collect())
     }
 
-    async fn rest_new_rooms(&self, rooms: &[facts::Room]) -> Vec<Room> {
+    async fn rest_new_rooms(&self, caller: Caller, rooms: &[facts::Room]) -> Vec<Room> {
         let mut shown = Vec::with_capacity(rooms.len());
         for room in rooms {
-            shown.push(self.rest_new_room(room).await);
+            shown.push(self.rest_new_room(caller, room).await);
         }
         shown
     }

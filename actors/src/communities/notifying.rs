@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hubbub_protocol::{
     ids::{CommunityId, RoomId, UserId},
+    permissions::Permissions,
     push::Push,
     room::RoomKind,
 };
@@ -15,8 +16,8 @@ use crate::{briefs::community_brief, peers::Fact};
 
 impl Communities {
     /// Pushes a community to the devices of a new member.
-    pub(super) fn push_community(&self, user: UserId, community: &facts::Community) {
-        let Ok(Value::Object(mut changed)) = serde_json::to_value(community_brief(community)) else {
+    pub(super) fn push_community(&self, user: UserId, community: &facts::Community, rights: Permissions) {
+        let Ok(Value::Object(mut changed)) = serde_json::to_value(community_brief(community, rights)) else {
             return;
         };
         changed.remove("id");

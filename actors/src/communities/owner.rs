@@ -28,7 +28,7 @@ impl Communities {
         let community = self.facts(id).await?;
         if community.owner == to {
             // A repeat, since the answer was lost.
-            return self.rest_community(&community).await;
+            return self.get(caller, id).await;
         }
         if community.owner != caller.user {
             return Err(not_the_owner());
@@ -38,7 +38,9 @@ impl Communities {
             return Err(Refusal { field: Some("user".to_owned()), ..refusal });
         }
         let (community, count) = self.change_owner(caller.user, id, to, Some(caller.user)).await?;
-        Ok(self.rest_community(&community).await.unwrap_or_else(|_| rest_community_with(&community, count)))
+        let shown =
+            self.rest_community(&community).await.unwrap_or_else(|_| rest_community_with(&community, count));
+        Ok(self.with_rights(caller, shown).await)
     }
 
     /// Hands any community over for an operator, who is `by` if it is an account; the next owner becomes a member.

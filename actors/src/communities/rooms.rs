@@ -26,33 +26,14 @@ use serde_json::{Map, Value};
 use super::{
     Communities,
     changing::{CommunityChange, check_name_is_free},
-    settings,
+    new_room, settings,
 };
-use crate::{answer::OrUnavailable as _, caller::Caller, env::Env, peers::Fact};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
 
 /// Members read at once when a room turns private.
 const OWN_MEMBERS_PAGE: usize = 1_000;
 
-/// The facts of a new room.
-pub(super) fn new_room(env: &Env, community: CommunityId, name: String, kind: RoomKind) -> facts::Room {
-    facts::Room {
-        id: RoomId::from_raw(env.next_id()),
-        community: Some(community),
-        kind,
-        name,
-        topic: String::new(),
-        private: false,
-        parent: None,
-        category: None,
-        position: 0,
-        slow_mode_s: 0,
-        archived: false,
-        published: false,
-        created_at: env.now(),
-    }
-}
-
-fn rest_room_with(room: &facts::Room, head: Seq, archived: bool) -> Room {
+fn rest_room_with(room: &facts::Room, head: Seq, archived: bool, permissions: Option<Permissions>) -> Room {
     Room {
         id: room.id,
         community: room.community,
@@ -68,25 +49,32 @@ fn rest_room_with(room: &facts::Room, head: Seq, archived: bool) -> Room {
         published: room.published,
         head,
         created_at: room.created_at,
+        permissions,
     }
 }
 
 impl Communities {
-    /// A room as REST answers it.
-    async fn rest_room(&self, room: &facts::Room) -> Result<Room, Refusal> {
+    /// A room as REST returns it to a caller with these rights.
+    async fn rest_room(&self, room: &facts::Room, rights: Permissions) -> Result<Room, Refusal> {
         let head = self.deps.rooms.head(room.id).await?;
-        Ok(rest_room_with(room, head, self.deps.directory.is_archived(room).await?))
+        Ok(rest_room_with(room, head, self.deps.directory.is_archived(room).await?, Some(rights)))
     }
 
-    /// The same for who has just made the room. A read that fails does not turn success into an error.
-    pub(super) async fn rest_new_room(&self, room: &facts::Room) -> Room {
-        rest_room_with(room, self.deps.rooms.head(room.id).await.unwrap_or_default(), room.archived)
+    /// A room that the caller has just created. A failed read must not turn that success into an error.
+    pub(super) async fn rest_new_room(&self, caller: Caller, room: &facts::Room) -> Room {
+        let head = self.deps.rooms.head(room.id).await.unwrap_or_default();
+        rest_room_with(room, head, room.archived, self.rights_in(caller, room.id).await)
     }
 
-    /// The same for who has just changed the room, which was `before`.
-    async fn rest_changed_room(&self, room: &facts::Room, before: &Room) -> Room {
+    /// The same for a room that the caller has just changed, and that was `before`.
+    async fn rest_changed_room(&self, caller: Caller, room: &facts::Room, before: &Room) -> Room {
         let head = self.deps.rooms.head(room.id).await.unwrap_or(before.head);
-        rest_room_with(room, head, self.deps.directory.is_archived(room).await.unwrap_or(room.archived))
+        let archived = self.deps.directory.is_archived(room).await.unwrap_or(room.archived);
+        rest_room_with(room, head, archived, self.rights_in(caller, room.id).await)
+    }
+
+    async fn rights_in(&self, caller: Caller, room: RoomId) -> Option<Permissions> {
+        self.deps.directory.access(caller.user, room).await.ok().map(|access| access.permissions)
     }
 
     /// The rooms of a community that the caller may see, threads aside.
@@ -98,7 +86,7 @@ impl Communities {
         let mut shown = Vec::new();
         for room in self.deps.directory.rooms_of(id).await?.iter().filter(|room| room.kind != RoomKind::Community) {
             match self.deps.directory.access(caller.user, room.id).await {
-                Ok(_) => shown.push(self.rest_room(room).await?),
+                Ok(access) => shown.push(self.rest_room(room, access.permissions).await?),
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
                 Err(_) => {}
             }
@@ -149,7 +137,7 @@ impl Communities {
         } else {
             self.push_to_members(id, Map::from_iter([("room".to_owned(), room.id.to_string().into())])).await;
         }
-        Ok(self.rest_new_room(&room).await)
+        Ok(self.rest_new_room(caller, &room).await)
     }
 
     pub(super) async fn room_facts(
@@ -169,8 +157,8 @@ impl Communities {
     /// # Errors
     /// `not_found`, `not_member`, `unavailable`.
     pub async fn room(&self, caller: Caller, room: RoomId) -> Result<Room, Refusal> {
-        let (facts, _) = self.room_facts(caller, room).await?;
-        self.rest_room(&facts).await
+        let (facts, rights) = self.room_facts(caller, room).await?;
+        self.rest_room(&facts, rights).await
     }
 
     /// Changes a room's settings.
@@ -199,7 +187,7 @@ impl Communities {
                 "the room that this thread grew out of is archived: bring that back, and its threads follow";
             return Err(Refusal::new(ErrorCode::Archived, message));
         }
-        let shown = self.rest_room(&before).await?;
+        let shown = self.rest_room(&before, rights).await?;
         if changed.is_empty() {
             return Ok(shown);
         }
@@ -214,7 +202,7 @@ impl Communities {
                 after
             }
         };
-        Ok(self.rest_changed_room(&after, &shown).await)
+        Ok(self.rest_changed_room(caller, &after, &shown).await)
     }
 
     /// Changes a room that stands in the list of its community. Its followers are told once the new rights hold, so that

@@ -6,7 +6,7 @@ use std::{
     sync::atomic::{AtomicU64, Ordering},
 };
 
-use moka::sync::Cache;
+use crate::bounded_cache::BoundedCache;
 
 /// How one cache has done since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,32 +23,32 @@ pub struct CacheStatus {
 
 /// A cache with its counts. What is asked of the cache itself is not counted.
 pub(super) struct CountedCache<K, V> {
-    cache: Cache<K, V>,
+    cache: BoundedCache<K, V>,
     hits: AtomicU64,
     misses: AtomicU64,
 }
 
-impl<K, V> From<Cache<K, V>> for CountedCache<K, V> {
-    fn from(cache: Cache<K, V>) -> Self {
+impl<K, V> From<BoundedCache<K, V>> for CountedCache<K, V> {
+    fn from(cache: BoundedCache<K, V>) -> Self {
         Self { cache, hits: AtomicU64::new(0), misses: AtomicU64::new(0) }
     }
 }
 
 impl<K, V> Deref for CountedCache<K, V> {
-    type Target = Cache<K, V>;
+    type Target = BoundedCache<K, V>;
 
-    fn deref(&self) -> &Cache<K, V> {
+    fn deref(&self) -> &BoundedCache<K, V> {
         &self.cache
     }
 }
 
 impl<K, V> CountedCache<K, V>
 where
-    K: Hash + Eq + Send + Sync + 'static,
+    K: Hash + Eq + Clone + Send + Sync + 'static,
     V: Clone + Send + Sync + 'static,
 {
     pub(super) fn with_capacity(entries: u64) -> Self {
-        Cache::new(entries).into()
+        BoundedCache::new(entries).into()
     }
 
     /// Looks for a fact, and counts whether it was there.

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, atomic::Ordering};
 
-use hubbub_protocol::{error::Refusal, ids::UserId, limits::GROUP_MEMBERS_MAX};
+use hubbub_protocol::{error::Refusal, ids::UserId, limits::GROUP_MEMBERS_MAX, permissions::Permissions};
 use hubbub_storage::{
     BatchLoadError,
     facts::{Community, Room},
@@ -83,6 +83,23 @@ impl Directory {
         Ok(communities)
     }
 
+    /// The same, each with the user's rights in it.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn communities_with_rights(
+        &self,
+        user: UserId,
+    ) -> Result<Vec<(Arc<Community>, Permissions)>, Refusal> {
+        let mut communities = Vec::new();
+        for member in &self.memberships(user).await?.communities {
+            let Some(community) = self.community(member.community).await? else { continue };
+            let rights = community_rights(&community, user, Some(member), self.clock.now());
+            communities.push((community, rights));
+        }
+        Ok(communities)
+    }
+
     /// The rooms of own membership that a user is a member of, by age.
     ///
     /// # Errors
@@ -104,7 +121,7 @@ impl Directory {
         let mut rooms = Vec::new();
         for community in self.communities_of(user).await? {
             let member = self.member(community.id, user).await?;
-            let rights = community_rights(&community, user, member.as_deref());
+            let rights = community_rights(&community, user, member.as_deref(), self.clock.now());
             let all = self.rooms_of(community.id).await?;
             let (private, open): (Vec<_>, Vec<_>) = all.iter().cloned().partition(|room| room.own_membership());
             rooms.extend(open.into_iter().chain(private).filter(|room| is_listed(room, rights)));

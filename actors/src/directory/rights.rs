@@ -1,16 +1,30 @@
 //! What a member may do, from facts alone.
 
-use hubbub_protocol::{ids::UserId, permissions::Permissions, room::RoomKind};
+use hubbub_protocol::{ids::UserId, permissions::Permissions, room::RoomKind, time::Timestamp};
 use hubbub_storage::facts::{Community, Member, Room};
 
-/// The rights of a member in a community as a whole.
+/// The rights of a user in a community as a whole, at the time `now`.
 #[must_use]
-pub fn community_rights(community: &Community, user: UserId, member: Option<&Member>) -> Permissions {
+pub fn community_rights(
+    community: &Community,
+    user: UserId,
+    member: Option<&Member>,
+    now: Timestamp,
+) -> Permissions {
     match member {
         _ if community.owner == user => Permissions::ALL,
-        Some(member) => community.member_permissions | member.extra_permissions,
+        Some(member) => {
+            let rights = community.member_permissions | member.extra_permissions;
+            let is_restricted = rights_change_at(member, now).is_some() && !rights.has(Permissions::ADMINISTRATOR);
+            if is_restricted { rights.within(Permissions::TIMED_OUT) } else { rights }
+        }
         None => Permissions::NONE,
     }
+}
+
+/// The next time after `now` at which a member's rights change although no fact does: the end of a timeout.
+pub(super) fn rights_change_at(member: &Member, now: Timestamp) -> Option<Timestamp> {
+    member.timed_out_until.filter(|until| *until > now)
 }
 
 /// The rights in one room of someone who has `rights` in its community; `in_room` says whether the
@@ -55,29 +69,12 @@ pub fn is_published(room: &Room, community: &Community) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use hubbub_protocol::{
-        ids::{CommunityId, RoomId},
-        time::Timestamp,
-    };
+    use hubbub_protocol::ids::{CommunityId, RoomId};
 
     use super::*;
 
     fn room(kind: RoomKind, private: bool) -> Room {
-        Room {
-            id: RoomId::from_raw(1),
-            community: Some(CommunityId::from_raw(2)),
-            kind,
-            name: "n".into(),
-            topic: String::new(),
-            private,
-            parent: None,
-            category: None,
-            position: 0,
-            slow_mode_s: 0,
-            archived: false,
-            published: false,
-            created_at: Timestamp(0),
-        }
+        Room { private, ..Room::new(RoomId::from_raw(1), Some(CommunityId::from_raw(2)), kind, "n", Timestamp(0)) }
     }
 
     #[test]
@@ -89,15 +86,22 @@ mod tests {
     }
 
     #[test]
+    fn a_timeout_leaves_only_reading_until_it_ends_and_spares_administrators() {
+        let community = Community::new(CommunityId::from_raw(2), "n", UserId::from_raw(1), Timestamp(0));
+        let user = UserId::from_raw(3);
+        let member =
+            Member { timed_out_until: Some(Timestamp(10)), ..Member::new(community.id, user, Timestamp(0)) };
+        let rights = |member, now| community_rights(&community, user, Some(member), Timestamp(now));
+        assert_eq!([rights(&member, 9), rights(&member, 10)], [Permissions::TIMED_OUT, Permissions::MEMBER]);
+        let administrator = Member { extra_permissions: Permissions::ADMINISTRATOR, ..member.clone() };
+        assert!(rights(&administrator, 9).has(Permissions::SEND));
+    }
+
+    #[test]
     fn the_web_may_read_what_is_published_and_open_to_everybody() {
         let open = Community {
-            id: CommunityId::from_raw(2),
-            name: "n".into(),
-            description: String::new(),
-            owner: UserId::from_raw(1),
             public: true,
-            member_permissions: Permissions::MEMBER,
-            created_at: Timestamp(0),
+            ..Community::new(CommunityId::from_raw(2), "n", UserId::from_raw(1), Timestamp(0))
         };
         let published = Room { published: true, ..room(RoomKind::Text, false) };
         assert!(is_published(&published, &open));

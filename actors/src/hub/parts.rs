@@ -14,6 +14,7 @@ use crate::{
     local_shards::LocalShards,
     markers::Markers,
     member_lists::MemberLists,
+    notification_levels::NotificationLevels,
     peers::{
         HubInbox, Invalidator, Notifier, Peers, Reachability, forward, homes::Homes, inbox, invalidator::Checks,
         room_links::RoomLinks,
@@ -84,7 +85,7 @@ pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> A
     let slots = Arc::<Slots>::default();
     let (sessions, registry) = (Arc::<SessionRegistry>::default(), Arc::<UserRegistry>::default());
     let appenders = Arc::new(Appenders::start(&env));
-    let directory = Arc::new(Directory::new(store.clone(), placement.clone()));
+    let directory = Arc::new(Directory::new(store.clone(), placement.clone(), env.ports.clock.clone()));
     let markers = Arc::new(Markers::new(store.clone()));
     let member_lists = Arc::new(MemberLists::new(env.clone(), directory.clone()));
     let homes = Arc::new(Homes::new(env.clone(), peers.clone()));
@@ -204,6 +205,15 @@ pub(super) fn communities(parts: &Arc<Parts>) -> Communities {
         invalidator: parts.invalidator.clone(),
         rooms: parts.rooms.clone(),
     }))
+}
+
+pub(super) fn notification_levels(parts: &Parts) -> NotificationLevels {
+    NotificationLevels {
+        env: parts.env.clone(),
+        directory: parts.directory.clone(),
+        user_locks: parts.user_locks.clone(),
+        notifier: parts.notifier.clone(),
+    }
 }
 
 pub(super) fn shards(parts: &Parts) -> shard::Dependencies {

@@ -61,12 +61,12 @@ async fn run(rooms: Rooms, room: RoomId) {
 /// Builds an archive for the seq that the owner says is next. When somebody else is faster it is refused, and begun anew by
 /// who imports it.
 async fn build_archive(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) -> Vec<Queued> {
-    let Some((RoomRequest::ArchiveNext(builder), _)) = batch.first() else { return batch };
+    let Some((RoomRequest::ImportNext(builder), _)) = batch.first() else { return batch };
     let builder = builder.clone();
     let (answer, wait) = Answer::awaited();
     settle(rooms, room, vec![(RoomRequest::next_seq(), answer)]).await;
     let next = wait.await.unwrap_or_else(|_| Err(unavailable())).and_then(RoomReply::seq);
-    let archive = next.map(|next| RoomRequest::archive(next, builder.build(next)).encoded());
+    let archive = next.map(|next| RoomRequest::import(next, builder.build(next)).encoded());
     let Some((_, answer)) = batch.pop() else { return batch };
     match archive {
         Ok(archive) => vec![(archive, answer)],

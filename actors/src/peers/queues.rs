@@ -121,7 +121,7 @@ impl RequestQueues {
         let mut given_back = self.given_back.lock();
         let requests = if given_back.is_empty() { None } else { given_back.remove(&room) };
         drop(given_back);
-        let is_archive = |(request, _): &Queued| matches!(request, RoomRequest::ArchiveNext(_));
+        let is_archive = |(request, _): &Queued| matches!(request, RoomRequest::ImportNext(_));
         let (archives, others): (Vec<_>, Vec<_>) = requests.into_iter().flatten().partition(is_archive);
         archives.into_iter().for_each(|(_, answer)| answer.give(Err(busy())));
         others
@@ -142,7 +142,7 @@ impl RequestQueues {
         }
         let (mut batch, mut bytes) = (Vec::new(), 0);
         while let Some((request, _)) = queue.front() {
-            let is_archive = matches!(request, RoomRequest::ArchiveNext(_));
+            let is_archive = matches!(request, RoomRequest::ImportNext(_));
             bytes += request.bytes();
             let is_full = batch.len() >= BATCH_REQUESTS_MAX || bytes > BATCH_BYTES_MAX;
             if !batch.is_empty() && (is_full || is_archive) {

@@ -137,7 +137,7 @@ fn requests() -> Vec<RoomRequest> {
     requests.extend(changes.into_iter().map(|change| RoomRequest::Change { caller, seq, change }));
     requests.push(RoomRequest::Thread { by: user, seq, thread: json() });
     requests.push(RoomRequest::Record { record: json(), effects: json() });
-    requests.push(RoomRequest::Archive { first: seq, events: vec![json()], effects: json() });
+    requests.push(RoomRequest::Import { first: seq, events: vec![json()], effects: json() });
     requests
 }
 

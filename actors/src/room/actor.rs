@@ -10,6 +10,7 @@
 //! the disk. All that waited is answered `unavailable`; the next message starts a successor, which loads once everything
 //! handed in before is settled; the authors' repeats carry the same keys, so none can post twice.
 
+mod loader;
 mod loading;
 mod messages;
 mod nodes;
@@ -141,7 +142,7 @@ impl Actor for RoomActor {
         me: ActorRef<RoomMessage>,
         RoomArguments { deps, room, relay, subscriber_nodes }: RoomArguments,
     ) -> Result<RoomState, ActorProcessingErr> {
-        tokio::spawn(loading::load(deps.clone(), room, me.clone()));
+        tokio::spawn(loader::load(deps.clone(), room, me.clone()));
         me.send_after(IDLE_CHECK, || RoomMessage::IdleCheck);
         Ok(RoomState {
             used_at: deps.env.now(),
@@ -232,7 +233,7 @@ impl RoomState {
             RoomRequest::Change { seq, .. } | RoomRequest::Thread { seq, .. } => {
                 self.about_message(*seq, (permit, pending));
             }
-            RoomRequest::Record { .. } | RoomRequest::Archive { .. } | RoomRequest::ArchiveNext(_) => {
+            RoomRequest::Record { .. } | RoomRequest::Import { .. } | RoomRequest::ImportNext(_) => {
                 self.record(*pending);
             }
         }

@@ -29,7 +29,7 @@ use super::{
     Dependencies, RoomMessage,
     json::Json,
     message::PendingRequest,
-    request::{ArchiveBuilder, Archived, Change, NewPost, NewThread, Record, RoomReply, RoomRequest},
+    request::{Change, ImportBuilder, ImportedEvent, NewPost, NewThread, Record, RoomReply, RoomRequest},
 };
 use crate::{
     answer::{Answer, OrUnavailable as _, unavailable},
@@ -269,19 +269,14 @@ impl Rooms {
     #[must_use]
     pub fn new_thread(&self, room: &facts::Room, seq: Seq, title: String) -> facts::Room {
         facts::Room {
-            id: RoomId::from_raw(self.env().next_id()),
-            community: room.community,
-            kind: RoomKind::Thread,
-            name: title,
-            topic: String::new(),
-            private: false,
             parent: Some(Parent { room: room.id, seq }),
-            category: None,
-            position: 0,
-            slow_mode_s: 0,
-            archived: false,
-            published: false,
-            created_at: self.env().now(),
+            ..facts::Room::new(
+                RoomId::from_raw(self.env().next_id()),
+                room.community,
+                RoomKind::Thread,
+                title,
+                self.env().now(),
+            )
         }
     }
 
@@ -341,12 +336,12 @@ impl Rooms {
     ///
     /// # Errors
     /// `busy`, `unavailable`.
-    pub async fn archive(
+    pub async fn import(
         &self,
         room: RoomId,
-        build: impl Fn(Seq) -> (Vec<Archived>, Vec<Effect>) + Send + Sync + 'static,
+        build: impl Fn(Seq) -> (Vec<ImportedEvent>, Vec<Effect>) + Send + Sync + 'static,
     ) -> Result<Seq, Refusal> {
-        self.ask(room, RoomRequest::ArchiveNext(ArchiveBuilder::new(build)), None).await?.seq()
+        self.ask(room, RoomRequest::ImportNext(ImportBuilder::new(build)), None).await?.seq()
     }
 
     /// To be called after a room's settings changed, or those of the room it grew out of.

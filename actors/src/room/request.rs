@@ -36,10 +36,10 @@ pub enum RoomRequest {
     /// Store an event that somebody else has judged, with facts.
     Record { record: Json<Record>, effects: Json<Vec<Effect>> },
     /// Store events of an archive from the seq `first` on, or refuse as `busy`; with no events, only tell the next seq.
-    Archive { first: Seq, events: Vec<Json<Archived>>, effects: Json<Vec<Effect>> },
-    /// Store events of an archive, made for the seq that the first will have. Sent as `Archive` once that is known.
+    Import { first: Seq, events: Vec<Json<ImportedEvent>>, effects: Json<Vec<Effect>> },
+    /// Store events of an archive, made for the seq that the first will have. Sent as `Import` once that is known.
     #[serde(skip)]
-    ArchiveNext(ArchiveBuilder),
+    ImportNext(ImportBuilder),
 }
 
 /// What a room replies.
@@ -123,7 +123,7 @@ pub struct Record {
 
 /// An event of an archive, with the time it had there.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Archived {
+pub struct ImportedEvent {
     /// Who did it.
     pub by: UserId,
     /// When.
@@ -134,41 +134,37 @@ pub struct Archived {
     pub body: EventBody,
 }
 
-type Build = dyn Fn(Seq) -> (Vec<Archived>, Vec<Effect>) + Send + Sync;
+type Build = dyn Fn(Seq) -> (Vec<ImportedEvent>, Vec<Effect>) + Send + Sync;
 
 /// Makes the events of an archive, and the facts that go with them, from the seq that the first will have.
 #[derive(Clone)]
-pub struct ArchiveBuilder(Arc<Build>);
+pub struct ImportBuilder(Arc<Build>);
 
-impl fmt::Debug for ArchiveBuilder {
+impl fmt::Debug for ImportBuilder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ArchiveBuilder")
+        f.write_str("ImportBuilder")
     }
 }
 
-impl ArchiveBuilder {
-    pub(crate) fn new(build: impl Fn(Seq) -> (Vec<Archived>, Vec<Effect>) + Send + Sync + 'static) -> Self {
+impl ImportBuilder {
+    pub(crate) fn new(build: impl Fn(Seq) -> (Vec<ImportedEvent>, Vec<Effect>) + Send + Sync + 'static) -> Self {
         Self(Arc::new(build))
     }
 
-    pub(crate) fn build(&self, first: Seq) -> (Vec<Archived>, Vec<Effect>) {
+    pub(crate) fn build(&self, first: Seq) -> (Vec<ImportedEvent>, Vec<Effect>) {
         (self.0)(first)
     }
 }
 
 impl RoomRequest {
     /// An archive whose first event is to have the seq `first`.
-    pub(crate) fn archive(first: Seq, (events, effects): (Vec<Archived>, Vec<Effect>)) -> Self {
-        Self::Archive {
-            first,
-            events: events.into_iter().map(Json::Value).collect(),
-            effects: Json::Value(effects),
-        }
+    pub(crate) fn import(first: Seq, (events, effects): (Vec<ImportedEvent>, Vec<Effect>)) -> Self {
+        Self::Import { first, events: events.into_iter().map(Json::Value).collect(), effects: Json::Value(effects) }
     }
 
     /// Asks which seq comes next.
     pub(crate) fn next_seq() -> Self {
-        Self::archive(Seq(0), (Vec::new(), Vec::new()))
+        Self::import(Seq(0), (Vec::new(), Vec::new()))
     }
 
     /// Whose rights in the room it needs.
@@ -176,7 +172,7 @@ impl RoomRequest {
         match self {
             Self::Post { caller, .. } | Self::Change { caller, .. } => Some(caller.user),
             Self::Thread { by, .. } => Some(*by),
-            Self::Record { .. } | Self::Archive { .. } | Self::ArchiveNext(_) => None,
+            Self::Record { .. } | Self::Import { .. } | Self::ImportNext(_) => None,
         }
     }
 
@@ -192,11 +188,11 @@ impl RoomRequest {
             Self::Record { record, effects } => {
                 Self::Record { record: record.encoded(), effects: effects.encoded() }
             }
-            Self::Archive { first, events, effects } => {
+            Self::Import { first, events, effects } => {
                 let events = events.into_iter().map(Json::encoded).collect();
-                Self::Archive { first, events, effects: effects.encoded() }
+                Self::Import { first, events, effects: effects.encoded() }
             }
-            plain @ (Self::Post { .. } | Self::Change { .. } | Self::ArchiveNext(_)) => plain,
+            plain @ (Self::Post { .. } | Self::Change { .. } | Self::ImportNext(_)) => plain,
         }
     }
 
@@ -210,10 +206,10 @@ impl RoomRequest {
             Self::Change { .. } => 64,
             Self::Thread { thread, .. } => thread.len(),
             Self::Record { record, effects } => record.len() + effects.len(),
-            Self::Archive { events, effects, .. } => {
+            Self::Import { events, effects, .. } => {
                 events.iter().map(|event| event.len() + 8).sum::<usize>() + effects.len()
             }
-            Self::ArchiveNext(_) => 0,
+            Self::ImportNext(_) => 0,
         };
         content + 128
     }
@@ -287,7 +283,7 @@ impl AsJson for Record {
 }
 
 /// Sent as an event without a seq.
-impl AsJson for Archived {
+impl AsJson for ImportedEvent {
     fn into_json(self) -> Bytes {
         let Self { by, ts, key, body } = self;
         Event { room: RoomId::from_raw(0), seq: Seq(0), ts, by, key, body }.encode()

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use hubbub_protocol::{frame::Frame, ids::Seq, push::RoomState, rest::User};
+use hubbub_protocol::{frame::Frame, ids::Seq, permissions::Permissions, push::RoomState, rest::User};
 use hubbub_storage::facts::{Community, Room};
 use serde::Serialize;
 
@@ -22,7 +22,8 @@ pub(super) struct Identified {
     /// The session's token.
     pub(super) session: String,
     pub(super) user: User,
-    pub(super) communities: Vec<Arc<Community>>,
+    /// The user's communities, with the user's rights in each.
+    pub(super) communities: Vec<(Arc<Community>, Permissions)>,
     /// The rooms the user sees, and their newest seq.
     pub(super) rooms: Vec<(Arc<Room>, Seq)>,
     /// How far the user has read each of them, and how many mentions are unread.
@@ -74,8 +75,8 @@ impl Identified {
         let mut text = Text(Vec::with_capacity(REST_BYTES + ROOM_BYTES * self.rooms.len()));
         text.put(r#"{"re":"#).value(&re);
         text.put(r#","ok":{"session":"#).value(&self.session).put(r#","user":"#).value(&self.user);
-        text.put(r#","communities":"#).list(&self.communities, |text, community| {
-            text.value(&community_brief(community));
+        text.put(r#","communities":"#).list(&self.communities, |text, (community, rights)| {
+            text.value(&community_brief(community, *rights));
         });
         let rooms = self.rooms.iter().zip(&self.markers);
         text.put(r#","rooms":"#).list(rooms, |text, ((room, head), marker)| text.room(room, *head, *marker));
@@ -88,7 +89,6 @@ impl Identified {
 mod tests {
     use hubbub_protocol::{
         ids::{CommunityId, RoomId, UserId},
-        permissions::Permissions,
         room::RoomKind,
         time::Timestamp,
     };
@@ -97,32 +97,14 @@ mod tests {
     use super::*;
 
     fn room(raw: u64, community: Option<CommunityId>, kind: RoomKind, name: &str) -> Arc<Room> {
-        Arc::new(Room {
-            id: RoomId::from_raw(raw),
-            community,
-            kind,
-            name: name.to_owned(),
-            topic: String::new(),
-            private: false,
-            parent: None,
-            category: None,
-            position: 0,
-            slow_mode_s: 0,
-            archived: false,
-            published: false,
-            created_at: Timestamp(0),
-        })
+        Arc::new(Room::new(RoomId::from_raw(raw), community, kind, name, Timestamp(0)))
     }
 
     fn answer(rooms: Vec<(Arc<Room>, Seq)>, markers: Vec<(Seq, u64)>) -> Value {
         let community = Community {
-            id: CommunityId::from_raw(7),
-            name: "\"Ünder\\ground\"".to_owned(),
-            description: String::new(),
-            owner: UserId::from_raw(1),
             public: true,
             member_permissions: Permissions::NONE,
-            created_at: Timestamp(0),
+            ..Community::new(CommunityId::from_raw(7), "\"Ünder\\ground\"", UserId::from_raw(1), Timestamp(0))
         };
         let user = User {
             id: UserId::from_raw(1),
@@ -131,7 +113,7 @@ mod tests {
             avatar: None,
             created_at: Timestamp(0),
         };
-        let communities = vec![Arc::new(community)];
+        let communities = vec![(Arc::new(community), Permissions::SEND)];
         let identified =
             Identified { session: "token".to_owned(), user, communities, rooms, markers, threads: Vec::new() };
         serde_json::from_slice(identified.answer(42).payload()).expect("JSON")
@@ -165,6 +147,7 @@ mod tests {
         assert_eq!((&said["re"], &said["ok"]["session"]), (&json!(42), &json!("token")));
         assert_eq!(said["ok"]["rooms"], serde_json::to_value(&wanted).expect("plain data"));
         assert_eq!(said["ok"]["communities"][0]["name"], "\"Ünder\\ground\"");
+        assert_eq!(said["ok"]["communities"][0]["permissions"], "2");
         assert_eq!(answer(Vec::new(), Vec::new())["ok"]["rooms"], json!([]));
     }
 }

@@ -189,7 +189,7 @@ impl Sessions {
     ) -> Result<Identified, Refusal> {
         let directory = &self.deps.directory;
         let user = directory.user(caller.user).await?.ok_or_else(|| Refusal::not_found("user"))?;
-        let communities = directory.communities_of(caller.user).await?;
+        let communities = directory.communities_with_rights(caller.user).await?;
         let rooms = arrival.load().await?;
         let threads = threads::with_mentions(&self.deps, caller.user).await?;
         let ids: Vec<RoomId> = rooms.iter().map(|(room, _)| room.id).collect();

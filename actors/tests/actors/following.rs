@@ -10,7 +10,9 @@ use hubbub_protocol::{
     limits::SUBSCRIPTIONS_MAX,
     op::{Intents, Mode, Op},
 };
-use hubbub_storage::{Effect, MetaStore, facts};
+use hubbub_storage::{
+    AccountStore as _, CommunityStore as _, Effect, EffectStore as _, RoomStore as _, SessionStore as _, facts,
+};
 use tokio::sync::mpsc;
 
 use crate::support::World;

@@ -7,7 +7,9 @@ use hubbub_protocol::{
     ids::{CommunityId, Seq},
     rest,
 };
-use hubbub_storage::{MetaStore, mem::AppendFault};
+use hubbub_storage::{
+    AccountStore as _, CommunityStore as _, InviteStore as _, MemberStore as _, RoomStore as _, mem::AppendFault,
+};
 
 async fn closed_community(world: &World, owner: Caller) -> CommunityId {
     let wanted = rest::CreateCommunity { name: "closed".into(), description: String::new(), public: false };

@@ -11,7 +11,9 @@ use hubbub_protocol::{
     permissions::Permissions,
     rest,
 };
-use hubbub_storage::{Effect, MetaStore, facts};
+use hubbub_storage::{
+    AccountStore as _, CommunityStore as _, Effect, EffectStore as _, MemberStore as _, RoomStore as _, facts,
+};
 
 fn private(private: bool) -> rest::UpdateRoom {
     rest::UpdateRoom { private: Some(private), ..rest::UpdateRoom::default() }
@@ -94,10 +96,8 @@ async fn only_those_with_the_right_kick_and_nobody_kicks_the_owner() {
 
 async fn promote(world: &World, community: hubbub_protocol::ids::CommunityId, who: Caller) {
     let member = facts::Member {
-        community,
-        user: who.user,
         extra_permissions: Permissions::KICK | Permissions::MANAGE_ROOM,
-        joined_at: world.hub.now(),
+        ..facts::Member::new(community, who.user, world.hub.now())
     };
     world.store.apply(&[Effect::PutMember(member)]).await.expect("the store works");
     world.hub.directory().forget_member(community, who.user);
@@ -248,4 +248,24 @@ async fn a_deleted_community_is_gone_for_everyone() {
         assert_eq!(communities.get(caller, community).await.expect_err("gone").code, ErrorCode::NotFound);
         assert_eq!(communities.room(caller, general).await.expect_err("gone").code, ErrorCode::NotFound);
     }
+}
+
+#[tokio::test]
+async fn a_cached_access_expires_with_the_timeout_that_restricted_it() {
+    let world = World::new().await;
+    let (ada, bob) = (world.user("ada").await, world.user("bob").await);
+    let (community, general) = world.community(ada, &[bob]).await;
+    let (directory, now) = (world.hub.directory(), world.hub.now());
+    let member = facts::Member {
+        timed_out_until: Some(now.plus_ms(60_000)),
+        ..facts::Member::new(community, bob.user, now)
+    };
+    world.store.apply(&[Effect::PutMember(member)]).await.expect("the store works");
+    directory.forget_member(community, bob.user);
+
+    let access = directory.access(bob.user, general).await.expect("bob may still read");
+    assert_eq!(directory.current_permissions(&access, bob.user), Some(Permissions::TIMED_OUT));
+    world.advance(60_000);
+    assert_eq!(directory.current_permissions(&access, bob.user), Some(Permissions::MEMBER));
+    world.say(bob, general, "back again").await;
 }

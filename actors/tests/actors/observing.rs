@@ -104,7 +104,7 @@ async fn the_supervisor_of_a_shard_tells_which_rooms_fail() {
     };
     assert_eq!(failing(well), []);
 
-    world.hub.rooms().archive(room, |_| panic!("an archive that cannot be built")).await.expect_err("it panicked");
+    world.hub.rooms().import(room, |_| panic!("an archive that cannot be built")).await.expect_err("it panicked");
     world.until("the failure is seen", || world.hub.observe().actors_failed == 1).await;
     let shard = world.hub.shard_of(room);
     assert_eq!(failing(world.hub.observe_supervisors().await), [(shard, vec![(room, 1)])]);

@@ -6,7 +6,7 @@ use hubbub_protocol::{
     rest,
     room::Room,
 };
-use hubbub_storage::{Effect, MetaStore};
+use hubbub_storage::{AccountStore as _, CommunityStore as _, Effect, EffectStore as _, RoomStore as _};
 
 use crate::support::World;
 

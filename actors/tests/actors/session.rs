@@ -309,7 +309,7 @@ async fn a_room_that_fails_again_and_again_is_left_alone_for_a_minute_and_harms_
     let client = world.connect(ada).await;
     client.follow(2, room).await;
     for failures in 1..=3 {
-        let built = world.hub.rooms().archive(room, |_| panic!("an archive that cannot be built")).await;
+        let built = world.hub.rooms().import(room, |_| panic!("an archive that cannot be built")).await;
         assert_eq!(built.expect_err("it panicked").code, ErrorCode::Unavailable);
         world.until("the failure is seen", || world.hub.observe().actors_failed == failures).await;
     }

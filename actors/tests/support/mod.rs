@@ -23,7 +23,10 @@ use hubbub_protocol::{
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::{HintCache, MetaStore, NoCache, facts, mem::MemStore};
+use hubbub_storage::{
+    AccountStore as _, CommunityStore as _, HintCache, NoCache, RoomStore as _, SessionStore as _, facts,
+    mem::MemStore,
+};
 use parking_lot::Mutex;
 use serde_json::Value;
 
@@ -151,18 +154,7 @@ impl World {
     /// Somebody new.
     pub(crate) async fn user(&self, name: &str) -> Caller {
         let id = UserId::from_raw(self.hub.next_id());
-        let user = facts::User {
-            id,
-            name: name.to_owned(),
-            display: name.to_owned(),
-            email: None,
-            avatar: None,
-            owner: false,
-            disabled: false,
-            imported: false,
-            unnamed_on_web: false,
-            created_at: self.hub.now(),
-        };
+        let user = facts::User::new(id, name, self.hub.now());
         self.store.create_user(&user, None).await.expect("a free name");
         Caller { user: id, device: DeviceId::from_raw(self.hub.next_id()) }
     }

@@ -11,35 +11,14 @@ use super::samples;
 
 pub(crate) fn all(c: &mut Criterion) {
     let id = CommunityId::from_raw(9);
-    let community = Community {
-        id,
-        name: "lab".to_owned(),
-        description: String::new(),
-        owner: samples::ADA,
-        public: true,
-        member_permissions: Permissions::MEMBER,
-        created_at: samples::NOW,
-    };
+    let community = Community { public: true, ..Community::new(id, "lab", samples::ADA, samples::NOW) };
     let user = hubbub_protocol::ids::UserId::from_raw(11);
-    let member = Member { community: id, user, extra_permissions: Permissions::NONE, joined_at: samples::NOW };
-    let room = Room {
-        id: samples::ROOM,
-        community: Some(id),
-        kind: RoomKind::Text,
-        name: "general".to_owned(),
-        topic: String::new(),
-        private: false,
-        parent: None,
-        category: None,
-        position: 0,
-        slow_mode_s: 0,
-        archived: false,
-        published: false,
-        created_at: Timestamp(0),
-    };
+    let member = Member::new(id, user, samples::NOW);
+    let room = Room::new(samples::ROOM, Some(id), RoomKind::Text, "general", Timestamp(0));
     c.bench_function("rights/may a member send here", |b| {
         b.iter(|| {
-            let rights = community_rights(black_box(&community), user, Some(black_box(&member)));
+            let rights =
+                community_rights(black_box(&community), user, Some(black_box(&member)), black_box(samples::NOW));
             room_rights(black_box(&room), rights, true).has(Permissions::SEND)
         });
     });

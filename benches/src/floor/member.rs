@@ -4,16 +4,15 @@
 //! - Frames leave in the order they were delivered: while a backlog exists, nothing passes it.
 //! - At most one flushing task runs for a member: it is started when the backlog stops being empty.
 
-use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
-use std::io::{self, ErrorKind};
-use std::rc::Rc;
+use std::{
+    cell::{Cell, RefCell},
+    collections::VecDeque,
+    io::{self, ErrorKind},
+    rc::Rc,
+};
 
 use bytes::{Buf, Bytes};
-use tokio::net::TcpStream;
-use tokio::task;
-
-use super::BACKLOG_FRAMES_MAX;
+use tokio::{net::TcpStream, task};
 
 #[derive(Debug)]
 pub(crate) struct Member {
@@ -96,6 +95,9 @@ fn write_some(stream: &TcpStream, frame: &mut Bytes) -> io::Result<()> {
     }
     Ok(())
 }
+
+/// Frames one member may be behind: 30 s of the fastest case (100 messages/s in one room) with a factor of 10.
+const BACKLOG_FRAMES_MAX: usize = 30_000;
 
 #[cfg(test)]
 mod tests {

@@ -3,8 +3,10 @@
 use anyhow::Result;
 use serde::Serialize;
 
-use super::{head, json, row, say};
-use crate::compare::Summary;
+use crate::{
+    compare::Summary,
+    output::{head, json, row, say},
+};
 
 /// What turns a node's search off, and how much more of the processor sending may take with it, in percent.
 const SEARCH_OFF: (&str, f64) = ("@search.enabled=false", 5.0);

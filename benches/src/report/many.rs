@@ -2,13 +2,16 @@
 
 use anyhow::Result;
 
-use super::{head, mib, other_faults, row, say};
-use crate::day::DayReport;
-use crate::failover::FailoverReport;
-use crate::idle::{GatherReport, GatherSummary};
-use crate::ledger::Verdict;
-use crate::reconnect::StormReport;
-use crate::saturate::{ClimbReport, StepReport};
+use super::other_faults;
+use crate::{
+    day::DayReport,
+    failover::FailoverReport,
+    idle::{GatherReport, GatherSummary},
+    ledger::Verdict,
+    output::{head, mib, row, say},
+    reconnect::StormReport,
+    saturate::{ClimbReport, StepReport},
+};
 
 const GATHER_HEAD: [&str; 12] = [
     "run",

@@ -3,26 +3,29 @@
 //! PostgreSQL gets what its manual advises: a generated column of words with a GIN index over it, built at once after all
 //! texts are there. Its searches want all words, ours one of them, so ours look at more messages.
 
-use std::fmt::Write;
-use std::sync::Arc;
-use std::time::Duration;
+use std::{fmt::Write, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result};
 use hubbub_search::{Scope, Searcher, Settings};
 use hubbub_tests::postgres::Server;
-use rand::SeedableRng;
-use rand::rngs::StdRng;
+use rand::{SeedableRng, rngs::StdRng};
 use sqlx::{Connection, PgConnection};
 use tempfile::TempDir;
 use tokio::time::Instant;
 
-use super::{BITS, EndlessStore, HITS, MIB, SearchArgs, index, merged, request_for};
-use crate::import::bytes_under;
-use crate::processes::{Part, Role, Usage};
-use crate::procfs::own_cpu;
-use crate::recorder::summary;
-use crate::report::{self, Pair};
-use crate::texts::Texts;
+use super::{
+    BITS, EndlessStore,
+    setup::{HITS, MIB, SearchArgs, index, merged, request_for},
+};
+use crate::{
+    import::bytes_under,
+    output,
+    processes::{Part, Role, Usage},
+    procfs::own_cpu,
+    recorder::summary,
+    report::Pair,
+    texts::Texts,
+};
 
 const MESSAGES: u64 = 1_000_000;
 /// Messages sent to PostgreSQL at once.
@@ -69,14 +72,14 @@ pub(super) async fn compare(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec
     ours.cpu_of_indexing = own_cpu()?.saturating_sub(before);
     ours.bytes = bytes_under(folder.path())? as f64;
 
-    report::note("PostgreSQL indexes");
+    output::note("PostgreSQL indexes");
     let texts_alone = size(&mut database).await?;
     let (begun, before) = (Instant::now(), Usage::of(&parts)?);
     run(&mut database, &INDEX).await?;
     theirs.indexing = begun.elapsed();
     theirs.cpu_of_indexing = Usage::of(&parts)?.cpu().saturating_sub(before.cpu());
     theirs.bytes = size(&mut database).await? - texts_alone;
-    report::note(&format!("PostgreSQL has indexed them after {:.1?}", theirs.indexing));
+    output::note(&format!("PostgreSQL has indexed them after {:.1?}", theirs.indexing));
     run(&mut database, &SETTLE).await?;
 
     let scope: Scope = EndlessStore::rooms_of_reader().collect();
@@ -98,7 +101,7 @@ pub(super) async fn compare(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec
             theirs.times.push(begun.elapsed());
         }
         theirs.cpu_of_searches += Usage::of(&parts)?.cpu().saturating_sub(before.cpu());
-        report::note(&format!("{} searches each", ours.times.len()));
+        output::note(&format!("{} searches each", ours.times.len()));
     }
     searcher.close().await;
     database.close().await?;
@@ -130,7 +133,7 @@ async fn fill(database: &mut PgConnection, store: &EndlessStore) -> Result<()> {
     }
     copy.send(rows.as_bytes()).await?;
     let rows = copy.finish().await?;
-    report::note(&format!("PostgreSQL has the texts of {rows} messages"));
+    output::note(&format!("PostgreSQL has the texts of {rows} messages"));
     Ok(())
 }
 

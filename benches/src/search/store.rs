@@ -98,21 +98,7 @@ impl EndlessStore {
 }
 
 fn facts_of(id: RoomId) -> Room {
-    Room {
-        id,
-        community: None,
-        kind: RoomKind::Text,
-        name: id.to_string(),
-        topic: String::new(),
-        private: false,
-        parent: None,
-        category: None,
-        position: 0,
-        slow_mode_s: 0,
-        archived: false,
-        published: false,
-        created_at: DAWN,
-    }
+    Room::new(id, None, RoomKind::Text, id.to_string(), DAWN)
 }
 
 #[cfg(test)]

@@ -1,19 +1,25 @@
 //! The product's transport: two nodes of one cluster, each with its certificate.
 
-use std::net::{Ipv4Addr, SocketAddr};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::{Duration, Instant, SystemTime};
-
-use anyhow::{Result, ensure};
-use hubbub_cluster::identity::{Authority, Trust};
-use hubbub_cluster::transport::{QuicConfig, QuicTransport, Transport};
-use hubbub_protocol::ids::NodeId;
-use hubbub_protocol::peer::{
-    BoxFuture, Class, Envelope, LinkState, PeerBus, PeerInbox, Rejection, SendError, Stream,
+use std::{
+    net::{Ipv4Addr, SocketAddr},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, AtomicU64, Ordering},
+    },
+    time::{Duration, Instant, SystemTime},
 };
 
-use super::{ARRIVES_WITHIN, ASK_BYTES, Way, frame, number};
+use anyhow::{Result, ensure};
+use hubbub_cluster::{
+    identity::{Authority, Trust},
+    transport::{QuicConfig, QuicTransport, Transport},
+};
+use hubbub_protocol::{
+    ids::NodeId,
+    peer::{BoxFuture, Class, Envelope, LinkState, PeerBus, PeerInbox, Rejection, SendError, Stream},
+};
+
+use super::way::{ARRIVES_WITHIN, ASK_BYTES, Way, frame, number};
 
 const A: NodeId = NodeId(1);
 const B: NodeId = NodeId(2);

@@ -1,16 +1,16 @@
 //! The floor: plain TCP without delay, a frame after its length.
 
-use std::net::Ipv4Addr;
-use std::time::Instant;
+use std::{net::Ipv4Addr, time::Instant};
 
 use anyhow::{Context, Result, ensure};
 use hubbub_cluster::transport::limits::BATCH_BYTES;
-use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
-use tokio::net::tcp::OwnedReadHalf;
-use tokio::net::{TcpListener, TcpStream};
-use tokio::task::JoinHandle;
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt, BufReader},
+    net::{TcpListener, TcpStream, tcp::OwnedReadHalf},
+    task::JoinHandle,
+};
 
-use super::{ARRIVES_WITHIN, ASK_BYTES, FRAME_BYTES, Way, frame, number};
+use super::way::{ARRIVES_WITHIN, ASK_BYTES, FRAME_BYTES, Way, frame, number};
 
 /// An echo for asks, and a stream with its reader.
 #[derive(Debug)]

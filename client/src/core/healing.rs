@@ -6,14 +6,13 @@
 //! hold what is owed is asked [`EMPTY_MAX`] times (the node that answers may be behind the one that told us), then
 //! believed. A room whose log is refused is followed no longer.
 
-use std::collections::{BTreeMap, VecDeque};
-
 use hubbub_protocol::ids::{RoomId, Seq};
 
 use super::{Core, Effect};
 use crate::{
     error::RequestError,
-    track::{RoomEvent, Step, Track},
+    room_event::RoomEvent,
+    track::{Step, Track},
     update::Update,
 };
 
@@ -21,14 +20,6 @@ use crate::{
 const AT_ONCE_MAX: usize = 4;
 /// Answers without what is owed after which it is taken for lost; with the pauses between them some 7 s on average.
 pub(crate) const EMPTY_MAX: u32 = 5;
-
-/// Who is being healed, and who waits for it.
-#[derive(Debug, Default)]
-pub(crate) struct Healing {
-    /// With the pages in a row that were of no use.
-    now: BTreeMap<RoomId, u32>,
-    next: VecDeque<RoomId>,
-}
 
 /// What became of a page.
 pub(crate) type Fetched = Result<Vec<RoomEvent>, RequestError>;

@@ -19,7 +19,7 @@ use hubbub_protocol::{
 };
 use tokio::task::JoinHandle;
 
-use super::Ledger;
+use super::record::Ledger;
 use crate::{Client, Config, RequestError, Update, Updates};
 
 type PendingSubscribe = Pin<Box<dyn Future<Output = (RoomId, Result<Subscribed, RequestError>)> + Send>>;

@@ -1,6 +1,11 @@
 //! What a track promises, on chosen and on random orders of arrival.
 
-use hubbub_protocol::{event::EventBody, ids::UserId, time::Timestamp};
+use bytes::Bytes;
+use hubbub_protocol::{
+    event::{Event, EventBody},
+    ids::{RoomId, UserId},
+    time::Timestamp,
+};
 use rand::{RngExt, SeedableRng, rngs::StdRng, seq::SliceRandom};
 
 use super::*;

@@ -7,10 +7,11 @@ use hubbub_protocol::{
 
 use super::{
     apply::Outcome,
+    ca_facts::CaFacts,
     command::{Answer, Refusal},
     member::{FOUNDER, MEMBERS_MAX, Member, MemberState, NewMember, VersionRange},
     shard::{ShardPlacement, ShardState},
-    state::{CaFacts, Control},
+    state::Control,
     token::TokenId,
 };
 

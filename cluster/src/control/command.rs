@@ -11,9 +11,9 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 
 use super::{
+    ca_facts::CaFacts,
     member::{MemberState, NewMember, VersionRange},
     shard::{EpochRenewal, ShardMove},
-    state::CaFacts,
     token::{Token, TokenId},
 };
 

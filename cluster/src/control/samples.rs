@@ -7,7 +7,7 @@ use hubbub_protocol::{
 
 use super::{
     Command, Control, EpochRenewal, MemberState, NewMember, Request, RequestId, Role, ShardMove, Token, TokenId,
-    VersionRange, state::CaFacts,
+    VersionRange, ca_facts::CaFacts,
 };
 
 pub(crate) const NOON: u64 = 1_800_000_000_000;

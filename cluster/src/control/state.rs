@@ -9,6 +9,7 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 
 use super::{
+    ca_facts::CaFacts,
     command::Answer,
     member::{ELECTION_SLOTS, ID_SLOTS, Member},
     shard::ShardPlacement,
@@ -23,32 +24,6 @@ pub const SETTINGS_MAX: usize = 256;
 pub const SETTING_BYTES_MAX: usize = 4_096;
 /// Most databases.
 pub const CELLS_MAX: usize = 256;
-
-/// The certificate authority: roots that are trusted, and the key that signs, sealed under a file that only nodes
-/// that may vote have.
-#[derive(Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct CaFacts {
-    /// Certificates in DER: one, or two while a root is replaced by the next.
-    pub roots: Vec<Vec<u8>>,
-    /// The signing key as ciphertext.
-    pub sealed_key: Vec<u8>,
-}
-
-impl std::fmt::Debug for CaFacts {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "CaFacts({} roots)", self.roots.len())
-    }
-}
-
-impl CaFacts {
-    /// One root or two of at most 4 KiB each, and a key of at most 4 KiB.
-    #[must_use]
-    pub fn in_bounds(&self) -> bool {
-        (1..=2).contains(&self.roots.len())
-            && self.roots.iter().all(|root| root.len() <= 4_096)
-            && self.sealed_key.len() <= 4_096
-    }
-}
 
 /// A database that holds the logs of some shards.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

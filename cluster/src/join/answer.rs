@@ -5,8 +5,8 @@ use std::fmt;
 use hubbub_protocol::ids::NodeId;
 use serde::{Deserialize, Serialize};
 
-use super::{request::kinds, service::TokenFacts};
-use crate::control::{Refusal, Role, VersionRange};
+use super::request::kinds;
+use crate::control::{Refusal, Role, Token, TokenId, VersionRange};
 
 /// What a node is given when it becomes a member.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,4 +118,23 @@ kinds! {
     JoinReply = 61,
     RenewalReply = 63,
     TokensReply = 65,
+}
+
+/// A token as operators see it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TokenFacts {
+    /// Its public half.
+    pub id: TokenId,
+    /// The most its holder may become.
+    pub role: Role,
+    /// How many nodes it may still admit.
+    pub uses_left: u32,
+    /// When it ends, in Unix milliseconds.
+    pub expires_ms: u64,
+}
+
+impl TokenFacts {
+    pub(super) const fn of(id: TokenId, token: &Token) -> Self {
+        Self { id, role: token.role, uses_left: token.uses_left, expires_ms: token.expires_ms }
+    }
 }

@@ -14,7 +14,7 @@ use rustls::pki_types::CertificateDer;
 
 use super::base32::cluster_id;
 use crate::{
-    control::state::CaFacts,
+    control::ca_facts::CaFacts,
     identity::{Authority, IdentityError},
 };
 

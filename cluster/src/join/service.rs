@@ -8,11 +8,10 @@ use hubbub_protocol::{
     ports::Clock,
 };
 use rustls::pki_types::CertificateSigningRequestDer;
-use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 
 use super::{
-    answer::{JoinRefusal, JoinReply, RenewalReply, TokensReply, Welcome},
+    answer::{JoinRefusal, JoinReply, RenewalReply, TokenFacts, TokensReply, Welcome},
     control_plane::ControlPlane,
     limits::{MEMBERS_LISTED_MAX, SERVICE_TIMEOUT},
     proof,
@@ -21,7 +20,7 @@ use super::{
     token::{JoinToken, pin_of},
 };
 use crate::{
-    control::{Answer, Command, Control, MemberState, NewMember, Refusal, Role, Token, TokenId, state::CaFacts},
+    control::{Answer, Command, Control, MemberState, NewMember, Refusal, Role, Token, TokenId, ca_facts::CaFacts},
     identity::{Authority, requested_key},
 };
 
@@ -48,19 +47,6 @@ impl fmt::Debug for JoinService {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "JoinService(node {})", self.0.bus.this_node())
     }
-}
-
-/// A token as operators see it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TokenFacts {
-    /// Its public half.
-    pub id: TokenId,
-    /// The most its holder may become.
-    pub role: Role,
-    /// How many nodes it may still admit.
-    pub uses_left: u32,
-    /// When it ends, in Unix milliseconds.
-    pub expires_ms: u64,
 }
 
 /// The state that a join request is checked against.
@@ -324,12 +310,6 @@ impl JoinService {
             tokens = control.tokens.iter().map(|(id, token)| TokenFacts::of(*id, token)).collect();
         });
         Ok(tokens)
-    }
-}
-
-impl TokenFacts {
-    const fn of(id: TokenId, token: &Token) -> Self {
-        Self { id, role: token.role, uses_left: token.uses_left, expires_ms: token.expires_ms }
     }
 }
 

@@ -3,19 +3,13 @@
 use std::error::Error;
 
 use hubbub_protocol::ids::NodeId;
-use openraft::{AnyError, error::Fatal};
+use openraft::error::Fatal;
 
 use super::{
     log_store::LogStoreError,
     snapshot::SnapshotError,
     types::{Peer, StorageError},
 };
-
-/// The error and its causes as openraft takes them, without the type names that it would add.
-pub(super) fn to_any_error(error: &dyn Error) -> AnyError {
-    let causes = std::iter::successors(Some(error), |&error| error.source());
-    AnyError::error(causes.map(ToString::to_string).collect::<Vec<_>>().join(": "))
-}
 
 /// Why Raft has stopped: our own message, where there is one.
 pub(super) fn describe(fault: &Fatal<u64>) -> String {

@@ -31,9 +31,8 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
 use super::{
-    errors::to_any_error,
     journal::{Journal, JournalError, RECORD_BYTES_MAX},
-    types::{Entry, LogId, StorageError, Types, Vote},
+    types::{Entry, LogId, StorageError, Types, Vote, to_any_error},
     wire::ENTRIES_BYTES,
 };
 

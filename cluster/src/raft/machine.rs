@@ -15,9 +15,8 @@ use parking_lot::RwLock;
 use tokio::sync::watch;
 
 use super::{
-    errors::to_any_error,
     snapshot::{self, SnapshotError, SnapshotFile, SnapshotMeta, StoredSnapshot},
-    types::{Answers, Entry, LogId, Peer, StorageError, Types},
+    types::{Answers, Entry, LogId, Peer, StorageError, Types, to_any_error},
 };
 use crate::control::{Control, wire};
 

@@ -1,5 +1,8 @@
 //! The types openraft is told to use.
 
+use std::error::Error;
+
+use openraft::AnyError;
 use serde::{Deserialize, Serialize};
 
 use crate::control::{Answer, Request, wire};
@@ -57,3 +60,9 @@ pub(super) type LogId = openraft::LogId<u64>;
 pub(super) type Vote = openraft::Vote<u64>;
 /// A failure of the log or the snapshot; it ends Raft on this node.
 pub(super) type StorageError = openraft::StorageError<u64>;
+
+/// The error and its causes as openraft takes them, without the type names that it would add.
+pub(super) fn to_any_error(error: &dyn Error) -> AnyError {
+    let causes = std::iter::successors(Some(error), |&error| error.source());
+    AnyError::error(causes.map(ToString::to_string).collect::<Vec<_>>().join(": "))
+}

@@ -5,13 +5,10 @@
 //! * A heartbeat is confirmed only by a majority that was asked after it had arrived: a leader that was replaced cannot
 //!   extend a lease.
 
-use parking_lot::Mutex;
-use tokio::sync::oneshot;
-
 use std::sync::Arc;
 
 use hubbub_protocol::ids::NodeId;
-use tokio::time::Instant;
+use tokio::{sync::oneshot, time::Instant};
 
 use super::{
     core::Core,
@@ -20,10 +17,6 @@ use super::{
 
 /// Most heartbeats that wait for a confirmation: two of each member.
 const WAITING_MAX: usize = 2 * crate::control::member::MEMBERS_MAX;
-
-/// Heartbeats that wait.
-#[derive(Debug, Default)]
-pub(super) struct Acks(Mutex<Vec<oneshot::Sender<bool>>>);
 
 impl Core {
     /// Handles the heartbeat of a member, and replies once a majority has confirmed that this node leads.

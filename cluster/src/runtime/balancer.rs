@@ -7,17 +7,13 @@
 //! * A shard that changed its place for this rests for `exchange_rest`.
 //! * Both shards of an exchange begin to move in one command, so that nodes keep their numbers.
 
-use std::{
-    collections::{BTreeMap, HashMap},
-    time::Duration,
-};
+use std::collections::{BTreeMap, HashMap};
 
 use hubbub_protocol::{
     ids::NodeId,
     peer::{Class, Envelope},
     shard::ShardId,
 };
-use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::{RuntimeTiming, core::Core, wire::ShardCosts};
@@ -26,31 +22,6 @@ use crate::{
     control::{Control, ShardMove},
     plan,
 };
-
-/// How old a report may be: nodes say what shards cost with every heartbeat.
-const FRESH: Duration = Duration::from_secs(10);
-
-/// The last report of a node, and when it came.
-type CostReport = (Instant, Vec<(ShardId, Cost)>);
-
-/// The last cost report of each member; complete on the leader alone.
-#[derive(Debug, Default)]
-pub(super) struct CostReports(Mutex<BTreeMap<NodeId, CostReport>>);
-
-impl CostReports {
-    /// What the shards of `control` cost, by their owners' recent reports.
-    fn costs(&self, control: &Control, now: Instant) -> BTreeMap<ShardId, Cost> {
-        let mut reports = self.0.lock();
-        reports.retain(|node, (at, _)| {
-            control.members.contains_key(node) && now.saturating_duration_since(*at) < FRESH
-        });
-        let of_owner = |node: NodeId, shard: ShardId| control.shard(shard).is_some_and(|place| place.owner == node);
-        let costs = reports
-            .iter()
-            .flat_map(|(node, (_, costs))| costs.iter().copied().filter(|(shard, _)| of_owner(*node, *shard)));
-        costs.collect()
-    }
-}
 
 /// The leader's record of exchanges. A new leader starts without one, and waits.
 #[derive(Debug, Default)]

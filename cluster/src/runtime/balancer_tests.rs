@@ -1,9 +1,14 @@
 //! The patience of exchanges, on values.
 
+use std::time::Duration;
+
 use super::*;
-use crate::control::{
-    Command,
-    samples::{self, apply},
+use crate::{
+    control::{
+        Command,
+        samples::{self, apply},
+    },
+    runtime::cost_reports::{CostReports, FRESH},
 };
 
 /// Two nodes with four of the eight shards each, all with a place.

@@ -29,7 +29,7 @@ use super::{
 };
 use crate::{
     balance,
-    control::{Answer, Command, Control, NewMember, VersionRange, state::CaFacts},
+    control::{Answer, Command, Control, NewMember, VersionRange, ca_facts::CaFacts},
     raft::{self, ChangeError, Peer, RaftNode, ReadError},
     transport::Transport,
 };
@@ -160,14 +160,14 @@ impl Cluster {
             reachability: Reachability::new(),
             lease: Lease::new(),
             epochs: super::epochs::Epochs::default(),
-            request_ids: super::propose::RequestIds::default(),
-            acks: super::acks::Acks::default(),
+            request_ids: super::request_ids::RequestIds::default(),
+            acks: super::core::Acks::default(),
             liveness: Mutex::new(Liveness::new(Instant::now())),
-            handovers: super::handover::Handovers::default(),
-            removals: super::leave::Removals::default(),
+            handovers: super::core::Handovers::default(),
+            removals: super::core::Removals::default(),
             report: Mutex::new(Report { storage_ok: true, load: super::Load::default() }),
             own_costs: Mutex::default(),
-            cost_reports: super::balancer::CostReports::default(),
+            cost_reports: super::cost_reports::CostReports::default(),
             gossip: Mutex::default(),
             newer_map: Mutex::default(),
             map_requested: Notify::new(),

@@ -1,6 +1,7 @@
 //! The state that all tasks of a running member share.
 
 use std::{
+    collections::BTreeMap,
     path::PathBuf,
     sync::{
         Arc,
@@ -8,23 +9,23 @@ use std::{
     },
 };
 
-use hubbub_protocol::{ids::NodeId, peer::Envelope, shard::ShardId};
+use hubbub_protocol::{
+    ids::{Epoch, NodeId},
+    peer::Envelope,
+    shard::ShardId,
+};
 use parking_lot::Mutex;
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
 use super::{
     RuntimeTiming,
-    acks::Acks,
     epochs::Epochs,
-    handover::Handovers,
     lease::Lease,
-    leave::Removals,
     liveness::Liveness,
-    propose::RequestIds,
     reachability::Reachability,
+    request_ids::RequestIds,
     shared_map::SharedMap,
-    stop_reason::StopReason,
     wire::{Group, LeaderInfo, Load, Ping},
 };
 use crate::{
@@ -72,7 +73,7 @@ pub(super) struct Core {
     /// What this node's most expensive shards cost.
     pub(super) own_costs: Mutex<Vec<(ShardId, Cost)>>,
     /// What members reported of theirs, while this node leads.
-    pub(super) cost_reports: super::balancer::CostReports,
+    pub(super) cost_reports: super::cost_reports::CostReports,
     /// The newest leader that peers have named.
     pub(super) gossip: Mutex<LeaderInfo>,
     /// A peer that knows a newer map.
@@ -158,4 +159,30 @@ impl Core {
             let _ = self.transport.send_datagram(*node, envelope.clone());
         }
     }
+}
+
+/// Heartbeats that wait.
+#[derive(Debug, Default)]
+pub(super) struct Acks(pub(super) Mutex<Vec<oneshot::Sender<bool>>>);
+
+/// Released shards whose moves can be finished.
+#[derive(Debug, Default)]
+pub(super) struct Handovers {
+    pub(super) ready: Mutex<Vec<(ShardId, Epoch)>>,
+    pub(super) more: Notify,
+}
+
+/// Nodes whose removal this node has begun, and whether it is over.
+pub(super) type Removals = Mutex<BTreeMap<NodeId, bool>>;
+
+/// Why a member must stop.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum StopReason {
+    /// Removed for good.
+    #[error("the cluster has removed this node, number {0}")]
+    Removed(NodeId),
+    /// Its log or its snapshot cannot be written, or holds what only a later release understands. Another start of the
+    /// process may help.
+    #[error("this node cannot take part in the cluster's decisions any more: {0}")]
+    RaftStopped(String),
 }

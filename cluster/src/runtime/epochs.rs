@@ -7,23 +7,17 @@
 //!
 //! When the map has no fresh epoch, the owner proposes a higher one, for many shards in one command.
 
-use std::{
-    collections::{BTreeMap, HashMap},
-    sync::Arc,
-};
+use std::collections::{BTreeMap, HashMap};
 
 use hubbub_protocol::{
     ids::{Epoch, NodeId},
     shard::ShardId,
 };
 use parking_lot::Mutex;
-use tokio::{sync::Notify, time::Instant};
+use tokio::sync::Notify;
 
-use super::{core::Core, map::Map};
-use crate::control::{Command, EpochRenewal, ShardState, shard::MOVES_MAX};
-
-/// How often a renewal is requested again: a proposal takes a few milliseconds, and its reply may be lost.
-const ASK_AGAIN: std::time::Duration = std::time::Duration::from_millis(500);
+use super::map::Map;
+use crate::control::{EpochRenewal, ShardState};
 
 /// The newest epoch that this process has issued, by shard.
 #[derive(Debug, Default)]
@@ -71,57 +65,8 @@ impl IssuedEpochs {
 pub(super) struct Epochs {
     pub(super) issued: Mutex<IssuedEpochs>,
     /// One for each shard, so never more than there are shards.
-    wanted: Mutex<BTreeMap<ShardId, EpochRenewal>>,
-    asked: Notify,
-}
-
-impl Core {
-    fn offer(&self, shard: ShardId, stored: Epoch) -> Offer {
-        self.shared_map.read(|map| self.epochs.issued.lock().offer(map, self.me, self.incarnation(), shard, stored))
-    }
-
-    /// See [`Placement::fresh_epoch`](hubbub_protocol::ports::Placement::fresh_epoch).
-    pub(super) async fn fresh_epoch(self: Arc<Self>, shard: ShardId, stored: Epoch) -> Option<Epoch> {
-        let deadline = Instant::now() + self.timing.epoch_within;
-        let mut versions = self.shared_map.versions();
-        loop {
-            versions.borrow_and_update();
-            match self.offer(shard, stored) {
-                Offer::Fresh(epoch) => return Some(epoch),
-                Offer::NotOurs => return None,
-                Offer::NotYet => {}
-                Offer::Renew(renewal) => {
-                    self.epochs.wanted.lock().insert(shard, renewal);
-                    self.epochs.asked.notify_one();
-                }
-            }
-            let until = deadline.min(Instant::now() + ASK_AGAIN);
-            drop(tokio::time::timeout_at(until, versions.changed()).await);
-            if Instant::now() >= deadline {
-                return None;
-            }
-        }
-    }
-
-    /// Proposes renewals, one batch at a time.
-    pub(super) async fn renew_epochs(self: Arc<Self>) {
-        loop {
-            self.epochs.asked.notified().await;
-            loop {
-                let shards: Vec<EpochRenewal> = {
-                    let mut wanted = self.epochs.wanted.lock();
-                    std::iter::from_fn(|| wanted.pop_first().map(|(_, renewal)| renewal)).take(MOVES_MAX).collect()
-                };
-                if shards.is_empty() {
-                    break;
-                }
-                self.shared_map.expect_renewals(&shards);
-                if let Err(error) = self.propose(Command::Renew { node: self.me, shards }).await {
-                    tracing::warn!(%error, "no fresh epochs could be had; whoever waits asks again");
-                }
-            }
-        }
-    }
+    pub(super) wanted: Mutex<BTreeMap<ShardId, EpochRenewal>>,
+    pub(super) asked: Notify,
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::control::{
-    Control, MemberState, VersionRange,
+    Command, Control, MemberState, VersionRange,
     samples::{self, apply},
 };
 

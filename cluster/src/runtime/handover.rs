@@ -7,18 +7,9 @@
 use std::{collections::HashMap, sync::Arc};
 
 use hubbub_protocol::{ids::Epoch, shard::ShardId};
-use parking_lot::Mutex;
-use tokio::sync::Notify;
 
 use super::core::Core;
 use crate::control::{Command, ShardState, shard::MOVES_MAX};
-
-/// Released shards whose moves can be finished.
-#[derive(Debug, Default)]
-pub(super) struct Handovers {
-    ready: Mutex<Vec<(ShardId, Epoch)>>,
-    more: Notify,
-}
 
 impl Core {
     /// Releases this node's moving shards, once for each move.

@@ -7,14 +7,12 @@
 //! timeout ends stands for election: after 1.9 to 2.8 s.
 
 use std::{
-    collections::BTreeMap,
     future::Future,
     sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 
 use hubbub_protocol::{ids::NodeId, shard::ShardId};
-use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::{StopReason, core::Core, propose::ProposeFailure};
@@ -26,9 +24,6 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 const SUCCESSION_WITHIN: Duration = Duration::from_secs(5);
 /// Longest wait until our map has a drain that the leader has taken.
 const MAP_WITHIN: Duration = Duration::from_secs(10);
-
-/// Nodes whose removal this node has begun, and whether it is over.
-pub(super) type Removals = Mutex<BTreeMap<NodeId, bool>>;
 
 /// Why an operator's request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -5,16 +5,12 @@
 //! A proposal whose answer was lost is sent again under the same [`RequestId`], so it is applied once. After a timeout the
 //! outcome is unknown: it may still be applied, until this node uses the same id for a later request.
 
-use std::{
-    sync::atomic::{AtomicU64, Ordering},
-    time::Duration,
-};
+use std::{sync::atomic::Ordering, time::Duration};
 
 use hubbub_protocol::{
     ids::NodeId,
     peer::{Class, Envelope, Rejection, RequestError, Stream},
 };
-use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::{
@@ -22,7 +18,7 @@ use super::{
     wire::{LeaderInfo, Propose, ProposeReply},
 };
 use crate::{
-    control::{Answer, Command, Request, RequestId},
+    control::{Answer, Command, Request},
     raft::ProposeError,
 };
 
@@ -48,27 +44,6 @@ pub enum ProposeFailure {
     /// Raft has stopped here, or this node is shutting down.
     #[error("this node takes part no more: see its log for the cause")]
     Stopped,
-}
-
-/// Reusable request ids. An id has one request in flight at a time, so there are as many as there were concurrent ones.
-#[derive(Debug, Default)]
-pub(super) struct RequestIds {
-    free: Mutex<Vec<RequestId>>,
-    /// Proposals since the start.
-    pub(super) proposals: AtomicU64,
-    /// Those of them that had no answer in time.
-    pub(super) failed: AtomicU64,
-}
-
-impl RequestIds {
-    fn take(&self) -> RequestId {
-        let id = self.free.lock().pop().unwrap_or_else(|| RequestId { proposer: rand::random(), n: 0 });
-        RequestId { n: id.n + 1, ..id }
-    }
-
-    fn give_back(&self, id: RequestId) {
-        self.free.lock().push(id);
-    }
 }
 
 impl Core {

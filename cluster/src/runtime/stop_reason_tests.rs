@@ -6,6 +6,8 @@ use std::{
     time::Duration,
 };
 
+use hubbub_protocol::ids::NodeId;
+
 use super::*;
 use crate::{
     autopilot::Change,

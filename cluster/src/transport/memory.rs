@@ -5,48 +5,28 @@
 //! nodes find each other by number. A cut breaks links at once, where a socket needs
 //! [`LINK_SILENCE_MAX`](super::limits::LINK_SILENCE_MAX) to notice.
 
-mod node;
+mod network;
 mod pair;
+mod transport;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Weak},
+    sync::Arc,
     time::Duration,
 };
 
 use hubbub_protocol::{ids::NodeId, peer::PeerInbox};
 use parking_lot::Mutex;
-use rand::{RngExt as _, SeedableRng as _, rngs::SmallRng};
+use rand::{SeedableRng as _, rngs::SmallRng};
 use tokio::sync::watch;
 
-pub use node::MemoryTransport;
-use node::Node;
+use self::network::{Network, Node, State, pair};
+
+pub use transport::MemoryTransport;
 
 /// Nodes that reach each other, as far as nothing is cut.
 #[derive(Debug, Clone)]
 pub struct MemoryNetwork(Arc<Network>);
-
-#[derive(Debug)]
-struct Network {
-    state: Mutex<State>,
-    /// Counts what may let a link be made: joins, heals, links that ended.
-    changes: watch::Sender<u64>,
-}
-
-#[derive(Debug)]
-struct State {
-    nodes: BTreeMap<NodeId, Weak<Node>>,
-    runs: u64,
-    cuts: BTreeSet<(NodeId, NodeId)>,
-    paired: BTreeSet<(NodeId, NodeId)>,
-    latency: Duration,
-    datagram_loss: f64,
-    chance: SmallRng,
-}
-
-const fn pair(one: NodeId, other: NodeId) -> (NodeId, NodeId) {
-    if one.0 < other.0 { (one, other) } else { (other, one) }
-}
 
 impl MemoryNetwork {
     /// A network without faults. `seed` decides which datagrams are lost, once some are to be.
@@ -102,27 +82,5 @@ impl MemoryNetwork {
     /// The share of datagrams that are lost, from 0 to 1.
     pub fn set_datagram_loss(&self, share: f64) {
         self.0.state.lock().datagram_loss = share.clamp(0.0, 1.0);
-    }
-}
-
-impl State {
-    fn node(&self, node: NodeId) -> Option<Arc<Node>> {
-        self.nodes.get(&node).and_then(Weak::upgrade)
-    }
-}
-
-impl Network {
-    fn changed(&self) {
-        self.changes.send_modify(|changes| *changes += 1);
-    }
-
-    fn latency(&self) -> Duration {
-        self.state.lock().latency
-    }
-
-    fn loses_datagram(&self) -> bool {
-        let mut state = self.state.lock();
-        let share = state.datagram_loss;
-        share > 0.0 && state.chance.random_bool(share)
     }
 }

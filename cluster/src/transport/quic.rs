@@ -14,6 +14,7 @@ mod endpoint;
 mod fault;
 pub(super) mod hello;
 mod serve;
+mod shared;
 
 use std::{
     collections::BTreeMap,
@@ -31,14 +32,15 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
+use self::shared::{KnownPeer, Shared};
 use super::{PeerStatus, Transport, links::Links};
 use crate::{
     identity::{Credentials, CurrentCertificate, Trust},
     join::{JoinEndpoint, JoinService},
 };
 
+pub use fault::HelloRefusal;
 pub use fault::{PeerFault, TransportError};
-pub use hello::HelloRefusal;
 
 /// What a node's transport needs to begin.
 #[derive(Debug)]
@@ -51,31 +53,6 @@ pub struct QuicConfig {
     pub trust: Arc<Trust>,
     /// A number that no other process of this node has: drawn at random, or counted on disk.
     pub incarnation: u64,
-}
-
-/// A known peer.
-#[derive(Debug)]
-struct KnownPeer {
-    addresses: watch::Sender<Vec<SocketAddr>>,
-    fault: Mutex<Option<String>>,
-    forgotten: CancellationToken,
-}
-
-#[derive(Debug)]
-struct Shared {
-    me: NodeId,
-    incarnation: u64,
-    links: Arc<Links>,
-    endpoint: quinn::Endpoint,
-    clients: endpoint::Clients,
-    trust: Arc<Trust>,
-    certificate: Arc<CurrentCertificate>,
-    known: Mutex<BTreeMap<NodeId, Arc<KnownPeer>>>,
-    closed: CancellationToken,
-    /// A member has said that this node was removed.
-    removed: CancellationToken,
-    /// Accepts joiners, once it is open.
-    join_endpoint: OnceLock<Arc<JoinEndpoint>>,
 }
 
 /// A node's transport over QUIC. Dropping it ends its links at once.
@@ -140,28 +117,6 @@ impl QuicTransport {
         // The first join endpoint goes on.
         drop(self.0.join_endpoint.set(endpoint));
         Ok(())
-    }
-}
-
-impl Shared {
-    fn end(&self) {
-        self.closed.cancel();
-        self.links.close_all();
-    }
-
-    /// Stores why `peer` could not be linked, and logs it when it has changed.
-    fn record_fault(&self, peer: NodeId, fault: &PeerFault) {
-        let sentence = fault.to_string();
-        let known = self.known.lock().get(&peer).cloned();
-        let news = known.is_none_or(|known| {
-            let mut last = known.fault.lock();
-            let news = last.as_ref() != Some(&sentence);
-            *last = Some(sentence.clone());
-            news
-        });
-        if news {
-            tracing::warn!(node.id = %peer, "no link to node {peer}: {sentence}");
-        }
     }
 }
 

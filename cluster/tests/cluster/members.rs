@@ -12,8 +12,8 @@ use std::{
 
 use hubbub_cluster::{
     control::{
-        Answer, Command, MemberState, NewMember, Role, Token, TokenId, VersionRange, member::FOUNDER,
-        state::CaFacts,
+        Answer, Command, MemberState, NewMember, Role, Token, TokenId, VersionRange, ca_facts::CaFacts,
+        member::FOUNDER,
     },
     raft::Timing,
     runtime::{Bootstrap, Cluster, Map, RuntimeInbox, RuntimeTiming, Start},

@@ -3,17 +3,18 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use crate::support::{PATIENCE, Quic, World as _};
 use hubbub_cluster::{
     control::{
-        Answer, Command, MemberState, NewMember, Role, Token, TokenId, VersionRange, member::FOUNDER,
-        state::CaFacts,
+        Answer, Command, MemberState, NewMember, Role, Token, TokenId, VersionRange, ca_facts::CaFacts,
+        member::FOUNDER,
     },
     raft::Timing,
     runtime::{Bootstrap, Cluster, RuntimeInbox, RuntimeTiming, Start},
     transport::{QuicTransport, Transport as _},
 };
 use hubbub_protocol::ids::NodeId;
+
+use crate::support::{PATIENCE, Quic, World as _};
 
 const VERSIONS: VersionRange = VersionRange { min: 1, max: 1 };
 /// A snapshot every few entries, so that who joins gets one.

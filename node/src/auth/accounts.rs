@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use hubbub_archive::import::community;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, UserId},
@@ -10,16 +11,17 @@ use hubbub_protocol::{
 use hubbub_storage::{
     Effect, ErrorChain, StoreError,
     facts::{Invite, User},
+    refusal::store_refusal,
 };
 use tokio::time::Instant;
 
 use super::{
-    Auth, Registration,
+    Auth,
     name::{check_display, check_email, check_name, check_not_reserved, check_password},
     sessions::Device,
     setup, unauthorized,
 };
-use crate::{archive::community, store::store_refusal};
+use crate::config::values::Registration;
 
 /// An account to create.
 #[derive(Clone, Default)]
@@ -155,16 +157,10 @@ impl Auth {
         self.check_name_free(&account).await?;
         let display = account.display.as_deref().unwrap_or(&account.name);
         let user = User {
-            id: UserId::from_raw(self.next_id()),
             display: check_display(display)?,
             email: account.email,
-            avatar: None,
             owner: account.owner,
-            disabled: false,
-            imported: false,
-            unnamed_on_web: false,
-            created_at: self.now(),
-            name: account.name,
+            ..User::new(UserId::from_raw(self.next_id()), account.name, self.now())
         };
         let hash = match &account.password {
             Some(password) => Some(self.parts.passwords.hash(password).await?),

@@ -153,19 +153,7 @@ mod tests {
     use super::*;
 
     fn session(token: &RefreshToken) -> Session {
-        Session {
-            id: token.sid,
-            user: UserId::from_raw(1),
-            device: String::new(),
-            refresh_hash: token.hash(),
-            previous: None,
-            created_at: Timestamp(0),
-            used_at: Timestamp(0),
-            expires_at: Timestamp(1_000_000),
-            ended_at: None,
-            address: None,
-            token: false,
-        }
+        Session::new(token.sid, UserId::from_raw(1), token.hash(), Timestamp(0), Timestamp(1_000_000))
     }
 
     fn rotated(mut session: Session, old: &RefreshToken, tokens: &RefreshTokens) -> Session {

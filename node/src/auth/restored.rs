@@ -102,17 +102,8 @@ mod tests {
         let access_ttl = Duration::from_secs(900);
         for days in [0_u32, 1, 30, 365, 3_650] {
             let session = Session {
-                id: DeviceId::from_raw(9),
-                user: UserId::from_raw(1),
-                device: String::new(),
-                refresh_hash: [1; 32],
                 previous: Some(([0; 32], Timestamp(i64::from(days) * 86_400_000))),
-                created_at: Timestamp(0),
-                used_at: Timestamp(0),
-                expires_at: Timestamp(0),
-                ended_at: None,
-                address: None,
-                token: false,
+                ..Session::new(DeviceId::from_raw(9), UserId::from_raw(1), [1; 32], Timestamp(0), Timestamp(0))
             };
             assert!(rotations_max(&session, access_ttl) > u64::from(days) * 96, "{days} days");
         }

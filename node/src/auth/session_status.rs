@@ -15,12 +15,12 @@ use std::{
 };
 
 use futures_util::FutureExt as _;
+use hubbub_actors::bounded_cache::BoundedCache;
 use hubbub_protocol::{
     ids::{DeviceId, UserId},
     time::Timestamp,
 };
 use hubbub_storage::{BatchLoadError, BatchLoader, Store, StoreError};
-use moka::sync::Cache;
 use parking_lot::Mutex;
 
 /// How long an answer of the store is believed. A session ended through another node is told of at once; when that
@@ -36,7 +36,7 @@ const ENDED_MARGIN_MS: i64 = 120_000;
 #[derive(Debug)]
 pub struct SessionStatuses {
     read: BatchLoader<DeviceId, UserId>,
-    known: Cache<DeviceId, Option<UserId>>,
+    known: BoundedCache<DeviceId, Option<UserId>>,
     ended: Mutex<EndedSessions>,
     token_ms: i64,
 }
@@ -65,7 +65,7 @@ impl SessionStatuses {
     pub fn new(store: Arc<dyn Store>, access_ttl: Duration) -> Self {
         Self {
             read: BatchLoader::new(move |sids| look_up(store.clone(), sids).boxed()),
-            known: Cache::builder().max_capacity(KNOWN_MAX).time_to_live(KNOWN_FOR).build(),
+            known: BoundedCache::new(KNOWN_MAX).expiring_after(KNOWN_FOR),
             ended: Mutex::default(),
             token_ms: i64::try_from(access_ttl.as_millis()).unwrap_or(i64::MAX / 4),
         }

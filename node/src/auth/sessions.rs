@@ -2,6 +2,7 @@
 
 use std::{net::IpAddr, time::Duration};
 
+use hubbub_actors::briefs::user_brief;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, UserId},
@@ -11,15 +12,15 @@ use hubbub_protocol::{
 use hubbub_storage::{
     StoreError,
     facts::{Session, User},
+    refusal::store_refusal,
 };
 
 use super::{
-    ACCESS_TTL_MAX, Auth,
+    Auth,
     refresh::{RefreshToken, Verdict, judge},
-    token::{self, Claims},
+    token::{self, ACCESS_TTL_MAX, Claims},
     unauthorized,
 };
-use crate::store::store_refusal;
 
 /// Characters kept of what a device calls itself: browsers tell their own name at the end of 80 to 200.
 const DEVICE_CHARS_KEPT: usize = 256;
@@ -50,18 +51,6 @@ pub(super) struct NewSession {
     pub(super) life: Duration,
     /// Whether it is a program's token, and ends with that.
     pub(super) token: bool,
-}
-
-/// A user as others see it.
-#[must_use]
-pub fn public_user(user: &User) -> rest::User {
-    rest::User {
-        id: user.id,
-        name: user.name.clone(),
-        display: user.display.clone(),
-        avatar: user.avatar.clone(),
-        created_at: user.created_at,
-    }
 }
 
 /// How much longer a session lasts.
@@ -105,7 +94,7 @@ impl Auth {
         let access_token = token::sign(&claims, key)
             .map_err(|_| Refusal::new(ErrorCode::Internal, "a token could not be signed"))?;
         Ok(rest::SignedIn {
-            user: public_user(user),
+            user: user_brief(user),
             access_token,
             refresh_token: parts.refresh.write(refresh),
             expires_in: ttl_s,
@@ -134,17 +123,16 @@ impl Auth {
         let now = self.now();
         let refresh = RefreshToken::first(DeviceId::from_raw(self.next_id()));
         let session = Session {
-            id: refresh.sid,
-            user: user.id,
             device: name,
-            refresh_hash: refresh.hash(),
-            previous: None,
-            created_at: now,
-            used_at: now,
-            expires_at: if token { after(now, life) } else { self.refresh_ends(now) },
-            ended_at: None,
             address,
             token,
+            ..Session::new(
+                refresh.sid,
+                user.id,
+                refresh.hash(),
+                now,
+                if token { after(now, life) } else { self.refresh_ends(now) },
+            )
         };
         let created = self.store().create_session(&session).await;
         created.map_err(|error| store_refusal(&error))?;

@@ -9,7 +9,9 @@
 //!
 //! Whether the session is still valid is checked by [`super::session_status`].
 
-use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use std::time::Duration;
+
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use hubbub_actors::caller::Caller;
 use hubbub_protocol::{
     ids::{DeviceId, UserId},
@@ -18,10 +20,7 @@ use hubbub_protocol::{
 use jsonwebtoken::{Algorithm, Header, Validation, decode, decode_header, encode, errors::Error};
 use serde::{Deserialize, Serialize};
 
-use super::{
-    ACCESS_TTL_MAX,
-    keys::{Keys, SigningKey},
-};
+use super::keys::{Keys, SigningKey};
 
 /// `typ` of our access tokens (RFC 9068), so that no other JWT is taken for one.
 const TYPE: &str = "at+jwt";
@@ -142,10 +141,14 @@ pub fn check_times(claims: &Claims, now: Timestamp) -> Result<(), TokenError> {
     if claims.exp <= now.0.div_euclid(1_000) { Err(TokenError::Expired) } else { Ok(()) }
 }
 
+/// Longest life of an access token.
+pub const ACCESS_TTL_MAX: Duration = Duration::from_secs(15 * 60);
+
 #[cfg(test)]
 mod tests {
     use std::sync::LazyLock;
 
+    use base64::Engine as _;
     use jsonwebtoken::EncodingKey;
     use serde_json::{Value, json};
 

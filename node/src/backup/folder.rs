@@ -222,6 +222,9 @@ pub(super) fn remove_unfinished(folder: &Path) {
     }
 }
 
+/// Where they are in a data directory, unless another folder is named.
+pub const FOLDER: &str = "backups";
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use hubbub_protocol::time::Timestamp;
 
+use crate::config::values::MINUTE_MS;
+
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
-const MINUTE_MS: i64 = 60 * 1_000;
 
 /// How often, and at what time of day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,17 +15,6 @@ pub struct Plan {
     pub every: Duration,
     /// Milliseconds after midnight; `every` then counts in whole days.
     pub at: Option<i64>,
-}
-
-/// A time of day as `03:00`, in milliseconds after midnight.
-#[must_use]
-pub fn time_of_day(text: &str) -> Option<i64> {
-    let (hour, minute) = text.split_once(':')?;
-    let number = |text: &str, below: i64| {
-        let digits = text.len() == 2 && text.bytes().all(|byte| byte.is_ascii_digit());
-        text.parse::<i64>().ok().filter(|number| digits && *number < below)
-    };
-    Some((number(hour, 24)? * 60 + number(minute, 60)?) * MINUTE_MS)
 }
 
 /// The first moment from `from` on that has this time of day.
@@ -60,6 +50,7 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::config::values::time_of_day;
 
     fn at(text: &str) -> Timestamp {
         Timestamp::parse(text).expect("a time")

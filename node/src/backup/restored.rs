@@ -10,12 +10,9 @@
 //! The search index compares its last event with the log by itself, and pages are cached in memory only.
 
 use hubbub_protocol::time::Timestamp;
-use hubbub_storage::{Store, StoreError, transfer::backup::SecretChange};
+use hubbub_storage::transfer::backup::SecretChange;
 
-use crate::{auth::resume_token, cache, store_cluster};
-
-/// The name under which the store keeps the time of its last restore.
-const RESTORED_AT: &str = "restored-at";
+use crate::{auth::resume_token, cache, store::restored::RESTORED_AT, store_cluster};
 
 /// The changes of a restore at `now`. The store stays that of its cluster only if that is `cluster`.
 #[must_use]
@@ -27,13 +24,4 @@ pub fn changes(now: Timestamp, cluster: Option<u128>) -> Vec<SecretChange> {
         SecretChange::Remove(cache::KEY),
         SecretChange::Set(RESTORED_AT, now.0.to_be_bytes().to_vec()),
     ]
-}
-
-/// When `store` was last restored from a backup, if ever.
-///
-/// # Errors
-/// [`StoreError::Read`].
-pub async fn restored_at(store: &dyn Store) -> Result<Option<Timestamp>, StoreError> {
-    let bytes = store.secret(RESTORED_AT).await?;
-    Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| Timestamp(i64::from_be_bytes(bytes))))
 }

@@ -16,13 +16,14 @@ use std::{
 };
 
 use base64::{Engine, engine::general_purpose::STANDARD_NO_PAD as BASE64};
+use hubbub_archive::textfile;
 use hubbub_storage::transfer::backup::UnfitEnd;
 use ring::{
     aead::{Aad, CHACHA20_POLY1305, LessSafeKey, Nonce, UnboundKey},
     hkdf, hmac,
 };
 
-use crate::{failure::Failure, textfile};
+use crate::failure::Failure;
 
 /// How a sealed file begins.
 pub const MAGIC: &[u8] = b"age-encryption.org/v1\n";

@@ -2,6 +2,9 @@
 
 use std::fmt::Write;
 
+use hubbub_protocol::time::Timestamp;
+use hubbub_storage::transfer::backup::BackupInfo;
+
 use crate::config::{
     NodeConfig,
     keys::{KEYS, TABLES},
@@ -29,6 +32,17 @@ pub fn changed(config: &NodeConfig) -> String {
         }
     }
     text
+}
+
+/// What a backup says of the node that is set by `config`.
+#[must_use]
+pub fn about(config: &NodeConfig, now: Timestamp) -> BackupInfo {
+    BackupInfo {
+        hubbub: env!("CARGO_PKG_VERSION").to_owned(),
+        now,
+        shard_bits: config.store.shard_bits,
+        settings: changed(config),
+    }
 }
 
 #[cfg(test)]

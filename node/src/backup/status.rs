@@ -19,11 +19,8 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use super::{
-    FOLDER, about,
-    plan::{Plan, time_of_day},
-};
-use crate::config::{BackupSettings, NodeConfig};
+use super::{folder::FOLDER, plan::Plan, settings::about};
+use crate::config::{BackupSettings, NodeConfig, values::time_of_day};
 
 /// Youngest that the last backup may be when an owner asks for another: each one takes room, and none is removed for it.
 const ASKED_AFTER_MS: u64 = 10 * 60 * 1_000;
@@ -127,7 +124,7 @@ pub struct Backups {
     running: Mutex<Option<RunningBackup>>,
     requested: Notify,
     /// Cancelled when the node makes no more of them.
-    pub(super) stopped: CancellationToken,
+    pub(crate) stopped: CancellationToken,
 }
 
 impl Backups {
@@ -219,12 +216,12 @@ impl Backups {
     }
 
     /// Records why the last try failed, or that it did not.
-    pub(super) fn set_failure(&self, failure: Option<String>) {
+    pub(crate) fn set_failure(&self, failure: Option<String>) {
         *self.failure.lock() = failure;
     }
 
     /// Lets the next one begin.
-    pub(super) fn end(&self) {
+    pub(crate) fn end(&self) {
         *self.running.lock() = None;
     }
 

@@ -7,16 +7,13 @@ use std::{
 };
 
 use figment::{
-    Error, Profile, Provider,
-    providers::{Format, Toml},
+    Error, Profile, Provider as _,
+    providers::{Format as _, Toml},
     value::{Dict, Value},
 };
+use hubbub_archive::textfile;
 
-use super::Problem;
-use crate::textfile;
-
-/// What variables of the environment begin with, before the table.
-pub const PREFIX: &str = "HUBBUB__";
+use super::keys::PREFIX;
 
 /// How the parser marks a date or a time, which TOML has without quotes.
 const BARE_TIME: &str = "$__toml_private_datetime";
@@ -134,6 +131,23 @@ fn one_line(error: &Error) -> String {
     let lines = lines.map(str::trim).filter(|line| !line.is_empty()).collect::<Vec<_>>().join(", ");
     let default = format!(" for key \"{}\"", Profile::Default);
     lines.replace(&default, "").replace("TOML parse error ", "")
+}
+
+/// One thing that is wrong.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Problem {
+    /// The key it is about, if it is about one.
+    pub key: Option<String>,
+    /// Where it stands.
+    pub origin: Origin,
+    /// What is wrong, and what to do.
+    pub message: String,
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.origin, self.message)
+    }
 }
 
 #[cfg(test)]

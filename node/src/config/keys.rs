@@ -9,17 +9,12 @@ use figment::value::Value;
 use hubbub_protocol::limits::HEARTBEAT_MS;
 
 use super::{
+    log_filter,
     networks::Networks,
+    peer_address::{PeerListen, host_port},
     setting::{Rule, Setting, Size, masked},
-};
-use crate::{
-    auth::Registration,
-    backup::plan,
-    cache,
-    logs::{self, LogFormat},
-    membership::address::{PeerListen, host_port},
-    net::Connections,
-    store,
+    urls,
+    values::{self, Connections, LogFormat, Registration},
 };
 
 /// One key.
@@ -65,7 +60,7 @@ impl Key {
 /// The variable of the environment that sets `key`.
 #[must_use]
 pub fn variable(key: &str) -> String {
-    format!("{}{}", super::given::PREFIX, key.to_uppercase().replace('.', "__"))
+    format!("{}{}", PREFIX, key.to_uppercase().replace('.', "__"))
 }
 
 macro_rules! keys {
@@ -206,7 +201,7 @@ keys! {
             Rule::Where(
                 "\"sqlite\", or a URL as postgres://USER:PASSWORD@HOST:PORT/DATABASE, with %23 for a # in the password, %2F \
                  for a / and %3F for a ?, and no parameters but sslmode, sslrootcert, sslcert, sslkey and options",
-                |url| store::is_known(url)
+                |url| urls::is_store_url(url)
             );
         /// Connections to PostgreSQL that append messages, each for its share of the shards.
         /// One carries tens of thousands of messages a second, and a commit for many rooms costs less than many commits;
@@ -235,7 +230,7 @@ keys! {
         /// Empty is as soon as `every` has passed.
         at: String = String::new(), Rule::Where(
             "empty, or a time of day such as \"03:00\"",
-            |text| text.is_empty() || plan::time_of_day(text).is_some()
+            |text| text.is_empty() || values::time_of_day(text).is_some()
         );
         /// How many are kept: the oldest are removed once a new one is whole.
         keep: u8 = 7, Rule::Within("a number", 1, 250, "7");
@@ -256,7 +251,7 @@ keys! {
         url: String = String::new(), Rule::Where(
             "empty, or a URL as redis://USER:PASSWORD@HOST:PORT/NUMBER; TLS (rediss://) is not spoken, so use a network \
              of your own or a tunnel",
-            |url| cache::is_known(url)
+            |url| urls::is_cache_url(url)
         );
     }
 
@@ -305,8 +300,11 @@ keys! {
         /// libraries warn at most, until they are named.
         /// `hubbub log-level` changes them while the node runs.
         filter: String = "info".to_owned(),
-            Rule::Where("levels by module, such as \"info,hubbub_actors=debug\"", |text| logs::filter(text).is_ok());
+            Rule::Where("levels by module, such as \"info,hubbub_actors=debug\"", |text| log_filter::filter(text).is_ok());
         /// Lines for people, or one JSON object a line for programs.
         format: LogFormat = LogFormat::Human, Rule::Any("\"human\" or \"json\"");
     }
 }
+
+/// What variables of the environment begin with, before the table.
+pub const PREFIX: &str = "HUBBUB__";

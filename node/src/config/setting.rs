@@ -6,8 +6,12 @@ use clap::ValueEnum;
 use figment::value::{Num, Value};
 use serde_json::json;
 
-use super::{address, units};
-use crate::{auth::Registration, logs::LogFormat, membership::address::PeerListen, net::Connections};
+use super::{
+    address,
+    peer_address::PeerListen,
+    units,
+    values::{Connections, LogFormat, Registration},
+};
 
 /// A type that a key can have.
 pub trait Setting: Sized {

@@ -22,18 +22,15 @@ use std::{
 };
 
 use rustix::{
-    fs::{Access, CWD, Dir, FileType, Mode, OFlags, access, openat},
-    io::Errno,
-    process::{getegid, geteuid},
+    fs::{CWD, Dir, FileType, Mode, OFlags, openat},
+    process::geteuid,
 };
 
-use super::DataDir;
+use super::{DataDir, access::chown};
 use crate::failure::Failure;
 
 /// Levels of folders that are looked into; the node's own are three deep.
 const DEPTH_MAX: usize = 8;
-/// Files that a node must write to start.
-const WRITTEN: [&str; 4] = ["lock", "hubbub.sqlite", "hubbub.sqlite-wal", "hubbub.sqlite-shm"];
 
 /// A command that root runs in the data directory of another user.
 #[derive(Debug)]
@@ -110,46 +107,4 @@ impl Handover {
 
 fn open_flags() -> OFlags {
     OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC
-}
-
-/// The name of a user, if `/etc/passwd` has it.
-fn user_name(uid: u32) -> Option<String> {
-    let users = fs::read_to_string("/etc/passwd").ok()?;
-    let line = users.lines().find(|line| line.split(':').nth(2).is_some_and(|id| id.parse() == Ok(uid)))?;
-    line.split(':').next().map(str::to_owned)
-}
-
-/// The command that gives `path` to a user.
-fn chown(uid: u32, gid: u32, path: &Path) -> String {
-    let owner = user_name(uid).map_or_else(|| format!("{uid}:{gid}"), |name| format!("{name}:"));
-    format!("`chown -R {owner} {}`", path.display())
-}
-
-/// Refuses a data directory in which a file that the node needs belongs to another user and is closed to this one.
-///
-/// # Errors
-/// [`Failure::Failed`], with the command that mends it.
-pub(super) fn check(data_dir: &Path) -> Result<(), Failure> {
-    let (uid, gid) = (geteuid().as_raw(), getegid().as_raw());
-    let cluster = data_dir.join("cluster");
-    let of_cluster = fs::read_dir(&cluster).into_iter().flatten().flatten().map(|entry| entry.path());
-    let read = [data_dir.join(super::FORMAT_FILE), cluster].into_iter().chain(of_cluster);
-    let written = WRITTEN.iter().map(|name| data_dir.join(name)).chain([data_dir.to_owned()]);
-    let needed = read.map(|path| (path, Access::READ_OK)).chain(written.map(|path| (path, Access::WRITE_OK)));
-    for (path, rights) in needed {
-        let Some(owner) = fs::metadata(&path).ok().map(|about| about.uid()).filter(|owner| *owner != uid) else {
-            continue;
-        };
-        if access(&path, rights) == Err(Errno::ACCESS) {
-            let owner = user_name(owner).unwrap_or_else(|| format!("user {owner}"));
-            return Err(Failure::Failed(format!(
-                "cannot write to the data directory {}: {} belongs to {owner}; run the command as the node's user, or if \
-                 that is this one, make the directory writable for it with {} as root",
-                data_dir.display(),
-                path.display(),
-                chown(uid, gid, data_dir)
-            )));
-        }
-    }
-    Ok(())
 }

@@ -6,13 +6,12 @@
 use std::{
     fs::{self, File},
     io,
-    os::{fd::IntoRawFd, unix::fs::PermissionsExt},
+    os::{fd::IntoRawFd as _, unix::fs::PermissionsExt},
     path::{Path, PathBuf},
 };
 
 use tokio::net::{UnixListener, UnixStream};
 
-use super::admin_socket;
 use crate::failure::Failure;
 
 /// Bytes of a path that are an address of a socket, without the zero at its end.
@@ -54,6 +53,14 @@ pub fn listen(data_dir: &Path) -> Result<UnixListener, Failure> {
 /// As connecting does.
 pub async fn connect(path: &Path) -> io::Result<UnixStream> {
     UnixStream::connect(address(path)?).await
+}
+
+/// The operator's socket of the node that holds `path`, as this process reaches it.
+#[must_use]
+pub fn admin_socket(path: &Path) -> PathBuf {
+    let socket = path.join("admin.sock");
+    // Without such a directory, connecting reports that.
+    address(&socket).unwrap_or(socket)
 }
 
 #[cfg(test)]

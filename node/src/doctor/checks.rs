@@ -11,10 +11,9 @@ mod proxies;
 mod samples;
 mod search;
 mod store;
+mod wording;
 
-use std::time::Duration;
-
-use super::{Facts, Finding};
+use super::{Facts, finding::Finding};
 
 /// The findings, in the order of the checks.
 #[must_use]
@@ -38,31 +37,11 @@ pub fn check(facts: &Facts) -> Vec<Finding> {
     findings
 }
 
-/// A time in words, to its first figure or two.
-fn about(time: Duration) -> String {
-    let seconds = time.as_secs();
-    match seconds {
-        172_800.. => format!("{} days", seconds / 86_400),
-        7_200.. => format!("{} h", seconds / 3_600),
-        120.. => format!("{} min", seconds / 60),
-        2.. => format!("{seconds} s"),
-        _ if time.as_millis() == 0 => "less than 1 ms".to_owned(),
-        _ => format!("{} ms", time.as_millis()),
-    }
-}
-
-/// A size in words.
-fn sized(bytes: u64) -> String {
-    match bytes {
-        0x2_8000_0000.. => format!("{} GiB", bytes >> 30),
-        0x10_0000.. => format!("{} MiB", bytes >> 20),
-        _ => format!("{} KiB", bytes >> 10),
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use std::time::Duration;
+
+    use super::wording::{about, sized};
     use crate::doctor::{
         Report, State,
         checks::samples::{alone, member},

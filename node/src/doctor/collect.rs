@@ -6,7 +6,7 @@
 
 use std::{
     fs,
-    path::{Path, PathBuf},
+    path::Path,
     str::FromStr,
     time::{Duration, Instant},
 };
@@ -28,46 +28,21 @@ use super::{
 use crate::{
     cache,
     clock::SystemClock,
-    config::NodeConfig,
+    config::{NodeConfig, urls::EMBEDDED},
     datadir::DataDir,
     disk::free_bytes,
     failure::Failure,
     membership::{self, Membership},
-    net::Connections,
     startup::Startup,
-    state::AppState,
-    store::{EMBEDDED, check_restored, location},
+    state::{AppState, DoctorSettings},
+    store::{check_restored, location},
     store_cluster,
 };
 
 /// Longest wait for one answer of the store: what the server itself takes before it gives a statement up.
 const STORE_WITHIN: Duration = Duration::from_secs(5);
 
-/// The part of a node's configuration that `doctor` needs.
-#[derive(Debug, Clone)]
-pub struct DoctorSettings {
-    /// The data directory.
-    pub data_dir: PathBuf,
-    /// `store.space_min`.
-    pub space_min_bytes: u64,
-    /// `limits.connections`.
-    pub connections: Connections,
-    /// `redis.url`, without a password; empty for none.
-    pub redis: String,
-}
-
 impl DoctorSettings {
-    /// Those of the node over `data_dir`.
-    #[must_use]
-    pub fn of(data_dir: &Path, config: &NodeConfig) -> Self {
-        Self {
-            data_dir: data_dir.to_owned(),
-            space_min_bytes: config.store.space_min.0,
-            connections: config.limits.connections,
-            redis: cache::display_url(&config.redis.url),
-        }
-    }
-
     fn disk(&self) -> Option<DiskFacts> {
         let free_bytes = free_bytes(&self.data_dir)?;
         Some(DiskFacts { free_bytes, space_min_bytes: self.space_min_bytes })

@@ -7,9 +7,7 @@ use hubbub_protocol::{ids::NodeId, time::Timestamp};
 use hubbub_storage::StoreInfo;
 
 use crate::{
-    backup::status::BackupStatus,
-    net::{Connections, proxies::SharedAddress},
-    search::SearchStatus,
+    backup::status::BackupStatus, config::values::Connections, net::proxies::SharedAddress, search::SearchStatus,
 };
 
 /// Everything.

@@ -31,7 +31,7 @@ use super::{
 };
 use crate::{
     auth::{Verified, VerifyError, token::TokenError},
-    metrics::OpRow,
+    meters::OpRow,
     net::Stream,
 };
 

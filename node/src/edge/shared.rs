@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hubbub_actors::Hub;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 
-use crate::{auth::Auth, clock::millis, config::NodeConfig, metrics::EdgeMeters, state::App};
+use crate::{auth::Auth, clock::millis, config::NodeConfig, meters::EdgeMeters, state::App};
 
 /// How connections are treated.
 #[derive(Debug, Clone)]

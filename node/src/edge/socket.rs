@@ -33,12 +33,13 @@ use hubbub_protocol::{
 use parking_lot::Mutex;
 use tokio::{sync::Notify, time::Instant};
 
-pub use self::backlog::Backlog;
 use super::{
     in_flight::InFlight,
     outbox::{Kind, Outbox, SLICES_MAX},
 };
-use crate::{metrics::EdgeMeters, net::Stream};
+use crate::{meters::EdgeMeters, net::Stream};
+
+pub use self::backlog::Backlog;
 
 /// How long the outbox may be full, or no reply may leave it, before the connection is closed as too slow.
 const STUCK: Duration = Duration::from_millis(OUTBOX_STUCK_MS);
@@ -177,7 +178,7 @@ impl Socket {
     /// Queues an event behind what waits, or drops it.
     fn queue(&self, writing: &mut WriteState, room: RoomId, seq: Seq, frame: &Frame, kind: Kind) {
         if !writing.outbox.push_event(room, seq, frame, kind) {
-            self.in_flight.meters().count_dropped(kind);
+            self.in_flight.meters().count_dropped(kind == Kind::Replay);
         }
     }
 

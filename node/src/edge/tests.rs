@@ -29,7 +29,7 @@ use super::{
     connection,
     shared::{Edge, EdgeConfig},
 };
-use crate::{metrics::EdgeMeters, net::Stream, testing::World};
+use crate::{meters::EdgeMeters, net::Stream, testing::World};
 
 /// More than the system keeps for a connection whose client reads nothing.
 const SYSTEM_BYTES: usize = 6 * 1024 * 1024;

@@ -24,6 +24,7 @@ use crate::{
     state::{App, Settings},
 };
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(nodes))

@@ -23,6 +23,7 @@ use super::{
 };
 use crate::state::App;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(supervisors)).routes(routes!(of_room)).routes(routes!(of_user))
 }

@@ -6,66 +6,51 @@
 pub mod backup;
 pub mod create_backup;
 mod replay_lines;
+mod streaming;
 mod upload;
 
 use std::sync::Arc;
 
-use axum::{
-    Json,
-    body::{Body, Bytes},
-    extract::State,
-    http::header,
-    response::{IntoResponse, Response},
-};
+use axum::{Json, body::Body, extract::State, response::Response};
 use futures_util::StreamExt;
+use hubbub_archive::{
+    export::{self, Exporter},
+    import::{community, importer::Importer},
+    left_out::LeftOut,
+    line::one_line,
+    progress::Report,
+    source::{BATCH_LINES, Chunks, batches},
+};
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, UserId},
 };
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
-use tokio_stream::wrappers::ReceiverStream;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use self::streaming::{line, stream};
 use super::{
     body::ApiJson,
     error::{ApiResult, ErrorBody},
     query::ApiQuery,
     signed_in::Operator,
 };
-use crate::{
-    archive::{
-        community,
-        export::{self, Exporter},
-        importer::Importer,
-        left_out::LeftOut,
-        line::one_line,
-        progress::Report,
-        source::{BATCH_LINES, Chunks, batches},
-    },
-    scratch,
-    state::App,
-};
+use crate::{scratch, state::App};
+
+pub use self::streaming::ImportQuery;
 
 /// Reports that may wait for a slow reader; the import waits with them.
 const REPORTS_AHEAD: usize = 16;
 /// Names looked up at once, of each kind: two thousand of 30 bytes are 60 KB, a quarter of a body.
 pub const NAMES_MAX: usize = 1_000;
-const LINES: &str = "application/x-ndjson";
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     let uploads = OpenApiRouter::new().routes(routes!(import)).merge(replay_lines::routes());
     let uploads = uploads.route_layer(axum::middleware::from_fn(upload::read_to_end));
     let own = uploads.routes(routes!(names)).routes(routes!(export));
     own.merge(backup::routes()).merge(create_backup::routes())
-}
-
-/// Which community.
-#[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-pub struct ImportQuery {
-    /// Its name; made when there is none.
-    pub community: String,
 }
 
 /// `POST /v1/admin/import/names`: names that an archive uses.
@@ -103,16 +88,6 @@ pub struct ExportQuery {
     /// Whether its private rooms too.
     #[serde(default)]
     pub private: bool,
-}
-
-fn line(report: &Report) -> Bytes {
-    let mut line = serde_json::to_vec(report).unwrap_or_default();
-    line.push(b'\n');
-    line.into()
-}
-
-fn stream(chunks: mpsc::Receiver<Result<Bytes, std::io::Error>>) -> Response {
-    ([(header::CONTENT_TYPE, LINES)], Body::from_stream(ReceiverStream::new(chunks))).into_response()
 }
 
 /// Takes an archive in, once the imports before have ended.

@@ -32,6 +32,7 @@ const TTL_MAX: Duration = Duration::from_hours(365 * 24);
 /// When to ask again while the cluster has no leader: an election takes about that.
 const NO_LEADER_RETRY_MS: u64 = 1_000;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list, create)).routes(routes!(drop_token))
 }

@@ -1,6 +1,7 @@
 //! Communities, as an operator sees them: which there are, and whose.
 
 use axum::{Json, extract::State};
+use hubbub_actors::briefs::user_brief;
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
     rest::{self, Page},
@@ -17,8 +18,9 @@ use super::{
     query::{ApiQuery, PageQuery, page},
     signed_in::Operator,
 };
-use crate::{auth::sessions::public_user, state::App};
+use crate::state::App;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(hand_over))
 }
@@ -51,7 +53,7 @@ async fn owned(app: &App, communities: Vec<Community>) -> ApiResult<Vec<OwnedCom
     let owners = app.store().users(&owners).await?;
     let named = communities.into_iter().filter_map(|community| {
         let owner = owners.iter().find(|user| user.id == community.owner)?;
-        Some(OwnedCommunity { id: community.id, name: community.name, owner: public_user(owner) })
+        Some(OwnedCommunity { id: community.id, name: community.name, owner: user_brief(owner) })
     });
     Ok(named.collect())
 }
@@ -109,5 +111,5 @@ async fn hand_over(
         Operator::Socket => None,
     };
     let community = app.hub.communities().hand_over_for(by, id, next.id).await?;
-    Ok(Json(OwnedCommunity { id, name: community.name, owner: public_user(&next) }))
+    Ok(Json(OwnedCommunity { id, name: community.name, owner: user_brief(&next) }))
 }

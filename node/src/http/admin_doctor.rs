@@ -9,6 +9,7 @@ use crate::{
     state::App,
 };
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(doctor))
 }

@@ -8,18 +8,22 @@ use std::{collections::HashMap, time::Duration};
 use axum::{Json, extract::State};
 use clap::ValueEnum;
 use hubbub_actors::hot::{Cost, HotReport, Measure};
-use hubbub_protocol::ids::{CommunityId, NodeId, RoomId};
+use hubbub_protocol::{
+    ids::{CommunityId, NodeId, RoomId},
+    rest::limit_of,
+};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout_at};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
     error::{ApiResult, ErrorBody},
-    query::{ApiQuery, limit_of},
+    query::ApiQuery,
     signed_in::Operator,
 };
 use crate::state::App;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(hot))
 }

@@ -10,11 +10,9 @@ use super::{
     error::{ApiResult, ErrorBody},
     signed_in::Operator,
 };
-use crate::{
-    logs::{Levels, LevelsError},
-    state::App,
-};
+use crate::{config::log_filter::LevelsError, logs::Levels, state::App};
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(log_level, set_log_level))
 }

@@ -37,6 +37,7 @@ use crate::{
 /// How long one request waits for a wish: below the patience of what stands between a caller and a node.
 const WITHIN: Duration = Duration::from_secs(5);
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(cluster))

@@ -10,6 +10,7 @@ use super::{
 };
 use crate::{search::SearchStatus, state::App};
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(status)).routes(routes!(rebuild))
 }

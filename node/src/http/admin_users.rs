@@ -1,6 +1,7 @@
 //! Accounts, as an operator sees them: over the node's own socket, or as an owner. What is changed of one that is there
 //! stands in [`changes`].
 
+mod account;
 pub mod changes;
 
 use std::time::Duration;
@@ -9,12 +10,10 @@ use axum::{Json, extract::State, http::StatusCode};
 use hubbub_actors::peers::Fact;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::UserId,
     names,
     rest::{self, Page},
     time::Timestamp,
 };
-use hubbub_storage::facts::User;
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
@@ -27,78 +26,19 @@ use super::{
     signed_in::Operator,
 };
 use crate::{
-    auth::{
-        LASTING_TTL_MAX,
-        accounts::NewAccount,
-        sessions::{Device, public_user},
-        tokens::life_until,
-    },
+    auth::{LASTING_TTL_MAX, accounts::NewAccount, sessions::Device, tokens::life_until},
     state::App,
-    store::store_refusal,
 };
 
+pub use self::account::{Account, account};
+
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(list, create))
         .routes(routes!(one))
         .routes(routes!(token))
         .merge(changes::routes())
-}
-
-/// Longest text that is told back in a refusal, in characters.
-const TOLD_BACK_MAX: usize = 64;
-
-/// The account that an operator names: by its id as we write it, else by its name in whatever case, else by its id in
-/// whatever case. So nobody hides behind a name that reads like somebody's id.
-///
-/// # Errors
-/// `not_found`, `unavailable`.
-pub async fn account(app: &App, named: &str) -> Result<User, Refusal> {
-    let (store, named) = (app.store(), named.trim());
-    let lost = |error| store_refusal(&error);
-    let id = named.to_ascii_uppercase().parse::<UserId>().ok();
-    if let Some(id) = id.filter(|id| id.to_string() == named)
-        && let Some(user) = store.user(id).await.map_err(lost)?
-    {
-        return Ok(user);
-    }
-    if let Some(user) = store.user_by_name(&named.to_ascii_lowercase()).await.map_err(lost)? {
-        return Ok(user);
-    }
-    let user = match id {
-        Some(id) => store.user(id).await.map_err(lost)?,
-        None => None,
-    };
-    let quoted: String = named.chars().take(TOLD_BACK_MAX).collect();
-    user.ok_or_else(|| Refusal::new(ErrorCode::NotFound, format!("there is no account `{quoted}`")))
-}
-
-/// An account, as an operator sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub struct Account {
-    /// What everyone sees.
-    #[serde(flatten)]
-    pub user: rest::User,
-    /// Its mail address.
-    pub email: Option<String>,
-    /// Whether it owns this installation.
-    pub owner: bool,
-    /// Whether it may no longer sign in.
-    pub disabled: bool,
-    /// Whether it stands for an author of an archive.
-    pub imported: bool,
-}
-
-impl From<&User> for Account {
-    fn from(user: &User) -> Self {
-        Self {
-            user: public_user(user),
-            email: user.email.clone(),
-            owner: user.owner,
-            disabled: user.disabled,
-            imported: user.imported,
-        }
-    }
 }
 
 /// `POST /v1/admin/users`.

@@ -8,7 +8,7 @@ use axum::{
     http::{HeaderMap, StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
-use hubbub_actors::{Caller, peers::Fact};
+use hubbub_actors::peers::Fact;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::DeviceId,
@@ -23,12 +23,13 @@ use super::{
     error::{ApiError, ApiResult, ErrorBody},
     guard::record_limit,
     path::ApiPath,
-    peer::{OverHttps, Peer},
+    peer::Peer,
     query::{ApiQuery, PageQuery, paginate},
     signed_in::SignedIn,
 };
 use crate::{
     auth::{accounts::NewAccount, sessions::Device},
+    net::proxies::OverHttps,
     state::App,
 };
 
@@ -115,26 +116,13 @@ async fn register(
         email: body.email,
         owner: false,
     };
-    // Runs as its own task: a client that disconnects must not leave an account without its community, or a used
-    // invite without an account.
-    let registering = tokio::spawn(admit(app.clone(), account, body.invite, peer.is_local(&parts.headers)));
-    let user = match registering.await.unwrap_or_else(|_| Err(hubbub_actors::answer::unavailable())) {
-        Ok(user) => user,
-        Err(refusal) => repeat_registration(&app, &parts, peer, (&name, &password), refusal).await?,
-    };
+    let user =
+        match app.auth.admit(app.hub.communities(), account, body.invite, peer.is_local(&parts.headers)).await {
+            Ok(user) => user,
+            Err(refusal) => repeat_registration(&app, &parts, peer, (&name, &password), refusal).await?,
+        };
     let signed = app.auth.begin(&user, device(&parts.headers, peer)).await?;
     Ok(signed_in(&app, &parts, StatusCode::CREATED, signed))
-}
-
-/// Makes an account, and a member of where its invite leads. No `sid` exists yet: the session begins
-/// once the account is whole.
-async fn admit(app: App, account: NewAccount, invite: Option<String>, is_local: bool) -> Result<User, Refusal> {
-    let (user, invite) = app.auth.register(account, invite.as_deref(), is_local).await?;
-    if let Some(invite) = invite {
-        let caller = Caller { user: user.id, device: DeviceId::from_raw(0) };
-        app.hub.communities().admit_by(caller, &invite).await?;
-    }
-    Ok(user)
 }
 
 /// Signs in with name and password.

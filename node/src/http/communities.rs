@@ -3,7 +3,7 @@
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
-    rest,
+    rest::{self, limit_of},
 };
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -13,7 +13,7 @@ use super::{
     error::{ApiResult, ErrorBody},
     events::{EventPage, EventQuery, read_events},
     path::ApiPath,
-    query::{ApiQuery, PageQuery, limit_of, page, paginate},
+    query::{ApiQuery, PageQuery, page, paginate},
     signed_in::SignedIn,
 };
 use crate::state::App;

@@ -11,7 +11,7 @@ use super::{
     query::{ApiQuery, PageQuery},
     signed_in::SignedIn,
 };
-use crate::{auth::Registration, state::App};
+use crate::{config::values::Registration, state::App};
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list_open_communities)).routes(routes!(preview_open_community))

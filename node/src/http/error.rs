@@ -5,10 +5,8 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use hubbub_protocol::error::Refusal;
-use hubbub_storage::StoreError;
+use hubbub_storage::{StoreError, refusal::store_refusal};
 use serde::Serialize;
-
-use crate::store::store_refusal;
 
 /// A refusal on its way out.
 #[derive(Debug, Clone, PartialEq, Eq)]

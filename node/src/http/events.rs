@@ -6,14 +6,17 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use hubbub_actors::Caller;
-use hubbub_protocol::ids::{RoomId, Seq};
+use hubbub_protocol::{
+    ids::{RoomId, Seq},
+    rest::limit_of,
+};
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
     error::{ApiResult, ErrorBody},
     path::ApiPath,
-    query::{ApiQuery, limit_of},
+    query::ApiQuery,
     signed_in::SignedIn,
 };
 use crate::state::App;

@@ -22,8 +22,8 @@ use axum::{
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use tracing::Instrument;
 
-use super::{error::ApiError, limits::Decision};
-use crate::{metrics::routes::OTHER, state::App};
+use super::error::ApiError;
+use crate::{limits::Decision, meters::routes::OTHER, state::App};
 
 /// Longest time a request may take; the slowest of ours, a page of history, takes milliseconds.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);

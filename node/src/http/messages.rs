@@ -12,7 +12,7 @@ use hubbub_protocol::{
     ids::{MessageKey, RoomId, Seq},
     message::Message,
     op::Page,
-    rest,
+    rest::{self, limit_of},
     time::Timestamp,
 };
 use serde::Deserialize;
@@ -23,7 +23,7 @@ use super::{
     communities::ReasonQuery,
     error::{ApiResult, ErrorBody},
     path::ApiPath,
-    query::{ApiQuery, PageQuery, limit_of, paginate, paginate_by_arrival},
+    query::{ApiQuery, PageQuery, paginate, paginate_by_arrival},
     signed_in::SignedIn,
 };
 use crate::state::App;

@@ -32,15 +32,3 @@ impl<S: Send + Sync> FromRequestParts<S> for Peer {
         Ok(Self(info.map(|ConnectInfo(address)| address.ip())))
     }
 }
-
-/// Whether the client speaks HTTPS with a proxy before the node, as that says.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct OverHttps(pub bool);
-
-impl OverHttps {
-    /// What is told of a request.
-    #[must_use]
-    pub fn of(parts: &Parts) -> bool {
-        parts.extensions.get::<Self>().is_some_and(|told| told.0)
-    }
-}

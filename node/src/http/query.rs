@@ -7,8 +7,8 @@ use std::str::FromStr;
 use axum::{extract::FromRequestParts, http::request::Parts};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    limits::{PAGE_DEFAULT, PAGE_MAX},
-    rest::Page,
+    limits::PAGE_MAX,
+    rest::{Page, limit_of},
 };
 use serde::{Deserialize, de::DeserializeOwned};
 
@@ -60,20 +60,6 @@ pub struct PageQuery {
     pub limit: Option<i64>,
     /// Where to go on: `next` of the page before.
     pub cursor: Option<String>,
-}
-
-/// The number of items asked for.
-///
-/// # Errors
-/// `bad_request` for `limit`.
-pub fn limit_of(limit: Option<i64>) -> Result<usize, Refusal> {
-    let Some(limit) = limit else {
-        return Ok(PAGE_DEFAULT);
-    };
-    usize::try_from(limit)
-        .ok()
-        .filter(|limit| (1..=PAGE_MAX).contains(limit))
-        .ok_or_else(|| Refusal::field("limit", format!("`limit` must be from 1 to {PAGE_MAX}")))
 }
 
 impl PageQuery {

@@ -5,7 +5,7 @@ use std::{fmt, str::FromStr};
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_protocol::{
     ids::{CommunityId, RoomId, UserId},
-    rest,
+    rest::{self, limit_of},
     room::Room,
 };
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -15,7 +15,7 @@ use super::{
     communities::{MemberQuery, user_of},
     error::{ApiResult, ErrorBody},
     path::ApiPath,
-    query::{ApiQuery, PageQuery, limit_of, page, paginate},
+    query::{ApiQuery, PageQuery, page, paginate},
     signed_in::SignedIn,
 };
 use crate::state::App;

@@ -11,18 +11,17 @@ use axum::{
 };
 use hubbub_actors::caller::Caller;
 use hubbub_protocol::error::{ErrorCode, Refusal};
-use hubbub_storage::BatchLoadError;
+use hubbub_storage::{
+    BatchLoadError,
+    refusal::{store_refusal, store_unavailable},
+};
 
 use super::{
     cookies::{ACCESS_COOKIE, CSRF_HEADER, cookie, from_our_page},
     error::ApiError,
     guard::record_limit,
 };
-use crate::{
-    auth::VerifyError,
-    state::App,
-    store::{store_refusal, store_unavailable},
-};
+use crate::{auth::VerifyError, state::App};
 
 /// The signed-in user and device of a request.
 #[derive(Debug, Clone, Copy)]

@@ -3,11 +3,11 @@
 mod answered;
 mod backups;
 mod clocks;
-mod clusters;
 mod communities;
 mod directory;
 mod invites;
 mod messages;
+mod notification_levels;
 mod operators;
 mod owners;
 mod paging;
@@ -93,7 +93,7 @@ fn every_reference_of_the_description_leads_somewhere() {
 
 #[tokio::test]
 async fn every_described_route_is_there() {
-    let world = World::with(crate::auth::Registration::Open, false).await;
+    let world = World::with(crate::config::values::Registration::Open, false).await;
     let published = world.request("GET", "/v1/openapi.json").send().await;
     assert_eq!(published.status, StatusCode::OK);
     assert_eq!(published.body, serde_json::to_value(openapi()).expect("plain data"));
@@ -157,7 +157,7 @@ async fn every_answer_has_a_number_and_is_kept_by_nobody() {
 
 #[tokio::test]
 async fn bodies_that_cannot_be_read_are_refused_and_say_why() {
-    let world = World::with(crate::auth::Registration::Open, false).await;
+    let world = World::with(crate::config::values::Registration::Open, false).await;
     let login = || world.request("POST", "/v1/auth/login");
     for bad in ["", "{", "[]", "null", "\"x\"", "{\"name\":\"a\"", "\u{0}\u{1}"] {
         let answer = login().raw(bad).await;

@@ -1,6 +1,7 @@
 //! Tokens for programs: one's own, and all of them for operators.
 
 use axum::{Json, extract::State, http::StatusCode};
+use hubbub_actors::briefs::user_brief;
 use hubbub_protocol::{
     error::Refusal,
     ids::{DeviceId, UserId},
@@ -21,7 +22,7 @@ use super::{
 };
 use crate::{
     auth::{
-        sessions::{Device, public_user},
+        sessions::Device,
         tokens::{DEFAULT_LIFE, life_until},
     },
     state::App,
@@ -39,7 +40,7 @@ fn token_of(session: Session, user: &User) -> rest::Token {
     rest::Token {
         id: session.id,
         name: session.device,
-        user: public_user(user),
+        user: user_brief(user),
         created_at: session.created_at,
         used_at: session.used_at,
         expires_at: session.expires_at,

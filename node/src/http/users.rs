@@ -5,7 +5,7 @@
 //! no list to go through; members are listed by their communities.
 
 use axum::{Json, extract::State};
-use hubbub_actors::peers::Fact;
+use hubbub_actors::{briefs::user_brief, peers::Fact};
 use hubbub_protocol::{error::Refusal, ids::UserId, limits::PAGE_MAX, push::Push, rest};
 use hubbub_storage::facts::User;
 use serde::Deserialize;
@@ -19,7 +19,7 @@ use super::{
     query::ApiQuery,
     signed_in::SignedIn,
 };
-use crate::{auth::sessions::public_user, state::App};
+use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(me, update_me)).routes(routes!(user)).routes(routes!(users))
@@ -27,7 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 
 fn me_of(user: &User) -> rest::Me {
     rest::Me {
-        user: public_user(user),
+        user: user_brief(user),
         email: user.email.clone(),
         owner: user.owner,
         unnamed_on_web: user.unnamed_on_web,
@@ -86,7 +86,7 @@ async fn update_me(
     )
 )]
 async fn user(State(app): State<App>, _: SignedIn, ApiPath(id): ApiPath<UserId>) -> ApiResult<Json<rest::User>> {
-    Ok(Json(public_user(&find_user(&app, id).await?)))
+    Ok(Json(user_brief(&find_user(&app, id).await?)))
 }
 
 /// Whose accounts are asked for.
@@ -117,5 +117,5 @@ async fn users(
         Refusal::field("ids", format!("`ids` are ids of users with commas between them, at most {PAGE_MAX}"))
     })?;
     let users = app.store().users(&ids).await?;
-    Ok(Json(rest::Page { items: users.iter().map(public_user).collect(), next: None }))
+    Ok(Json(rest::Page { items: users.iter().map(user_brief).collect(), next: None }))
 }

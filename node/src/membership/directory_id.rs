@@ -5,7 +5,7 @@
 
 use std::{fs, os::unix::fs::MetadataExt, path::Path};
 
-use super::{directory, files};
+use super::{files, layout::directory};
 use crate::failure::Failure;
 
 const PLACE: &str = "place";

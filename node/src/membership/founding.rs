@@ -3,12 +3,12 @@
 use std::{fs, io, path::Path};
 
 use hubbub_cluster::{
-    control::{Command, Role, Token, TokenId, state::CaFacts},
+    control::{Command, Role, Token, TokenId, ca_facts::CaFacts},
     disk,
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Membership, files};
+use super::files;
 use crate::failure::Failure;
 
 const FOUNDING: &str = "founding.json";
@@ -59,16 +59,6 @@ pub struct FoundingFile {
     pub token: FirstToken,
 }
 
-impl Membership {
-    /// Removes the founding file: the cluster is not founded again.
-    ///
-    /// # Errors
-    /// When the file stays.
-    pub fn remove_founding(&self) -> Result<(), Failure> {
-        FoundingFile::remove(&self.directory)
-    }
-}
-
 impl FoundingFile {
     pub(super) fn read(directory: &Path) -> Result<Option<Self>, Failure> {
         let path = directory.join(FOUNDING);
@@ -82,7 +72,7 @@ impl FoundingFile {
         files::write_private(&path, &bytes).map_err(|error| files::write_failure(&path, &error))
     }
 
-    fn remove(directory: &Path) -> Result<(), Failure> {
+    pub(super) fn remove(directory: &Path) -> Result<(), Failure> {
         let path = directory.join(FOUNDING);
         match fs::remove_file(&path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(files::write_failure(&path, &error)),

@@ -6,7 +6,10 @@ use hubbub_cluster::identity::validity;
 use rustls::pki_types::CertificateDer;
 use time::OffsetDateTime;
 
-use super::{Membership, PEM_CERTIFICATE, RAFT, ROOTS, files};
+use super::{
+    Membership, files,
+    layout::{PEM_CERTIFICATE, RAFT, ROOTS},
+};
 use crate::failure::Failure;
 
 impl Membership {

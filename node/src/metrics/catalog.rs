@@ -13,7 +13,7 @@
 use hubbub_actors::{directory::CACHES, meter::BOUNDS_US};
 use hubbub_protocol::peer::Class;
 
-use super::{
+use crate::meters::{
     ops::{CODES, LEFT_OUT, OPS},
     routes::{CLASSES, ROUTES_MAX},
 };

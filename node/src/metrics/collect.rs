@@ -16,12 +16,20 @@ use hubbub_cluster::{
 use hubbub_protocol::{peer::Class, time::Timestamp};
 
 use super::{
-    catalog::{self as name, PEERS_MAX},
-    ops::{EdgeMeters, LEFT_OUT, code_names, op_names},
+    catalog as name,
+    catalog::PEERS_MAX,
     page::{Page, number, seconds},
-    routes::{CLASSES, Routes},
 };
-use crate::{edge::shared::Edge, member::Member, net::ConnectionLimit, state::App};
+use crate::{
+    edge::shared::Edge,
+    member::Member,
+    meters::{
+        ops::{EdgeMeters, LEFT_OUT, code_names, op_names},
+        routes::{CLASSES, Routes},
+    },
+    net::ConnectionLimit,
+    state::App,
+};
 
 /// The parts of a node that are measured.
 #[derive(Debug)]
@@ -163,7 +171,7 @@ fn pools(page: &mut Page, app: &App) {
 }
 
 /// The cluster, as a member knows it.
-pub(crate) fn cluster(page: &mut Page, member: &Member) {
+pub fn cluster(page: &mut Page, member: &Member) {
     let status = member.cluster.status();
     let states = [
         ("joining", MemberState::Joining),

@@ -111,7 +111,7 @@ fn row(metric: Metric, labels: &[&str]) -> Row {
 }
 
 /// What `fill` puts on a page, as text.
-#[cfg(test)]
+#[cfg(any(test, feature = "testing"))]
 pub fn render(fill: impl FnOnce(&mut Page)) -> String {
     let mut page = Page::default();
     fill(&mut page);

@@ -24,49 +24,14 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
 };
 
-/// Open files that a node keeps for its own: 15 of the store, 64 of operators' connections, 64 of
-/// refusals, and the rest for an import or export beside.
-const FILES_OF_OUR_OWN: u64 = 256;
-/// Most connections that can be asked for: at 20 KiB each, 200 GB of memory.
-const CONNECTIONS_MAX: u64 = 10_000_000;
+use crate::config::values::Connections;
+
 /// Clients beyond the limit that are answered at the same time.
 const REFUSALS_MAX: usize = 64;
 /// How long a client that is refused may take to send its request and read the answer.
 const REFUSED_WITHIN: Duration = Duration::from_secs(2);
 /// When it may try again, in milliseconds: people leave in minutes, not in seconds.
 const RETRY_AFTER_MS: u64 = 5_000;
-
-/// How many connections an operator allows.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd)]
-pub enum Connections {
-    /// What the open files leave.
-    Auto,
-    /// This many.
-    AtMost(u64),
-}
-
-impl Connections {
-    /// Whether it is a number that a node can have.
-    #[must_use]
-    pub fn is_sensible(&self) -> bool {
-        match self {
-            Self::Auto => true,
-            Self::AtMost(connections) => (1..=CONNECTIONS_MAX).contains(connections),
-        }
-    }
-
-    /// How many they are for a process that may open `files`, or any number of files.
-    #[must_use]
-    pub fn of(self, files: Option<u64>) -> u64 {
-        // A process that may open very little gives half of it to clients.
-        let left =
-            files.map_or(CONNECTIONS_MAX, |files| files.saturating_sub(FILES_OF_OUR_OWN).max(files / 2).max(1));
-        match self {
-            Self::Auto => left.min(CONNECTIONS_MAX),
-            Self::AtMost(connections) => connections.min(left),
-        }
-    }
-}
 
 /// The connections of one listener, and how many there may be.
 #[derive(Debug)]
@@ -181,6 +146,7 @@ async fn send_refusal(mut stream: TcpStream, message: &str) -> std::io::Result<(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::config::values::CONNECTIONS_MAX;
 
     #[test]
     fn the_open_files_bound_the_connections() {

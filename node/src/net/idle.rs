@@ -8,7 +8,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::{ConnectionLimit, HEAD_WITHIN};
+use super::ConnectionLimit;
 
 /// How often a connection that has been idle for [`HEAD_WITHIN`] looks whether its place is needed.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -47,3 +47,7 @@ impl Activity {
         }
     }
 }
+
+/// How long a client may take to send its first request, and may be idle on a listener that is nearly full. It is also
+/// the idle timeout of the operators' listener, which has few places.
+pub const HEAD_WITHIN: Duration = Duration::from_secs(75);

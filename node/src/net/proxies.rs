@@ -27,7 +27,7 @@ use std::{
     time::Duration,
 };
 
-use axum::http::HeaderMap;
+use axum::http::{HeaderMap, request::Parts};
 use parking_lot::Mutex;
 use tokio::{net::TcpStream, time::Instant};
 
@@ -36,8 +36,9 @@ use self::{
     proxy_protocol::FirstBytes,
     recent_requests::{ClientSource, RecentRequests},
 };
-pub use self::{forwarded::is_forwarded, recent_requests::SharedAddress};
 use crate::config::Networks;
+
+pub use self::{forwarded::is_forwarded, recent_requests::SharedAddress};
 
 /// How often strangers can make the node warn: they could fill the disk with it.
 const WARN_EVERY: Duration = Duration::from_secs(60);
@@ -146,6 +147,18 @@ impl Proxies {
         } else {
             tracing::debug!("{what}");
         }
+    }
+}
+
+/// Whether the client speaks HTTPS with a proxy before the node, as that says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct OverHttps(pub bool);
+
+impl OverHttps {
+    /// What is told of a request.
+    #[must_use]
+    pub fn of(parts: &Parts) -> bool {
+        parts.extensions.get::<Self>().is_some_and(|told| told.0)
     }
 }
 

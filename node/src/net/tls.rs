@@ -19,6 +19,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 
+use hubbub_archive::textfile;
 use hubbub_cluster::identity::validity;
 use hubbub_protocol::{ports::Clock, time::Timestamp};
 use parking_lot::{Mutex, RwLock};
@@ -31,7 +32,7 @@ use tokio::{net::TcpStream, sync::Semaphore, time::timeout};
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tokio_util::sync::CancellationToken;
 
-use crate::{config::ListenConfig, failure::Failure, textfile};
+use crate::{config::ListenConfig, failure::Failure};
 
 /// How often the files are looked at.
 const LOOK_EVERY: Duration = Duration::from_secs(2);

@@ -17,18 +17,19 @@ use std::{
     },
 };
 
+use hubbub_actors::bounded_cache::BoundedCache;
 use hubbub_protocol::{error::Refusal, time::Timestamp};
+use hubbub_storage::refusal::store_unavailable;
 use tokio::sync::{Mutex, Semaphore};
 
 use super::{
-    KEEP,
     address::Page,
     document,
     facts::Facts,
     source::{Shared, Source, Written},
     trail::{Missed, Shown, Trails},
 };
-use crate::{state::App, store::store_unavailable, web::Asset};
+use crate::{state::App, web::Asset};
 
 /// What all pages may take: some 500 of them.
 const BYTES_MAX: u64 = 32 << 20;
@@ -66,7 +67,7 @@ pub(super) struct Made {
 /// See the module.
 #[derive(Debug)]
 pub(super) struct Cache {
-    made: moka::sync::Cache<Key, Arc<Made>>,
+    made: BoundedCache<Key, Arc<Made>>,
     pub(super) shared: Shared,
     trails: Trails,
     turns: Vec<Mutex<()>>,
@@ -76,9 +77,9 @@ pub(super) struct Cache {
 
 impl Default for Cache {
     fn default() -> Self {
-        let size = |_: &Key, made: &Arc<Made>| u32::try_from(made.asset.size()).unwrap_or(u32::MAX);
+        let size = |made: &Arc<Made>| made.asset.size() as u64;
         Self {
-            made: moka::sync::Cache::builder().weigher(size).max_capacity(BYTES_MAX).build(),
+            made: BoundedCache::weighted(BYTES_MAX, size),
             shared: Shared::default(),
             trails: Trails::default(),
             turns: (0..TURNS).map(|_| Mutex::default()).collect(),
@@ -164,3 +165,6 @@ async fn make(app: &App, shared: &Shared, key: &Key) -> Result<Option<Made>, Ref
     let asset = packed.await.map_err(|_| store_unavailable())?;
     Ok(Some(Made { asset, path, is_listed, at, facts, version: version.into(), logs }))
 }
+
+/// How long others may keep a page: so long words may be seen after they were deleted here.
+pub(super) const KEEP: &str = "public, max-age=30";

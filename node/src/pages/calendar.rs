@@ -6,26 +6,17 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use hubbub_actors::bounded_cache::BoundedCache;
 use hubbub_protocol::{
-    error::Refusal,
     event::{Event, EventKind},
     ids::{RoomId, Seq},
     message::MessageState,
     time::Timestamp,
 };
-use hubbub_storage::{StoredEvent, Window};
-use moka::sync::Cache;
+use hubbub_storage::StoredEvent;
 
-use super::{
-    day::Day,
-    paging::Span,
-    source::{Source, read},
-};
+use super::{day::Day, span::Span};
 
-/// Events read at once.
-const BATCH: usize = 2_000;
-/// Batches read for one page. A longer log is continued by the next page, and lacks its later imports until then.
-const BATCHES_MAX: usize = 100;
 /// Days with displaced messages in one room: 54 years. Messages of further days are on no day's page.
 const DAYS_MAX: usize = 20_000;
 /// Spans of one day. Past that the last one grows, and takes longer to read.
@@ -39,11 +30,11 @@ const ENTRIES_MAX: u64 = 200_000;
 #[derive(Debug, Clone, Default)]
 pub(super) struct Calendar {
     /// The last event that was read.
-    upto: Seq,
+    pub(super) upto: Seq,
     /// The latest time until there.
     latest: Timestamp,
     /// Where they are, by the day on which they were written.
-    days: BTreeMap<Day, Vec<Span>>,
+    pub(super) days: BTreeMap<Day, Vec<Span>>,
     /// The stretches of the log that have no other messages.
     runs: Vec<Span>,
     /// The day of the last message, if that was displaced.
@@ -51,7 +42,7 @@ pub(super) struct Calendar {
 }
 
 impl Calendar {
-    fn learn(&mut self, event: &StoredEvent) {
+    pub(super) fn learn(&mut self, event: &StoredEvent) {
         let is_later = event.ts > self.latest;
         (self.upto, self.latest) = (event.seq, self.latest.max(event.ts));
         if event.kind != EventKind::MessageCreated {
@@ -88,7 +79,7 @@ impl Calendar {
         self.days.keys().copied()
     }
 
-    fn run_at(&self, seq: Seq) -> Option<Span> {
+    pub(super) fn run_at(&self, seq: Seq) -> Option<Span> {
         self.runs.get(self.runs.partition_point(|run| run.last < seq)).copied().filter(|run| run.first <= seq)
     }
 
@@ -115,92 +106,14 @@ fn displaced_to(event: &StoredEvent) -> Option<Day> {
 
 /// The calendars of the rooms that are read on the web.
 #[derive(Debug)]
-pub(super) struct Calendars(Cache<RoomId, Arc<Calendar>>);
+pub(super) struct Calendars(pub(super) BoundedCache<RoomId, Arc<Calendar>>);
 
 impl Default for Calendars {
     fn default() -> Self {
-        let entries = |_: &RoomId, calendar: &Arc<Calendar>| {
+        let entries = |calendar: &Arc<Calendar>| {
             let spans: usize = calendar.days.values().map(Vec::len).sum();
-            u32::try_from(1 + spans + calendar.runs.len()).unwrap_or(u32::MAX)
+            (1 + spans + calendar.runs.len()) as u64
         };
-        Self(Cache::builder().weigher(entries).max_capacity(ENTRIES_MAX).build())
-    }
-}
-
-impl Source<'_> {
-    /// The calendar of a log, brought up to its `head` as far as one page may.
-    pub(super) async fn calendar(&self, log: RoomId, head: Seq) -> Result<Arc<Calendar>, Refusal> {
-        let (store, known) = (self.app.store(), &self.shared.calendars.0);
-        let mut calendar = known.get(&log).unwrap_or_default();
-        if calendar.upto > head && read(store.events(log, Seq(calendar.upto.0 - 1), 1).await)?.is_empty() {
-            // The store was restored from a backup.
-            calendar = Arc::default();
-        }
-        for _ in 0..BATCHES_MAX {
-            if calendar.is_complete(head) {
-                break;
-            }
-            let events = read(store.events(log, calendar.upto, BATCH).await)?;
-            let learning = Arc::make_mut(&mut calendar);
-            events.iter().for_each(|event| learning.learn(event));
-            known.insert(log, calendar.clone());
-        }
-        Ok(calendar)
-    }
-
-    /// The newest seq of a log before a day, found by bisection.
-    pub(super) async fn last_before(&self, log: RoomId, day: Day) -> Result<Seq, Refusal> {
-        let (mut low, mut high) = (0, self.head(log).await?.0);
-        while low < high {
-            let middle = u64::midpoint(low, high);
-            let events = read(self.app.store().events(log, Seq(middle), 1).await)?;
-            if events.first().is_some_and(|event| event.ts < day.begin()) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        Ok(Seq(low))
-    }
-
-    /// The last day with messages before `day`.
-    pub(super) async fn day_before(
-        &self,
-        log: RoomId,
-        calendar: &Calendar,
-        day: Day,
-    ) -> Result<Option<Day>, Refusal> {
-        let displaced = calendar.days.range(..day).next_back().map(|(day, _)| *day);
-        let window = Window::Before(self.last_before(log, day).await?.next());
-        Ok(self.logged_day(log, calendar, window).await?.max(displaced))
-    }
-
-    /// The first day with messages after `day`, whose part of the log ends at `last`.
-    pub(super) async fn day_after(
-        &self,
-        log: RoomId,
-        calendar: &Calendar,
-        day: Day,
-        last: Seq,
-    ) -> Result<Option<Day>, Refusal> {
-        let displaced = calendar.days.range(day.plus(1)..).next().map(|(day, _)| *day);
-        let logged = self.logged_day(log, calendar, Window::After(last)).await?.filter(|logged| *logged > day);
-        Ok(logged.into_iter().chain(displaced).min())
-    }
-
-    /// The day of the nearest message in a window that is not displaced.
-    pub(super) async fn logged_day(
-        &self,
-        log: RoomId,
-        calendar: &Calendar,
-        window: Window,
-    ) -> Result<Option<Day>, Refusal> {
-        let mut found = read(self.app.store().messages(log, window, 1).await)?.messages.pop();
-        if let Some(run) = found.as_ref().and_then(|state| calendar.run_at(state.seq)) {
-            let is_forward = matches!(window, Window::After(_));
-            let beyond = if is_forward { Window::After(run.last) } else { Window::Before(run.first) };
-            found = read(self.app.store().messages(log, beyond, 1).await)?.messages.pop();
-        }
-        Ok(found.map(|state| Day::of(state.ts)))
+        Self(BoundedCache::weighted(ENTRIES_MAX, entries))
     }
 }

@@ -8,7 +8,11 @@ use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, UserId},
 };
-use hubbub_storage::facts::{Community, Room, User};
+use hubbub_storage::{
+    StoreError,
+    facts::{Community, Room, User},
+    refusal::store_refusal,
+};
 
 type Rooms = Arc<Vec<Arc<Room>>>;
 
@@ -80,4 +84,8 @@ impl Facts {
         }
         Ok(true)
     }
+}
+
+pub(super) fn read<T>(read: Result<T, StoreError>) -> Result<T, Refusal> {
+    read.map_err(|error| store_refusal(&error))
 }

@@ -16,8 +16,9 @@ use super::{
     address::{self, ROOMS_SITEMAP},
     day::Day,
     document::{HTML, Head, document},
+    facts::read,
     html::Html,
-    source::{Place, Source, Written, read},
+    source::{Place, Source, Written},
 };
 
 const XML: &str = "application/xml; charset=utf-8";

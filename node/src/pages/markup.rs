@@ -7,18 +7,10 @@ use hubbub_protocol::{
     markdown::{Align, Block, Inline, Mark, Named, SPOILER, emoji_named, plain_text_of},
 };
 
-use super::{html::Html, people::UNNAMED};
-
-/// How somebody is shown.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Person {
-    /// The name, or `a member`.
-    pub(super) name: String,
-    /// For the picture.
-    pub(super) initials: String,
-    /// Of the picture, as one of twelve; none for whoever is not named.
-    pub(super) hue: Option<u64>,
-}
+use super::{
+    html::Html,
+    people::{Person, UNNAMED},
+};
 
 /// Who and what is named on a page.
 #[derive(Debug, Default)]

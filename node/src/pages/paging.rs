@@ -9,8 +9,10 @@ use hubbub_storage::Window;
 
 use super::{
     day::Day,
+    facts::read,
     message::is_shown,
-    source::{LONG_BYTES, Source, read},
+    source::{LONG_BYTES, Source},
+    span::Span,
 };
 
 /// Messages of one page. With the texts below it comes to some 10 kB once it is packed.
@@ -23,25 +25,6 @@ const MESSAGE_BYTES: usize = 100;
 const BATCH: usize = 250;
 /// Messages looked at for one page. Past that the page is shorter, and links to the rest.
 const SCANNED_MAX: usize = 5_000;
-
-/// The seqs from `first` to `last`, both included.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Span {
-    pub(super) first: Seq,
-    pub(super) last: Seq,
-}
-
-impl Span {
-    /// All that follows a seq.
-    pub(super) fn after(seq: Seq) -> Self {
-        Self { first: seq.next(), last: Seq(u64::MAX) }
-    }
-
-    /// The seq before its first.
-    pub(super) const fn before(self) -> Seq {
-        Seq(self.first.0.saturating_sub(1))
-    }
-}
 
 /// The messages of a page that is read from its beginning.
 #[derive(Debug, Default)]

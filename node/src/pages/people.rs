@@ -5,69 +5,34 @@ use std::{
     sync::Arc,
 };
 
+use hubbub_actors::bounded_cache::BoundedCache;
 use hubbub_protocol::{
-    error::Refusal,
     ids::{CommunityId, UserId},
     names::folded,
     time::Timestamp,
 };
 use hubbub_storage::facts::User;
-use moka::sync::Cache;
-
-use super::{
-    markup::Person,
-    source::{Source, read},
-};
 
 /// Who is not named on the web.
 pub(super) const UNNAMED: &str = "a member";
-/// Members read at once.
-const BATCH: usize = 1_000;
-/// Batches of the oldest members among whom shared names are looked for. Later members are compared within a page.
-const BATCHES_MAX: usize = 10;
-/// How long a community's shared names are believed.
-const AGE_MAX_MS: u64 = 60_000;
 /// Names kept of all communities together.
 const NAMES_MAX: u64 = 50_000;
 
 /// Shown names, folded, that several members have.
-type Shared = Arc<HashSet<String>>;
+pub(super) type Shared = Arc<HashSet<String>>;
 
 /// The shared names of communities, each with when they were read.
 #[derive(Debug)]
-pub(super) struct Namesakes(Cache<CommunityId, (Timestamp, Shared)>);
+pub(super) struct Namesakes(pub(super) BoundedCache<CommunityId, (Timestamp, Shared)>);
 
 impl Default for Namesakes {
     fn default() -> Self {
-        let names =
-            |_: &CommunityId, (_, names): &(Timestamp, Shared)| u32::try_from(names.len() + 1).unwrap_or(u32::MAX);
-        Self(Cache::builder().weigher(names).max_capacity(NAMES_MAX).build())
+        let names = |(_, names): &(Timestamp, Shared)| names.len() as u64 + 1;
+        Self(BoundedCache::weighted(NAMES_MAX, names))
     }
 }
 
-impl Source<'_> {
-    /// The names that members of a community share, so that a page with only one of them tells which it is.
-    pub(super) async fn shared_names(&self, community: CommunityId) -> Result<Shared, Refusal> {
-        let (known, now) = (&self.shared.namesakes.0, self.app.now());
-        if let Some((_, names)) = known.get(&community).filter(|(at, _)| at.age_at(now) <= AGE_MAX_MS) {
-            return Ok(names);
-        }
-        let (mut all, mut after) = (Vec::new(), None);
-        for _ in 0..BATCHES_MAX {
-            let members = read(self.app.store().members(community, after, BATCH, None).await)?;
-            all.extend(members.iter().filter(|(_, user)| is_named(user)).map(|(_, user)| folded(&user.display)));
-            after = members.last().map(|(_, user)| user.id);
-            if members.len() < BATCH {
-                break;
-            }
-        }
-        let names = Arc::new(repeated(all.into_iter()));
-        known.insert(community, (now, names.clone()));
-        Ok(names)
-    }
-}
-
-fn repeated(names: impl Iterator<Item = String>) -> HashSet<String> {
+pub(super) fn repeated(names: impl Iterator<Item = String>) -> HashSet<String> {
     let mut seen = HashSet::new();
     names.filter_map(|name| seen.replace(name)).collect()
 }
@@ -132,6 +97,17 @@ fn hue_of(id: UserId) -> u64 {
     u64::from((hash ^ (hash >> 13)) % 360 / 30)
 }
 
+/// How somebody is shown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Person {
+    /// The name, or `a member`.
+    pub(super) name: String,
+    /// For the picture.
+    pub(super) initials: String,
+    /// Of the picture, as one of twelve; none for whoever is not named.
+    pub(super) hue: Option<u64>,
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -140,16 +116,10 @@ mod tests {
     fn who_is_not_named_is_counted() {
         let account = |raw, unnamed_on_web, imported| {
             Some(Arc::new(User {
-                id: UserId::from_raw(raw),
-                name: "ada".into(),
                 display: "Ada Lovelace".into(),
-                email: None,
-                avatar: None,
-                owner: false,
-                disabled: false,
                 imported,
                 unnamed_on_web,
-                created_at: Timestamp(0),
+                ..User::new(UserId::from_raw(raw), "ada", Timestamp(0))
             }))
         };
         let people = [1, 2, 3, 4].map(UserId::from_raw);

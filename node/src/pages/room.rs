@@ -11,11 +11,13 @@ use super::{
     calendar::Calendar,
     day::Day,
     document::{HTML, Head, document},
+    facts::read,
     html::Html,
     markup::{Names, plain},
     message::{self, Said, write_replies},
-    paging::{Following, MESSAGES_MAX, Span},
-    source::{LONG_BYTES, Place, Source, Written, read},
+    paging::{Following, MESSAGES_MAX},
+    source::{LONG_BYTES, Place, Source, Written},
+    span::Span,
     titles::ThreadLink,
 };
 

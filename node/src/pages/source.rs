@@ -1,35 +1,26 @@
 //! Reads what a page needs, and remembers what it was made of.
 
-use std::{collections::HashMap, sync::Arc};
+use std::sync::Arc;
 
 use hubbub_actors::directory::{Directory, is_published};
 use hubbub_protocol::{
     error::Refusal,
-    ids::{CommunityId, RoomId, Seq, UserId},
-    markdown::{Inline, visit},
-    message::MessageState,
+    ids::{CommunityId, RoomId, Seq},
     room::RoomKind,
 };
-use hubbub_storage::{
-    StoreError,
-    facts::{Community, Room},
-};
+use hubbub_storage::facts::{Community, Room};
 
 use super::{
     address::{self, Page, Part},
     calendar::Calendars,
     facts::Facts,
-    markup::Names,
-    message::{Said, is_shown},
-    people::{Namesakes, named},
+    people::Namesakes,
     trail::Shown,
 };
-use crate::{state::App, store::store_refusal};
+use crate::state::App;
 
 /// Bytes of one message among others.
 pub(super) const LONG_BYTES: usize = 3 * 1_024;
-/// People and rooms that one page names.
-const NAMES_MAX: usize = 200;
 
 /// A page as it was written.
 #[derive(Debug)]
@@ -64,10 +55,6 @@ pub(super) struct Source<'a> {
     pub(super) origin: &'a str,
     pub(super) facts: Facts,
     pub(super) logs: Vec<Shown>,
-}
-
-pub(super) fn read<T>(read: Result<T, StoreError>) -> Result<T, Refusal> {
-    read.map_err(|error| store_refusal(&error))
 }
 
 impl<'a> Source<'a> {
@@ -142,89 +129,4 @@ impl<'a> Source<'a> {
             self.logs.push(Shown { log, seen: seen.0.into(), first: *first, last: *last, shows_news: false });
         }
     }
-
-    /// Messages as they are shown, of a log whose page is at `path`.
-    pub(super) async fn said(
-        &mut self,
-        states: Vec<MessageState>,
-        length_max: usize,
-        path: &str,
-    ) -> Result<Vec<Said>, Refusal> {
-        let states: Vec<MessageState> = states.into_iter().filter(is_shown).collect();
-        let gone = self.answered_and_gone(&states).await?;
-        let threads: Vec<RoomId> = states.iter().filter_map(|state| Some(state.thread.as_ref()?.0)).collect();
-        let mut replies = self.replies(&threads).await?.into_iter();
-        let mut said = Vec::with_capacity(states.len());
-        for state in states {
-            let mut thread = None;
-            if let Some((id, _)) = &state.thread
-                && let Some(replies) = replies.next().filter(|replies| *replies > 0)
-                && let Some(room) = self.facts.room(self.directory(), *id).await?
-            {
-                thread = Some((self.thread_link(path, &room, Some(&state)).await?, replies));
-            }
-            said.push(Said::new(state, length_max, path, thread, &gone));
-        }
-        Ok(said)
-    }
-
-    /// The messages that `states` answer and that have no page.
-    async fn answered_and_gone(&mut self, states: &[MessageState]) -> Result<Vec<Seq>, Refusal> {
-        let answered = states.iter().filter_map(|state| state.reply_to);
-        let elsewhere = distinct(answered.filter(|seq| states.iter().all(|state| state.seq != *seq)).collect());
-        let Some(log) = states.first().map(|state| state.room).filter(|_| !elsewhere.is_empty()) else {
-            return Ok(Vec::new());
-        };
-        let seen = self.head(log).await?;
-        self.depends_on(log, seen, &elsewhere);
-        let mut gone = Vec::new();
-        for seq in elsewhere {
-            if !read(self.app.store().message(log, seq).await)?.as_ref().is_some_and(is_shown) {
-                gone.push(seq);
-            }
-        }
-        Ok(gone)
-    }
-
-    /// How many replies threads have.
-    pub(super) async fn replies(&self, threads: &[RoomId]) -> Result<Vec<u64>, Refusal> {
-        if threads.is_empty() {
-            return Ok(Vec::new());
-        }
-        let counts = read(self.app.store().counts(threads).await)?;
-        Ok(counts.into_iter().map(|(replies, _)| replies).collect())
-    }
-
-    /// Who and what is named in messages, authors first.
-    pub(super) async fn names(&mut self, place: &Place, said: &[Said]) -> Result<Names, Refusal> {
-        let (mut people, mut rooms): (Vec<UserId>, Vec<RoomId>) =
-            (said.iter().map(|one| one.by).collect(), Vec::new());
-        for one in said {
-            visit(&one.blocks, &mut |node: &Inline| match node {
-                Inline::User(id) => people.push(*id),
-                Inline::Room(id) => rooms.push(*id),
-                _ => {}
-            });
-        }
-        let people = distinct(people);
-        let accounts = self.facts.users(self.directory(), &people).await?;
-        let shared = self.shared_names(place.community.id).await?;
-        let mut names = Names { people: named(&people, &accounts, &shared), rooms: HashMap::new() };
-        for id in distinct(rooms) {
-            if let Some(Place { room, path, .. }) = self.published(id).await? {
-                names.rooms.insert(id, (room.name.clone(), path));
-            }
-        }
-        Ok(names)
-    }
-}
-
-fn distinct<T: PartialEq + Copy>(all: Vec<T>) -> Vec<T> {
-    let mut found = Vec::new();
-    for one in all {
-        if found.len() < NAMES_MAX && !found.contains(&one) {
-            found.push(one);
-        }
-    }
-    found
 }

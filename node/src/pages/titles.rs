@@ -20,8 +20,9 @@ use hubbub_storage::facts::Room;
 
 use super::{
     address,
+    facts::read,
     people::{UNNAMED, is_named},
-    source::{Place, Source, read},
+    source::{Place, Source},
 };
 
 /// Messages read at the same time.

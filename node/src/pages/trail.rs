@@ -11,16 +11,16 @@ use std::{
     },
 };
 
+use hubbub_actors::bounded_cache::BoundedCache;
 use hubbub_protocol::{
     error::Refusal,
     event::{Event, EventBody},
     ids::{RoomId, Seq},
 };
 use hubbub_storage::StoredEvent;
-use moka::sync::Cache;
 use parking_lot::Mutex;
 
-use super::source::read;
+use super::facts::read;
 use crate::state::App;
 
 /// Rooms whose trail is kept.
@@ -131,11 +131,11 @@ impl Trail {
 
 /// The trails of the rooms that are read on the web.
 #[derive(Debug)]
-pub(super) struct Trails(Cache<RoomId, Arc<Mutex<Trail>>>);
+pub(super) struct Trails(BoundedCache<RoomId, Arc<Mutex<Trail>>>);
 
 impl Default for Trails {
     fn default() -> Self {
-        Self(Cache::new(TRAILS_MAX))
+        Self(BoundedCache::new(TRAILS_MAX))
     }
 }
 
@@ -151,7 +151,12 @@ impl Trails {
             // The store was restored from a backup.
             return Ok(Missed::Changes);
         }
-        let trail = self.0.get_with(page.log, || Arc::new(Mutex::new(Trail::at(seen))));
+        // Two requests may each start a trail; either one is complete from its own start.
+        let trail = self.0.get(&page.log).unwrap_or_else(|| {
+            let trail = Arc::new(Mutex::new(Trail::at(seen)));
+            self.0.insert(page.log, trail.clone());
+            trail
+        });
         loop {
             let upto = trail.lock().upto;
             if upto >= head {

@@ -17,13 +17,13 @@ use hubbub_search::{
     Counts, Cursor, Found, Highlighter, Hit, Request, Scope, people_in,
     query::{Alias, Query},
 };
+use hubbub_storage::refusal::store_refusal;
 
 use super::{
     SearchService,
     question::Question,
     reader::{Reader, may_read},
 };
-use crate::store::store_refusal;
 
 /// Messages read from the store side by side, for one search.
 const READS_AT_ONCE: usize = 8;

@@ -3,15 +3,13 @@
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId},
-    rest::{SearchHint, SearchQuestion},
+    rest::{SearchHint, SearchQuestion, limit_of},
     time::Timestamp,
 };
 use hubbub_search::{
     Cursor,
     query::{self, Filter, FilterKind, Names, Parsed, Query, QueryError, Sort, Zone},
 };
-
-use crate::http::query::limit_of;
 
 /// The field of what was typed.
 const TEXT: &str = "q";

@@ -19,13 +19,12 @@ use hubbub_search::{
     ALIASES_MAX, Request, Scope, Sought,
     query::{Alias, FilterKind, Names, Query},
 };
-use hubbub_storage::facts::Room;
+use hubbub_storage::{facts::Room, refusal::store_refusal};
 
 use super::{
     SearchService,
     question::{Question, narrowed},
 };
-use crate::store::store_refusal;
 
 /// Communities whose members are looked through for a name: more than nearly anybody is in.
 const COMMUNITIES_MAX: usize = 50;

@@ -3,12 +3,11 @@
 use hubbub_actors::Caller;
 use hubbub_protocol::{
     error::Refusal,
-    rest::{SuggestQuestion, Suggestion, SuggestionKind, Suggestions},
+    rest::{SuggestQuestion, Suggestion, SuggestionKind, Suggestions, limit_of},
 };
 use hubbub_search::query::{self, Expected, OPERATORS, TEXT_CHARS_MAX};
 
 use super::{SearchService, reader::Reader};
-use crate::http::query::limit_of;
 
 impl SearchService {
     pub(super) async fn find_suggestions(

@@ -23,8 +23,7 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 
 use super::{SearchService, SearchState, follow};
 use crate::{
-    auth::Registration,
-    config::SearchSettings,
+    config::{SearchSettings, values::Registration},
     testing::{Answer, World},
 };
 

@@ -1,12 +1,13 @@
 //! What a node does beside requests until it stops.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
 
 use crate::{
-    backup::schedule, disk::Disk, edge::shared::Edge, http::limits::shared, node_status, search, startup::Startup,
-    state::App, store_cluster,
+    backup_runs, config::urls, disk::Disk, edge::shared::Edge, limits::shared, node_status, search,
+    startup::Startup, state::App, store_cluster::of,
 };
 
 /// The tasks.
@@ -20,10 +21,10 @@ impl Background {
         let stopping = &edge.stopping;
         Self([
             tokio::spawn(Disk::of(&startup.data_dir, &startup.config.store).watch(stopping.clone())),
-            tokio::spawn(shared::share_counts(app.clone(), stopping.clone())),
-            tokio::spawn(schedule::make_backups(app.clone(), stopping.clone())),
+            tokio::spawn(share_counts(app.clone(), stopping.clone())),
+            tokio::spawn(backup_runs::make_backups(app.clone(), stopping.clone())),
             tokio::spawn(search::follow(app.search.clone(), startup.data_dir.join("search"), stopping.clone())),
-            tokio::spawn(store_cluster::stay_connected(app.clone(), stopping.clone())),
+            tokio::spawn(stay_connected(app.clone(), stopping.clone())),
         ])
     }
 
@@ -33,4 +34,26 @@ impl Background {
             let _ = task.await;
         }
     }
+}
+
+/// How soon an idle node is connected again after a restart of its database.
+const RECONNECT_EVERY: Duration = Duration::from_secs(2);
+
+/// Keeps a single node connected to its database while it is idle, so that [`ensure_unused`] finds it.
+async fn stay_connected(app: App, stopping: CancellationToken) {
+    if app.member.get().is_some() || app.settings.store == urls::EMBEDDED {
+        return;
+    }
+    let read_now_and_then = async {
+        loop {
+            tokio::time::sleep(RECONNECT_EVERY).await;
+            // Requests and `/readyz` report a store that is away.
+            let _ = of(app.store()).await;
+        }
+    };
+    stopping.run_until_cancelled(read_now_and_then).await;
+}
+
+async fn share_counts(app: App, stopping: CancellationToken) {
+    shared::share_counts(&app.limits, &*app.clock, stopping).await;
 }

@@ -7,9 +7,8 @@ use hubbub_protocol::{ports::Clock, time::Timestamp};
 use tokio::{net::UnixListener, task::JoinHandle};
 use tokio_util::sync::CancellationToken;
 
-use super::announcing::announce;
+use super::{announcing::announce, starting::StartupRouter};
 use crate::{
-    cli::output,
     clock::SystemClock,
     config::NodeConfig,
     datadir::socket,
@@ -20,8 +19,8 @@ use crate::{
     http,
     metrics::{Metrics, Parts},
     net::{self, ConnectionLimit, Proxies, Tls},
-    pages,
-    startup::{Startup, StartupRouter},
+    output, pages,
+    startup::Startup,
     state::App,
     web,
 };
@@ -97,7 +96,7 @@ impl Listeners {
             tokio::spawn(tls.clone().watch(app.clock.clone(), edge.stopping.clone()));
         }
         self.operators.open(http::over_socket(app).merge(health::router(&self.readiness)));
-        self.clients.open(public_routes(app, edge, &self.readiness));
+        self.clients.open(public_routes(app, edge, &self.readiness, http::public(app)));
         announce(app, self.startup.config.listen.public, &edge.stopping, output::to_stderr).await
     }
 
@@ -114,12 +113,12 @@ impl Listeners {
     }
 }
 
-fn public_routes(app: &App, edge: &Arc<Edge>, readiness: &Arc<Readiness>) -> Router {
+fn public_routes(app: &App, edge: &Arc<Edge>, readiness: &Arc<Readiness>, api: Router) -> Router {
     let routes = Router::new()
         .route("/v1/ws", get(handshake::upgrade))
         .with_state(edge.clone())
         .merge(health::router(readiness))
-        .fallback_service(pages::around(app, web::around(app, http::public(app))));
+        .fallback_service(pages::around(app, web::around(app, api)));
     http::path::by_plain_paths(web::with_headers(routes))
 }
 

@@ -11,15 +11,19 @@
 //!
 //! `hubbub store reuse` lifts a refusal.
 
-use std::{fs, path::Path};
+use std::{fs, path::Path, str::FromStr};
 
 use hubbub_cluster::disk;
-use hubbub_storage::SqliteStore;
+use hubbub_storage::{PostgresUrl, SqliteStore};
 use serde::{Deserialize, Serialize};
 
-use super::{EMBEDDED, display_url, embedded_file};
 use crate::{
-    config::{StoreConfig, keys::variable},
+    config::{
+        StoreConfig,
+        keys::variable,
+        urls::{EMBEDDED, display_url},
+    },
+    datadir::embedded_file,
     failure::Failure,
 };
 
@@ -119,6 +123,14 @@ pub fn record_use(data_dir: &Path, url: &str) {
         None => {}
     }
     Location { store, left: None }.write(data_dir);
+}
+
+/// The database that `config` names.
+///
+/// # Errors
+/// [`Failure::Usage`] when it names none.
+pub fn database_url(config: &StoreConfig) -> Result<PostgresUrl, Failure> {
+    PostgresUrl::from_str(&config.url).map_err(Failure::Usage)
 }
 
 #[cfg(test)]

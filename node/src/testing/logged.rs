@@ -19,7 +19,7 @@ fn folder() -> Option<PathBuf> {
 }
 
 /// Logs into the folder from now on, if there is one.
-pub(crate) fn begin() {
+pub fn begin() {
     let Some(folder) = folder() else { return };
     BEGUN.call_once(|| {
         let file = File::create(folder.join(format!("{}-unit.log", std::process::id())));
@@ -30,7 +30,7 @@ pub(crate) fn begin() {
 }
 
 /// Notes a secret.
-pub(crate) fn plant(kind: &str, secret: &str) {
+pub fn plant(kind: &str, secret: &str) {
     let Some(folder) = folder() else { return };
     let file = folder.join(format!("{}.{kind}.secrets", std::process::id()));
     let mut file = OpenOptions::new().create(true).append(true).open(file).expect("the folder can be written to");

@@ -12,7 +12,7 @@ use hubbub_protocol::ids::NodeId;
 use crate::{http::admin_nodes::ClusterView, membership::FORMATS};
 
 /// Three voters, `n1` to `n3`; node 2 leads.
-pub(crate) fn cluster_status() -> ClusterStatus {
+pub fn cluster_status() -> ClusterStatus {
     let voters = 1..=3;
     ClusterStatus {
         node: NodeId(1),
@@ -38,7 +38,7 @@ pub(crate) fn cluster_status() -> ClusterStatus {
 }
 
 /// The same as operators are told of it.
-pub(crate) fn cluster_view() -> ClusterView {
+pub fn cluster_view() -> ClusterView {
     ClusterView::from_status("lab".to_owned(), &cluster_status(), 1)
 }
 
@@ -61,7 +61,7 @@ fn member(node: u64) -> MemberStatus {
 }
 
 /// A peer, linked or not.
-pub(crate) fn peer(node: u64, linked: bool) -> PeerStatus {
+pub fn peer(node: u64, linked: bool) -> PeerStatus {
     PeerStatus {
         node: NodeId(node),
         linked,

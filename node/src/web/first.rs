@@ -15,9 +15,9 @@ macro_rules! files {
 }
 
 const FILES: &[(&str, &[u8])] = files! {
-    "index.html" "setup.html" "reset.html" "style.css" "robots.txt"
-    "js/api.js" "js/app.js" "js/connection.js" "js/dom.js" "js/feed.js" "js/forms.js" "js/messages.js"
-    "js/rooms.js" "js/session.js" "js/ticker.js" "js/timers.js"
+    "index.html" "style.css" "robots.txt"
+    "js/api.js" "js/app.js" "js/chat.js" "js/communities.js" "js/composer.js" "js/dom.js" "js/forms.js"
+    "js/history.js" "js/room.js"
 };
 
 /// The plain page.
@@ -33,12 +33,25 @@ impl FirstPage {
     /// What is at `path`, which may begin with `/first`.
     pub(super) fn asset_at(&self, path: &str) -> Option<Arc<Asset>> {
         let name = match path.strip_prefix("/first").unwrap_or(path) {
-            "" | "/" => "index.html",
-            "/setup" => "setup.html",
-            "/reset" => "reset.html",
+            "" | "/" | "/setup" | "/reset" => "index.html",
             file => file.strip_prefix('/')?,
         };
         self.0.get(name).cloned()
+    }
+}
+
+/// The plain page's address for a link to a room or an invite of the full client.
+pub(super) fn address_for(path: &str) -> Option<String> {
+    let mut parts = path.strip_prefix('/')?.split('/');
+    let (view, id) = (parts.next()?, parts.next()?);
+    if id.is_empty() || !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte)) {
+        return None;
+    }
+    match view {
+        "rooms" => Some(format!("/#{id}")),
+        "invite" => Some(format!("/?invite={id}")),
+        "communities" => Some("/".to_owned()),
+        _ => None,
     }
 }
 

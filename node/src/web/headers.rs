@@ -7,7 +7,7 @@ use axum::{
     middleware::{self, Next},
 };
 
-use crate::http::peer::OverHttps;
+use crate::net::proxies::OverHttps;
 
 /// What is no page of ours may do nothing when it is opened as one.
 const NOTHING: &str = "default-src 'none'; frame-ancestors 'none'";

@@ -8,7 +8,7 @@ use std::{fmt::Write as _, time::Duration};
 use axum::http::{HeaderMap, header, request::Parts};
 use hubbub_protocol::ids::{CommunityId, RoomId};
 
-use crate::{auth::Registration, http::peer::OverHttps, state::App};
+use crate::{config::values::Registration, net::proxies::OverHttps, state::App};
 
 /// Longest that a page waits for what its address is about.
 const KNOWN_WITHIN: Duration = Duration::from_secs(1);

@@ -8,9 +8,8 @@ use axum::{
 };
 use tower::ServiceExt;
 
-use crate::{http::peer::OverHttps, testing::World};
-
 use super::{Arc, Client, FirstPage, Pages, answer, middleware, with_headers};
+use crate::{net::proxies::OverHttps, testing::World};
 
 const CLIENT: &[(&str, &[u8])] = &[
     ("index.html", b"<!doctype html>the client"),
@@ -72,7 +71,13 @@ async fn the_plain_page_stands_in_for_the_client_and_stays_beside_it() {
     for path in ["/js/forms.js", "/style.css", "/first/setup", "/first/reset"] {
         assert_eq!(ask(&with, &format!("GET {path}"), &[], "").await.0, 200, "{path}");
     }
-    assert_eq!(ask(&without, "GET /rooms/01k", &[], "").await.0, 404);
+    for (path, to) in [("/rooms/01k/17", "/#01k"), ("/invite/x7k2", "/?invite=x7k2"), ("/communities/01j", "/")] {
+        let (status, location, _) = ask(&without, &format!("GET {path}"), &[], "location").await;
+        assert_eq!((status, &*location), (307, to));
+    }
+    for line in ["GET /rooms/a%0Ab", "GET /invite/", "GET /settings/profile", "POST /rooms/01k"] {
+        assert_eq!(ask(&without, line, &[], "").await.0, 404, "{line}");
+    }
 }
 
 #[tokio::test]

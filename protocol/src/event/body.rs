@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{EventError, MessageContent};
+use super::{MessageContent, error::EventError};
 use crate::{
     emoji::Emoji,
     ids::{RoomId, Seq, UserId},

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{ids::Seq, text::Mentions, time::Timestamp};
+use crate::{attachment::Attachment, ids::Seq, text::Mentions, time::Timestamp};
 
 /// Where a message of an archive came from: what an export needs to write it back unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
@@ -65,10 +65,10 @@ pub struct MessageContent {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub reply_to: Option<Seq>,
-    /// Ids of its files.
+    /// Its files.
     #[serde(default)]
     #[schema(required)]
-    pub files: Vec<String>,
+    pub files: Vec<Attachment>,
     /// Whom it mentions.
     #[serde(default)]
     #[schema(required)]

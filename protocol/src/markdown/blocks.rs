@@ -1,7 +1,6 @@
 //! Which lines are paragraphs, quotes, lists, code, tables and headings.
 
 use super::{
-    Align, Block, Inline, Item,
     inline::read_inline,
     letters::{is_space, trim},
     lines::{
@@ -9,6 +8,7 @@ use super::{
         is_rule, unquoted,
     },
     spans::spans_of,
+    tree::{Align, Block, Inline, Item},
 };
 
 /// Quotes and lists within each other; what is deeper is read as words.

@@ -1,12 +1,12 @@
 //! A run of words as a tree: emphasis, links, code, mentions, emoji. Looks at each character a fixed number of times.
 
 use super::{
-    Inline,
     emphasis::{Chain, Mark, Run},
     escapes::{Escape, Landmark, settle},
     letters::{emoji_name, is_letter_or_digit, trim},
     links::{Found, angle_link, bare_link, destination, email_at, everyone_at},
     spans::{Span, spans_of},
+    tree::Inline,
 };
 use crate::ids::ID_CHARS;
 

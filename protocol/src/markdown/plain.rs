@@ -1,6 +1,9 @@
 //! A message as plain text, for places that cannot draw it: titles, descriptions, the search index.
 
-use super::{Block, Inline, Mark, parse};
+use super::{
+    Mark, parse,
+    tree::{Block, Inline},
+};
 use crate::ids::{RoomId, UserId};
 
 /// What stands for a spoiler in plain text.

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{Intents, Mode, Op, Page, WatchTarget};
+use super::{Intents, Mode, Op, WatchTarget, page};
 use crate::{
     emoji::Emoji,
     error::Refusal,
@@ -103,22 +103,6 @@ fn emoji(fields: Fields<'_>) -> Result<Emoji, Refusal> {
 fn status(fields: Fields<'_>) -> Result<Status, Refusal> {
     let wrong = || Refusal::field("status", "`status` is `online`, `idle`, `dnd` or `invisible`");
     Status::settable(&fields.text("status")?).ok_or_else(wrong)
-}
-
-/// The window that `before`, `after` or `around` asks for.
-///
-/// # Errors
-/// `bad_request` when more than one is given.
-pub fn page(fields: Fields<'_>) -> Result<Page, Refusal> {
-    let given = (fields.maybe_seq("before")?, fields.maybe_seq("after")?, fields.maybe_seq("around")?);
-    match given {
-        (None, None, None) => Ok(Page::Newest),
-        (Some(seq), None, None) => Ok(Page::Before(seq)),
-        (None, Some(seq), None) => Ok(Page::After(seq)),
-        (None, None, Some(seq)) => Ok(Page::Around(seq)),
-        (None, ..) => Err(Refusal::field("around", "only one of `before`, `after` and `around` may be given")),
-        _ => Err(Refusal::field("before", "only one of `before`, `after` and `around` may be given")),
-    }
 }
 
 fn watched(fields: Fields<'_>) -> Result<WatchTarget, Refusal> {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::Stream;
+use super::stream::Stream;
 use crate::ids::NodeId;
 
 /// Why a peer did not carry out a request. It did nothing. Grows only at its end.

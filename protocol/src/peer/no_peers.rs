@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{BoxFuture, Envelope, PeerBus, RequestError, SendError, Stream};
+use super::{BoxFuture, Envelope, PeerBus, RequestError, SendError, stream::Stream};
 use crate::ids::NodeId;
 
 /// A [`PeerBus`] that reaches nobody. Holds this node's number.

@@ -27,6 +27,10 @@ pub struct Community {
     pub created_at: Timestamp,
     /// How many members it has.
     pub member_count: u64,
+    /// The caller's rights in it. Absent where there is no caller, and in the directory of open communities.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>, nullable = false)]
+    pub permissions: Option<Permissions>,
 }
 
 /// `POST /v1/communities`.

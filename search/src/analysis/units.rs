@@ -3,9 +3,10 @@
 use std::ops::Range;
 
 use super::{
-    Language, PART_WEIGHT, Typed, emoji, fold,
+    Language, emoji, fold,
     language::{as_it_is, part},
     pieces::{Kind, Piece, canonical_mention, pieces},
+    typed_word::{PART_WEIGHT, Typed},
 };
 
 /// Emoji of one text that it is found by. Each has several names, so a text of nothing else would take megabytes.

@@ -1,4 +1,4 @@
-//! The task that reads the logs and commits what it has read.
+//! The state that the follower's task, its upkeep and searches share.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,16 +16,15 @@ use hubbub_protocol::{
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::{ErrorChain, Store, StoreError};
+use hubbub_storage::Store;
 use parking_lot::Mutex;
-use tokio::{sync::watch, time::Instant};
+use tokio::sync::watch;
 
 use super::{
     Rounds, Shards,
     committing::{Committer, View},
     people::People,
     places::Places,
-    upkeep::Upkeep,
 };
 use crate::{
     background::Background,
@@ -34,25 +33,19 @@ use crate::{
 };
 
 /// How often the logs are looked at while people search; each search has them looked at once more.
-const EVERY: Duration = Duration::from_millis(250);
+pub(super) const EVERY: Duration = Duration::from_millis(250);
 /// How long people count as searching after a search.
 const SEARCHED_WITHIN: Duration = Duration::from_secs(60);
 /// While nobody searches, logs are read this many times less often: a round costs the same however little is new.
 const READS_AT_REST: u32 = 8;
 /// How long a store or a disk that fails is left alone.
 pub(super) const RETRY_AFTER: Duration = Duration::from_secs(5);
-/// How often it is logged that the store fails.
-const LOGGED_EVERY: Duration = Duration::from_secs(60);
 /// Messages that are committed at the latest.
 pub(super) const COMMIT_AT: usize = 20_000;
 /// Messages that may wait for a disk that takes none. After that the logs are read no further.
 const TAIL_MAX: usize = 2 * COMMIT_AT;
 /// Rooms with another name that may wait to be looked at.
 const RENAMED_MAX: usize = 10_000;
-/// How long a stop waits for the last events to be read and for deleted rooms to be found,
-const LAST_READ_WITHIN: Duration = Duration::from_secs(3);
-/// and for all of it. What is not committed by then is read again after the next start.
-const CLOSE_WITHIN: Duration = Duration::from_secs(8);
 
 /// Follows the logs of a node's shards.
 pub(crate) struct Follower {
@@ -70,10 +63,10 @@ pub(crate) struct Follower {
     pub(crate) shards: Mutex<Shards>,
     pub(super) view: Mutex<View>,
     pub(crate) rounds: Rounds,
-    anew: AtomicBool,
+    pub(super) anew: AtomicBool,
     /// Whether the index may be damaged.
     pub(super) suspect: AtomicBool,
-    closing: watch::Sender<bool>,
+    pub(super) closing: watch::Sender<bool>,
     pub(super) failure: Mutex<Option<String>>,
     /// Rooms with another name. A thread's messages may be in another shard than the message that has its title.
     pub(super) renamed: Mutex<BTreeSet<RoomId>>,
@@ -178,7 +171,10 @@ impl Follower {
         *self.closing.borrow()
     }
 
-    async fn open_index(self: &Arc<Self>, open: fn(&Committer) -> tantivy::Result<(Segments, Watermarks)>) {
+    pub(super) async fn open_index(
+        self: &Arc<Self>,
+        open: fn(&Committer) -> tantivy::Result<(Segments, Watermarks)>,
+    ) {
         let this = self.clone();
         let opened = tokio::task::spawn_blocking(move || {
             let (segments, watermarks) = open(&this.committer)?;
@@ -212,74 +208,6 @@ impl Follower {
             tracing::error!(%error, "the search index cannot be written; messages that come now are found later");
         }
         *failure = Some(text);
-    }
-
-    /// Follows the logs until [`Follower::close`].
-    pub(crate) async fn run(self: Arc<Self>) {
-        let (mut upkeep, mut closing) = (Upkeep::new(self.clone()), self.closing.subscribe());
-        let closed = async { closing.wait_for(|closing| *closing).await.is_ok() };
-        // A round can be cancelled anywhere: it advances the watermarks and the tail in one step.
-        tokio::select! {
-            () = self.follow_logs(&mut upkeep) => {}
-            _ = closed => {}
-        }
-        let _urgency = self.rounds.urge();
-        self.committer.pace.hurry(true);
-        let last = async {
-            upkeep.idle().await;
-            if self.anew.load(Ordering::Acquire) {
-                self.open_index(Committer::begin_anew).await;
-            }
-            let _ = tokio::time::timeout(LAST_READ_WITHIN, self.read_last()).await;
-            self.finish().await;
-        };
-        if tokio::time::timeout(CLOSE_WITHIN, last).await.is_err() {
-            tracing::info!("stopped waiting for the search index; it catches up after the next start");
-        }
-    }
-
-    async fn follow_logs(self: &Arc<Self>, upkeep: &mut Upkeep) {
-        let mut logged_at = None::<Instant>;
-        loop {
-            if self.anew.load(Ordering::Acquire) {
-                upkeep.idle().await;
-                self.open_index(Committer::begin_anew).await;
-                self.anew.store(false, Ordering::Release);
-            }
-            let (round, begun) = (self.rounds.begin(), Instant::now());
-            let read = self.read_logs().await;
-            let mut pause = match &read {
-                Ok(false) => self.round_interval().saturating_sub(begun.elapsed()),
-                Ok(true) => Duration::ZERO,
-                Err(error) => {
-                    if logged_at.is_none_or(|at| at.elapsed() >= LOGGED_EVERY) {
-                        tracing::warn!(error = %ErrorChain(error), "could not read the logs for the search");
-                        logged_at = Some(Instant::now());
-                    }
-                    RETRY_AFTER
-                }
-            };
-            if read.is_ok() {
-                self.rounds.end(round);
-            }
-            upkeep.step();
-            if self.is_full() {
-                self.committer.pace.hurry(true);
-                upkeep.idle().await;
-                // A disk that takes nothing is left alone for a while.
-                pause = if self.is_full() { pause.max(EVERY) } else { pause };
-            }
-            if !pause.is_zero() {
-                self.rounds.pause(pause).await;
-            }
-        }
-    }
-
-    /// Takes in what has happened since the last round, deleted rooms included.
-    async fn read_last(&self) -> Result<bool, StoreError> {
-        self.read_logs().await?;
-        self.sweep().await;
-        self.read_titles().await
     }
 
     /// Time from the beginning of one round to the next.

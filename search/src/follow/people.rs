@@ -6,9 +6,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use hubbub_protocol::ids::UserId;
-use hubbub_storage::StoreError;
 
-use super::Follower;
 use crate::{
     analysis::tokens,
     matching::{ALIASES_MAX, Sought},
@@ -27,7 +25,7 @@ pub(crate) struct People {
     names: HashMap<UserId, [String; 2]>,
     by_word: BTreeSet<(Box<str>, UserId)>,
     /// Those whose names the next round reads.
-    wanted: BTreeSet<UserId>,
+    pub(super) wanted: BTreeSet<UserId>,
 }
 
 fn words_of(names: &[String; 2]) -> impl Iterator<Item = Box<str>> {
@@ -52,7 +50,7 @@ impl People {
         self.names.keys().copied().collect()
     }
 
-    fn put(&mut self, user: UserId, names: [String; 2]) {
+    pub(super) fn put(&mut self, user: UserId, names: [String; 2]) {
         if self.names.get(&user) == Some(&names) {
             return;
         }
@@ -78,23 +76,5 @@ impl People {
         let people = groups.into_iter().flatten().filter(|user| seen.insert(*user)).take(ALIASES_MAX);
         let names = |user| self.names.get(&user).into_iter().flatten().map(move |name| Alias::person(user, name));
         people.flat_map(names).collect()
-    }
-}
-
-impl Follower {
-    /// Reads the names that are wanted.
-    pub(super) async fn read_wanted_names(&self) -> Result<(), StoreError> {
-        let wanted = Vec::from_iter(std::mem::take(&mut self.people.lock().wanted));
-        for people in wanted.chunks(NAMES_AT_ONCE) {
-            self.read_names(people).await.inspect_err(|_| self.people.lock().wanted.extend(&wanted))?;
-        }
-        Ok(())
-    }
-
-    pub(super) async fn read_names(&self, people: &[UserId]) -> Result<(), StoreError> {
-        let users = self.store.users(people).await?;
-        let mut known = self.people.lock();
-        users.into_iter().for_each(|user| known.put(user.id, [user.name, user.display]));
-        Ok(())
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use hubbub_protocol::{ids::RoomId, message::MessageState};
-use hubbub_storage::{MetaStore, StoreError, facts::Room};
+use hubbub_storage::{RoomStore, StoreError, facts::Room};
 use parking_lot::Mutex;
 
 use crate::document::Place;
@@ -23,7 +23,7 @@ impl Places {
     /// The place of each message; none for one whose room is gone, which nobody can read.
     pub(super) async fn of(
         &self,
-        store: &(impl MetaStore + ?Sized),
+        store: &(impl RoomStore + ?Sized),
         messages: &[&MessageState],
     ) -> Result<Vec<Option<Place>>, StoreError> {
         let scopes = self.scopes(store, messages.iter().map(|message| message.room).collect()).await?;
@@ -41,7 +41,7 @@ impl Places {
     /// The room whose members read each of `rooms`, for those that exist.
     async fn scopes(
         &self,
-        store: &(impl MetaStore + ?Sized),
+        store: &(impl RoomStore + ?Sized),
         rooms: BTreeSet<RoomId>,
     ) -> Result<HashMap<RoomId, RoomId>, StoreError> {
         let (mut scopes, mut open) = (HashMap::new(), Vec::new());

@@ -11,13 +11,16 @@ use std::{
 
 use futures_util::future::try_join_all;
 use hubbub_protocol::{
-    ids::{RoomId, Seq, ShardSeq},
+    ids::{RoomId, Seq, ShardSeq, UserId},
     shard::ShardId,
 };
-use hubbub_storage::StoreError;
+use hubbub_storage::{
+    StoreError,
+    feed::{self, FeedPage, Watermark},
+};
 
-use super::{Shards, changes::Changed, follower::Follower};
-use crate::{analysis::person_of, document::Key, index::Watermark};
+use super::{Shards, changes::Changed, follower::Follower, people::NAMES_AT_ONCE};
+use crate::{analysis::person_of, document::Key};
 
 /// Events that are read in one step, and messages that are read again: about a millisecond of the runtime.
 const STEP_MAX: usize = 250;
@@ -88,8 +91,7 @@ impl Follower {
         let parents = self.store.rooms(rooms).await?.into_iter().filter_map(|room| room.parent);
         let keys: Vec<Key> = parents.filter(|at| at.seq > Seq(0)).map(|at| (at.room, at.seq)).collect();
         let shards: BTreeSet<ShardId> = keys.iter().map(|key| self.bits.shard_of(key.0)).collect();
-        let fences = self.store.fences(&Vec::from_iter(shards.iter().copied())).await?;
-        let heads: BTreeMap<ShardId, ShardSeq> = shards.into_iter().zip(fences.iter().map(|it| it.1)).collect();
+        let heads = BTreeMap::from_iter(feed::heads(&*self.store, &Vec::from_iter(shards)).await?);
         Ok(keys.into_iter().filter_map(|key| Some((key, *heads.get(&self.bits.shard_of(key.0))?))).collect())
     }
 
@@ -98,9 +100,7 @@ impl Follower {
         if ids.is_empty() {
             return Ok(false);
         }
-        let fences = self.store.fences(&ids).await?;
-        let heads: Vec<(ShardId, ShardSeq)> =
-            ids.into_iter().zip(fences.into_iter().map(|(_, head)| head)).collect();
+        let heads = feed::heads(&*self.store, &ids).await?;
         let restored = self.shards.lock().heads(&heads);
         for shard in restored {
             self.read_again(shard);
@@ -143,30 +143,22 @@ impl Follower {
         };
         let mut feeds = Vec::with_capacity(reads.len());
         for some in reads.chunks(if self.rounds.is_urgent() { FEEDS_MAX } else { FEEDS_AT_REST }) {
-            let some = some.iter().map(|(id, read)| {
-                // The last event is read once more, to see that it is still the same log.
-                let after = read.map_or(ShardSeq(0), |read| ShardSeq(read.shard_seq.0.saturating_sub(1)));
-                self.store.feed(*id, after, STEP_MAX)
-            });
+            let some = some.iter().map(|(id, read)| feed::read(&*self.store, *id, *read, STEP_MAX));
             feeds.extend(try_join_all(some).await?);
         }
         let (mut count, mut is_all, mut new, mut ends) = (0, true, Vec::new(), Vec::new());
-        for ((id, read), mut events) in reads.into_iter().zip(feeds) {
-            let is_same = read.is_none_or(|read| {
-                let first = events.first().map(|event| (event.shard_seq, event.room, event.seq, event.ts));
-                first == Some((read.shard_seq, read.room, read.seq, read.ts))
-            });
-            if !is_same {
+        for ((id, read), page) in reads.into_iter().zip(feeds) {
+            let FeedPage::Events(events) = page else {
                 self.read_again(id);
                 is_all = false;
                 continue;
-            }
+            };
             self.shards.lock().checked(id);
             count += events.len();
             is_all &= events.len() < STEP_MAX;
-            if let Some(last) = events.last().filter(|_| events.len() > usize::from(read.is_some())) {
+            if let Some(last) = events.last() {
                 ends.push((id, read, Watermark::of(last)));
-                new.extend(events.drain(usize::from(read.is_some())..));
+                new.extend(events);
             }
         }
         if new.is_empty() {
@@ -199,6 +191,24 @@ impl Follower {
                 tail.put(change.key, change.document, change.replaces || shards.has_dropped(shard));
             }
         }
+    }
+}
+
+impl Follower {
+    /// Reads the names that are wanted.
+    pub(super) async fn read_wanted_names(&self) -> Result<(), StoreError> {
+        let wanted = Vec::from_iter(std::mem::take(&mut self.people.lock().wanted));
+        for people in wanted.chunks(NAMES_AT_ONCE) {
+            self.read_names(people).await.inspect_err(|_| self.people.lock().wanted.extend(&wanted))?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn read_names(&self, people: &[UserId]) -> Result<(), StoreError> {
+        let users = self.store.users(people).await?;
+        let mut known = self.people.lock();
+        users.into_iter().for_each(|user| known.put(user.id, [user.name, user.display]));
+        Ok(())
     }
 }
 

@@ -6,8 +6,9 @@ use std::{
 };
 
 use hubbub_protocol::{ids::ShardSeq, shard::ShardId, time::Timestamp};
+use hubbub_storage::feed::Watermark;
 
-use crate::index::{Watermark, Watermarks};
+use crate::index::Watermarks;
 
 /// A shard that is followed.
 #[derive(Debug, Clone, Copy, Default)]

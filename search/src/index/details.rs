@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use tantivy::{DocId, DocSet as _, Term, postings::Postings as _, schema::IndexRecordOption};
 
 use super::{Lookup, lookup::Chosen, statistics::Statistics};
-use crate::{conditions::Facts, matching::frequency, ranking::Candidate, request::Hit};
+use crate::{conditions::Facts, hit::Hit, matching::frequency, ranking::Candidate};
 
 impl Lookup<'_> {
     /// The chosen messages with how often they have each word.

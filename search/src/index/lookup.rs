@@ -19,9 +19,10 @@ use super::{
 use crate::{
     conditions::{Conditions, Facts, IdHasher},
     cursor::Cursor,
+    hit::{HITS_MAX, Hit},
     matching::Plan,
     ranking::{self, Candidate},
-    request::{Counts, HITS_MAX, Hit, TOTAL_MAX},
+    request::{Counts, TOTAL_MAX},
     tail::Tail,
 };
 

@@ -18,7 +18,7 @@ use super::{Lookup, Segments};
 use crate::{
     analysis::{Token, person_of, typed},
     document::Document,
-    matching::Word,
+    matching::word::Word,
     request::Correction,
 };
 

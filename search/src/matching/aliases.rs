@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Matcher, Word};
+use super::{Matcher, word::Word};
 use crate::{
     analysis::{Token, mention_stem, tokens, typed},
     query::{Alias, Query, Term},

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use crate::{
-    analysis::{PART_WEIGHT, Token, TypedText, typed},
+    analysis::{Token, TypedText, typed, typed_word::PART_WEIGHT},
     query::Term,
 };
 

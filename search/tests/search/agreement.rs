@@ -16,7 +16,7 @@ use hubbub_search::{
     Found, Highlighter, Request, Searcher,
     query::{Attribute, FilterKind, Names, Query, Sort, Zone, parse},
 };
-use hubbub_storage::{LogStore, MetaStore, Window};
+use hubbub_storage::{LogStore, RoomStore as _, Window};
 use proptest::{
     prelude::*,
     test_runner::{RngAlgorithm, TestRng, TestRunner},

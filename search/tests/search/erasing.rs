@@ -14,7 +14,7 @@ use hubbub_protocol::{
     text::Mentions,
 };
 use hubbub_search::{Request, Searcher, remove_index};
-use hubbub_storage::{Effect, MetaStore};
+use hubbub_storage::{Effect, EffectStore as _, RoomStore as _};
 use tempfile::TempDir;
 
 use crate::talk::{INDEX, NEVER, SOON, Talk, find, query, said};

@@ -20,7 +20,7 @@ use hubbub_search::{
     query::{Names, Query, Zone, parse},
 };
 use hubbub_storage::{
-    AppendBatch, AppendOutcome, Effect, LogStore, MemStore, MetaStore, NewEvent, ShardAppend,
+    AppendBatch, AppendOutcome, Effect, EffectStore as _, LogStore, MemStore, NewEvent, ShardAppend,
     facts::{Room, User},
 };
 
@@ -71,19 +71,14 @@ impl Talk {
     pub(crate) async fn room(&self, id: u64, name: &str, parent: Option<Parent>) -> RoomId {
         let id = RoomId::from_raw(id);
         let room = Room {
-            id,
-            community: None,
-            kind: if parent.is_some() { RoomKind::Thread } else { RoomKind::Text },
-            name: name.to_owned(),
-            topic: String::new(),
-            private: false,
             parent,
-            category: None,
-            position: 0,
-            slow_mode_s: 0,
-            archived: false,
-            published: false,
-            created_at: Timestamp(DAWN),
+            ..Room::new(
+                id,
+                None,
+                if parent.is_some() { RoomKind::Thread } else { RoomKind::Text },
+                name,
+                Timestamp(DAWN),
+            )
         };
         self.store.apply(&[Effect::PutRoom(Box::new(room))]).await.expect("a store in memory");
         id
@@ -91,18 +86,7 @@ impl Talk {
 
     /// Makes an account, or renames it.
     pub(crate) async fn person(&self, id: UserId, name: &str, display: &str) {
-        let user = User {
-            id,
-            name: name.to_owned(),
-            display: display.to_owned(),
-            email: None,
-            avatar: None,
-            owner: false,
-            disabled: false,
-            imported: false,
-            unnamed_on_web: false,
-            created_at: Timestamp(DAWN),
-        };
+        let user = User { display: display.to_owned(), ..User::new(id, name, Timestamp(DAWN)) };
         self.store.apply(&[Effect::PutUser(Box::new(user))]).await.expect("a store in memory");
     }
 

@@ -11,16 +11,9 @@ use crate::{Aftermath, Effect, Store, StoreError, facts::User};
 /// An account with something in each of its fields.
 pub(super) fn user(id: UserId, name: &str) -> User {
     User {
-        id,
-        name: name.to_owned(),
         display: format!("{name} 🦉"),
         email: Some(format!("{name}@example.org")),
-        avatar: None,
-        owner: false,
-        disabled: false,
-        imported: false,
-        unnamed_on_web: false,
-        created_at: Timestamp(1_795_435_200_001),
+        ..User::new(id, name, Timestamp(1_795_435_200_001))
     }
 }
 

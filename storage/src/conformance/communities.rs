@@ -11,49 +11,13 @@ use hubbub_protocol::{
 
 use super::{
     accounts::user,
-    rooms::room,
+    fixtures::{CATS, OWLS, apply, community, joins, member, puts, room},
     world::{ADA, BOB, EVE},
 };
 use crate::{
     Effect, Store,
     facts::{Community, Member, User},
 };
-
-pub(super) const OWLS: CommunityId = CommunityId::from_raw(70);
-pub(super) const CATS: CommunityId = CommunityId::from_raw(60);
-
-pub(super) fn community(id: CommunityId, name: &str, at: i64) -> Community {
-    Community {
-        id,
-        name: name.to_owned(),
-        description: "about".into(),
-        owner: ADA,
-        public: true,
-        member_permissions: Permissions::MEMBER,
-        created_at: Timestamp(at),
-    }
-}
-
-pub(super) fn member(community: CommunityId, user: UserId) -> Member {
-    Member {
-        community,
-        user,
-        extra_permissions: Permissions::ADMINISTRATOR | Permissions::VIEW,
-        joined_at: Timestamp(77),
-    }
-}
-
-pub(super) fn puts(community: Community) -> Effect {
-    Effect::PutCommunity(Box::new(community))
-}
-
-pub(super) const fn joins(member: Member) -> Effect {
-    Effect::PutMember(member)
-}
-
-pub(super) async fn apply(store: &Arc<dyn Store>, effects: &[Effect]) {
-    store.apply(effects).await.expect("a write");
-}
 
 async fn people(store: &Arc<dyn Store>) {
     for (id, name) in [(ADA, "ada"), (BOB, "bob"), (EVE, "eve")] {

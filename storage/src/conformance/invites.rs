@@ -6,21 +6,13 @@ use hubbub_protocol::{ids::CommunityId, time::Timestamp};
 use tokio::task::JoinSet;
 
 use super::{
-    communities::{CATS, OWLS, apply},
+    fixtures::{CATS, OWLS, apply},
     world::{ADA, BOB},
 };
 use crate::{Effect, Store, facts::Invite};
 
 pub(super) fn invite(code: &str, community: CommunityId) -> Invite {
-    Invite {
-        code: code.to_owned(),
-        community,
-        by: ADA,
-        max_uses: None,
-        uses: 0,
-        expires_at: None,
-        created_at: Timestamp(10),
-    }
+    Invite::new(code, community, ADA, Timestamp(10))
 }
 
 fn makes(invite: &Invite) -> Effect {

@@ -12,9 +12,8 @@ use hubbub_protocol::{
 
 use super::{
     accounts::user,
-    communities::{CATS, OWLS, apply, community, joins, member, puts},
+    fixtures::{CATS, OWLS, apply, community, joins, member, puts, room},
     invites::invite,
-    rooms::room,
     world::{ADA, BOB, EVE, OTHER_ROOM, ROOM},
 };
 use crate::{

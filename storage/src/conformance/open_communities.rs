@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use hubbub_protocol::ids::CommunityId;
 
 use super::{
-    communities::{CATS, OWLS, apply, community, joins, member, puts},
+    fixtures::{CATS, OWLS, apply, community, joins, member, puts},
     world::{ADA, BOB, EVE},
 };
 use crate::{Effect, Store, facts::Community};

@@ -5,12 +5,11 @@ use std::sync::Arc;
 use hubbub_protocol::{
     ids::{CommunityId, RoomId, Seq, UserId},
     room::{Parent, RoomKind},
-    time::Timestamp,
 };
 
 use super::{
     accounts::user,
-    communities::{CATS, OWLS, apply, community, joins, member, puts},
+    fixtures::{CATS, OWLS, apply, community, joins, member, puts, room},
     invites::invite,
     world::{ADA, BOB, EVE, Owner, SHARD, says},
 };
@@ -18,24 +17,6 @@ use crate::{
     Effect, Store,
     facts::{Room, User},
 };
-
-pub(super) fn room(id: RoomId, community: Option<CommunityId>, kind: RoomKind) -> Room {
-    Room {
-        id,
-        community,
-        kind,
-        name: format!("room {id}"),
-        topic: "all and nothing".into(),
-        private: false,
-        parent: None,
-        category: None,
-        position: 0,
-        slow_mode_s: 0,
-        archived: false,
-        published: false,
-        created_at: Timestamp(5),
-    }
-}
 
 fn opens(room: &Room) -> Effect {
     Effect::PutRoom(Box::new(room.clone()))

@@ -23,17 +23,8 @@ const OF_BOB: DeviceId = DeviceId::from_raw(3);
 
 async fn signed_in(store: &Arc<dyn Store>, id: DeviceId, of: UserId, at: i64) -> Session {
     let session = Session {
-        id,
-        user: of,
         device: format!("device {id}"),
-        refresh_hash: [1; 32],
-        previous: None,
-        created_at: Timestamp(at),
-        used_at: Timestamp(at),
-        expires_at: Timestamp(at + 1_000),
-        ended_at: None,
-        address: None,
-        token: false,
+        ..Session::new(id, of, [1; 32], Timestamp(at), Timestamp(at + 1_000))
     };
     if store.user(of).await.expect("a read").is_none() {
         let account = user(of, &format!("user{}", of.raw()));

@@ -9,8 +9,7 @@ use hubbub_protocol::{
 };
 
 use super::{
-    communities::{OWLS, apply, community, joins, member, puts},
-    rooms::room,
+    fixtures::{OWLS, apply, community, joins, member, puts, room},
     world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, edits, says},
 };
 use crate::{

@@ -9,6 +9,7 @@ use std::{
 
 use hubbub_protocol::{
     ids::{CommunityId, DeviceId, RoomId, Seq, SessionId, UserId},
+    notification::NotificationLevel,
     room::THREAD_NAME,
 };
 
@@ -16,11 +17,16 @@ use crate::{
     effect::{Effect, but_for},
     error::StoreError,
     facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
-    meta::UnreadMentions,
+    read_state::UnreadMentions,
 };
 
 pub(super) const USER_MIN: UserId = UserId::from_raw(0);
 pub(super) const USER_MAX: UserId = UserId::from_raw(u64::MAX);
+
+/// The values of `of` in order, each once.
+pub(super) fn distinct<T: Ord>(of: &[T]) -> impl Iterator<Item = &T> {
+    of.iter().collect::<BTreeSet<_>>().into_iter()
+}
 
 /// An archive's name: its community, the number of its kind, the name.
 pub(super) type ImportedName = (CommunityId, u8, String);
@@ -40,6 +46,7 @@ pub(super) struct Facts {
     pub(super) invites: BTreeMap<String, Invite>,
     pub(super) mentions: BTreeSet<(RoomId, Seq, Option<UserId>)>,
     pub(super) markers: BTreeMap<(UserId, RoomId), Seq>,
+    pub(super) notification_levels: BTreeMap<(UserId, RoomId), NotificationLevel>,
     pub(super) resume_states: BTreeMap<SessionId, ResumeState>,
     pub(super) imported: BTreeMap<ImportedName, (u64, Seq)>,
 }
@@ -157,6 +164,7 @@ impl Facts {
     fn delete_room(&mut self, room: RoomId) {
         self.rooms.remove(&room);
         self.room_members.retain(|&(of, _)| of != room);
+        self.notification_levels.retain(|&(_, of), _| of != room);
     }
 
     fn remove_member(&mut self, community: CommunityId, user: UserId) {

@@ -10,7 +10,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{AppendFault, MemStore, rooms::RoomLog};
+use super::{AppendFault, MemStore, room_log::RoomLog};
 use crate::{
     append::{AppendBatch, AppendOutcome},
     error::StoreError,

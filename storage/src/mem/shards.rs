@@ -8,9 +8,9 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 
-use super::{State, rooms::RoomLog};
+use super::room_log::RoomLog;
 use crate::{
-    append::{AppendBatch, AppendOutcome, NewEvent, ShardAppend},
+    append::{AppendOutcome, NewEvent, ShardAppend},
     effect::Effect,
     error::StoreError,
     log::{Activation, StoredEvent},
@@ -50,7 +50,7 @@ impl Log {
     }
 
     /// The outcome that `part` would have now.
-    fn outcome_of(&self, part: &ShardAppend) -> AppendOutcome {
+    pub(super) fn outcome_of(&self, part: &ShardAppend) -> AppendOutcome {
         match self.fences.get(&part.shard) {
             None => AppendOutcome::Fenced { epoch: Epoch(0) },
             Some(fence) if fence.epoch != part.epoch => AppendOutcome::Fenced { epoch: fence.epoch },
@@ -64,7 +64,7 @@ impl Log {
     }
 
     /// Refuses events that would leave a hole or fork a log.
-    fn check_dense(&self, part: &ShardAppend) -> Result<(), StoreError> {
+    pub(super) fn check_dense(&self, part: &ShardAppend) -> Result<(), StoreError> {
         let mut heads: BTreeMap<RoomId, Seq> = BTreeMap::new();
         let mut feed_head = part.old_head;
         for event in &part.events {
@@ -84,7 +84,7 @@ impl Log {
         Ok(())
     }
 
-    fn push(&mut self, part: &ShardAppend) {
+    pub(super) fn push(&mut self, part: &ShardAppend) {
         if let Some(fence) = self.fences.get_mut(&part.shard) {
             fence.head = part.new_head();
         }
@@ -96,7 +96,7 @@ impl Log {
     }
 
     /// Applies the part of `effects` that changes stored events.
-    fn apply(&mut self, effects: &[Effect]) {
+    pub(super) fn apply(&mut self, effects: &[Effect]) {
         for effect in effects {
             if let Effect::RetitleThread { parent, from, to, .. } = effect
                 && let Some(log) = self.rooms.get_mut(&parent.room)
@@ -125,32 +125,5 @@ impl Log {
             Some(_) if self.holds(part) => AppendOutcome::Committed,
             Some(fence) => AppendOutcome::Conflict { head: fence.head },
         }
-    }
-}
-
-impl State {
-    pub(super) fn apply(&mut self, effects: &[Effect]) -> Result<(), StoreError> {
-        self.facts.apply_all(effects)?;
-        self.log.apply(effects);
-        Ok(())
-    }
-
-    pub(super) fn append(&mut self, batch: &AppendBatch) -> Result<Vec<AppendOutcome>, StoreError> {
-        let outcomes: Vec<_> = batch.shards.iter().map(|part| self.log.outcome_of(part)).collect();
-        let with_outcomes = batch.shards.iter().zip(&outcomes);
-        let accepted: Vec<&ShardAppend> = with_outcomes
-            .filter(|(_, outcome)| **outcome == AppendOutcome::Committed)
-            .map(|(part, _)| part)
-            .collect();
-        for part in &accepted {
-            self.log.check_dense(part)?;
-        }
-        let effects: Vec<Effect> = accepted.iter().flat_map(|part| part.effects.clone()).collect();
-        self.facts.apply_all(&effects).map_err(|error| StoreError::Append(error.into()))?;
-        for part in accepted {
-            self.log.push(part);
-        }
-        self.log.apply(&effects);
-        Ok(outcomes)
     }
 }

@@ -13,8 +13,8 @@ use uuid::Uuid;
 
 use super::{
     PostgresStore,
+    database::{self, TRIES_MAX, TransactionWork},
     effects::batched,
-    facts::{self, TRIES_MAX, TransactionWork},
     failure::WorkError,
     pool::Work,
 };
@@ -214,11 +214,11 @@ impl TransactionWork<Vec<AppendOutcome>> for Append {
         let held = self.append(connection).await?;
         for deletion in self.deletions(|shard| held.contains(&shard)).filter_map(redaction::deletion) {
             let Some(find) = redaction::texts_to_redact::<PostgresStore>(&deletion) else { continue };
-            let found = facts::run(connection, &[find]).await?;
-            facts::run(connection, &redaction::redact(&deletion, &found.rows)).await?;
+            let found = database::run(connection, &[find]).await?;
+            database::run(connection, &redaction::redact(&deletion, &found.rows)).await?;
         }
         for part in self.parts.iter().filter(|part| held.contains(&part.shard)) {
-            facts::run(connection, &batched(&part.effects)).await?;
+            database::run(connection, &batched(&part.effects)).await?;
         }
         Ok(self.outcomes(connection, &held).await?)
     }

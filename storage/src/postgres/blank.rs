@@ -4,8 +4,10 @@ use sqlx::{Connection as _, Row};
 
 use super::{
     PostgresStore, PostgresUrl,
-    open::{MIGRATIONS, migrate, open_failed, version},
+    failure::open_failed,
     session::Session,
+    upgrade::migrate,
+    version::{MIGRATIONS, version},
 };
 use crate::error::StoreError;
 

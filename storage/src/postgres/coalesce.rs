@@ -16,7 +16,6 @@ use hubbub_protocol::ids::RoomId;
 use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 
-use super::{PostgresStore, facts::read_with_permit, history, read_failed};
 use crate::{
     error::{ErrorChain, StoreError},
     log::{MessagePage, Window},
@@ -33,23 +32,21 @@ pub(super) struct PageCoalescer {
 }
 
 impl PageCoalescer {
-    /// A page of messages.
-    pub(super) async fn page(
+    /// The page for `key`. Once `wait` has finished, `read` gets its result and reads for everyone who has joined by then.
+    pub(super) async fn page<Permit, Read>(
         &self,
-        store: &PostgresStore,
-        room: RoomId,
-        window: Window,
-        limit: usize,
-    ) -> Result<MessagePage, StoreError> {
-        let waiter = Waiter::join(self, (room, window, limit));
+        key: PageKey,
+        wait: impl Future<Output = Permit>,
+        read: impl FnOnce(Permit) -> Read,
+    ) -> Result<MessagePage, StoreError>
+    where
+        Read: Future<Output = Result<MessagePage, StoreError>>,
+    {
+        let waiter = Waiter::join(self, key);
         let read = async {
-            let permit = store.readers.acquire().await;
+            let permit = wait.await;
             waiter.start();
-            let failed = read_failed("messages");
-            let statement = history::page(room, window, limit);
-            let rows =
-                read_with_permit(&store.readers, permit.map_err(&failed)?, statement).await.map_err(&failed)?;
-            history::page_of(&rows)
+            read(permit).await
         };
         match waiter.answer.get_or_init(|| read).await {
             Ok(page) => Ok(page.clone()),

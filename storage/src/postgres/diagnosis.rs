@@ -2,11 +2,11 @@
 
 use std::io::ErrorKind;
 
-use super::{failure::code, watch::awaits_standby};
+use super::{
+    failure::{DISK_FULL, code},
+    watch::awaits_standby,
+};
 use crate::error::{Cause, Diagnosis};
-
-/// The failure of a server whose disk is full.
-pub(super) const DISK_FULL: &str = "53100";
 
 /// What is said while a synchronous standby is missing.
 pub(super) const AWAITS_STANDBY: &str = "the database waits for its synchronous standby: start the standby, or take it \

@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 
 use sqlx::postgres::PgDatabaseError;
 
-use super::{PostgresUrl, diagnosis::DISK_FULL};
+use super::PostgresUrl;
 use crate::error::{Cause, StoreError};
 
 /// What the driver says of a server that does not take the request for TLS.
@@ -149,3 +149,10 @@ fn not_believed(url: &PostgresUrl, error: &std::io::Error) -> String {
 pub(super) fn read_only(url: &PostgresUrl) -> String {
     format!("{url} is read-only, as a standby is: set `store.url` to the primary server")
 }
+
+pub(super) fn open_failed(url: &PostgresUrl, error: &sqlx::Error) -> StoreError {
+    StoreError::Open(sentence(url, error))
+}
+
+/// The failure of a server whose disk is full.
+pub(super) const DISK_FULL: &str = "53100";

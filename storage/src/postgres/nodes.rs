@@ -4,7 +4,7 @@ use sqlx::{Connection as _, Row};
 
 use super::{
     PostgresStore, PostgresUrl,
-    open::open_failed,
+    failure::open_failed,
     session::{STORE_LOCK, Session},
 };
 use crate::error::StoreError;
@@ -39,7 +39,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        MetaStore as _,
+        SecretStore as _,
         postgres::{PostgresConfig, testing::Database},
     };
 

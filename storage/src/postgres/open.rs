@@ -2,30 +2,20 @@
 
 use std::{sync::Arc, time::Duration};
 
-use sqlx::{ConnectOptions, Connection, PgConnection, Row, postgres::PgConnectOptions};
+use sqlx::{ConnectOptions, Connection, Executor as _, PgConnection, Row, postgres::PgConnectOptions};
 
-pub(super) use super::upgrade::migrate;
 use super::{
     PostgresConfig, PostgresStore, PostgresUrl,
-    failure::{read_only, sentence},
-    pool::Pool,
+    failure::{open_failed, read_only},
+    pool::{Pool, RETRY_CONNECT},
     session::Session,
+    upgrade::migrate,
+    version::{MIGRATIONS, SCHEMA_VERSION, version},
 };
 use crate::{error::StoreError, sql::redaction};
 
-/// Each step of the schema, oldest first; a step that was released never changes.
-pub(super) const MIGRATIONS: &[&str] = &[
-    include_str!("schema/0001_first.sql"),
-    include_str!("schema/0002_deleted.sql"),
-    include_str!("schema/0003_accounts.sql"),
-    include_str!("schema/0004_published.sql"),
-];
-/// The schema this program writes.
-pub const SCHEMA_VERSION: usize = MIGRATIONS.len();
 /// The oldest server that has all that we use, as it numbers itself: 14.
 const SERVER_MIN: i32 = 140_000;
-/// How long a reader or writer retries to connect. A lane does not: its caller retries.
-pub(super) const RETRY_CONNECT: Duration = Duration::from_secs(3);
 /// How long an idle connection is used without a ping. Writers are always pinged: a write on a dead connection cannot be
 /// retried, since its outcome is unknown.
 const TRUSTED_IDLE: Duration = Duration::from_secs(1);
@@ -83,6 +73,13 @@ impl PostgresStore {
         Ok(store)
     }
 
+    /// A connection outside the pools, without the usual timeouts: reading a large table takes time.
+    pub(crate) async fn backup_connection(&self) -> Result<PgConnection, sqlx::Error> {
+        let mut connection = Session::connect(self.readers.options(), "backup").await?.connection;
+        connection.execute("SET statement_timeout = 0; SET idle_in_transaction_session_timeout = '5min'").await?;
+        Ok(connection)
+    }
+
     fn with_pools(config: PostgresConfig, options: &PgConnectOptions) -> Self {
         let outage = Arc::default();
         let pool = |name, max: usize, times| Pool::new(name, options.clone(), max.max(1), times, &outage);
@@ -109,10 +106,6 @@ async fn upgrade_with(url: &PostgresUrl, options: &PgConnectOptions) -> Result<(
     Ok(())
 }
 
-pub(super) fn open_failed(url: &PostgresUrl, error: &sqlx::Error) -> StoreError {
-    StoreError::Open(sentence(url, error))
-}
-
 async fn check(connection: &mut PgConnection, url: &PostgresUrl) -> Result<(), StoreError> {
     let row = sqlx::query(SERVER).fetch_one(connection).await.map_err(|error| open_failed(url, &error))?;
     let (version, reads_only): (i32, bool) = (row.get(0), row.get(1));
@@ -133,26 +126,4 @@ async fn check(connection: &mut PgConnection, url: &PostgresUrl) -> Result<(), S
         tracing::warn!("the server of {url} runs with fsync off: a crash of its machine loses messages");
     }
     Ok(())
-}
-
-/// The version of the schema, unless it is newer than what is `known`.
-pub(super) async fn version(
-    connection: &mut PgConnection,
-    url: &PostgresUrl,
-    known: usize,
-) -> Result<usize, StoreError> {
-    let fail = |error: sqlx::Error| open_failed(url, &error);
-    let row = sqlx::query("SELECT to_regclass('schema_version') IS NOT NULL").fetch_one(&mut *connection).await;
-    if !row.map_err(fail)?.get::<bool, _>(0) {
-        return Ok(0);
-    }
-    let row = sqlx::query("SELECT coalesce(max(version), 0) FROM schema_version").fetch_one(connection).await;
-    let version = usize::try_from(row.map_err(fail)?.get::<i64, _>(0)).unwrap_or(usize::MAX);
-    if version > known {
-        return Err(StoreError::Damaged(format!(
-            "{url} was written by a newer version of Hubbub (schema {version}, this program knows {known}): \
-             start that version, or restore a backup made by this one"
-        )));
-    }
-    Ok(version)
 }

@@ -314,3 +314,6 @@ impl Drop for Lease {
         }
     }
 }
+
+/// How long a reader or writer retries to connect. A lane does not: its caller retries.
+pub(super) const RETRY_CONNECT: Duration = Duration::from_secs(3);

@@ -9,9 +9,10 @@ use std::{
 use hubbub_tests::postgres::{database_of, shared, shared_is_temporary};
 use sqlx::{AssertSqlSafe, Connection, Executor, PgConnection, Row};
 
+use super::version::MIGRATIONS;
 use crate::{
     LogStore as _,
-    postgres::{PostgresConfig, PostgresStore, PostgresUrl, open::MIGRATIONS},
+    postgres::{PostgresConfig, PostgresStore, PostgresUrl},
 };
 
 /// A lock of the tests' own.

@@ -23,8 +23,8 @@ use self::{
 };
 use super::{
     PostgresUrl,
-    failure::code,
-    open::{open_failed, version},
+    failure::{code, open_failed},
+    version::version,
 };
 use crate::error::StoreError;
 

@@ -1,17 +1,27 @@
-//! [`AccountStore`] for a database that carries out our statements.
+//! [`AccountStore`] for the SQL databases.
 
 use async_trait::async_trait;
-use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, UserId},
-    time::Timestamp,
-};
+use hubbub_protocol::ids::UserId;
 
-use super::{Database, columns::Columns as _, limit_of, rows, statement::Statement};
-use crate::{
-    accounts::AccountStore,
-    error::StoreError,
-    facts::{Community, Session, User},
+use super::{
+    Database,
+    columns::Columns as _,
+    effects, limit_of, rows,
+    select::{after_of, among, count, from, users},
+    statement::Statement,
 };
+use crate::{accounts::AccountStore, error::StoreError, facts::User};
+
+fn create_user(user: &User, password_hash: Option<&str>) -> Vec<Statement> {
+    let password = password_hash.map(|hash| set_password(user.id, hash));
+    std::iter::once(effects::insert_user(user)).chain(password).collect()
+}
+
+fn set_password(user: UserId, hash: &str) -> Statement {
+    let sql = "INSERT INTO user_password (user_id, hash) VALUES ($1, $2) \
+               ON CONFLICT (user_id) DO UPDATE SET hash = excluded.hash";
+    Statement::of(sql).bind(user.to_sql()).bind(hash)
+}
 
 fn replace_user(before: &User, after: &User) -> Statement {
     let sql = "UPDATE user_account SET display = $2, email = $3, avatar = $4, is_owner = $5, disabled = $6, \
@@ -28,8 +38,34 @@ fn replace_user(before: &User, after: &User) -> Statement {
 
 #[async_trait]
 impl<D: Database> AccountStore for D {
-    async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError> {
-        Ok(self.write("a user", vec![replace_user(before, after)]).await?.affected == 1)
+    async fn create_user(&self, user: &User, password_hash: Option<&str>) -> Result<(), StoreError> {
+        self.write("a user", create_user(user, password_hash)).await.map(drop)
+    }
+
+    async fn password_hash(&self, user: UserId) -> Result<Option<String>, StoreError> {
+        let statement = from("SELECT hash FROM user_password WHERE user_id = $1").bind(user.to_sql());
+        Ok(self.read("a password hash", statement).await?.first().map(|row| row.text(0)))
+    }
+
+    async fn set_password_hash(&self, user: UserId, hash: &str) -> Result<(), StoreError> {
+        self.write("a password hash", vec![set_password(user, hash)]).await.map(drop)
+    }
+
+    async fn users(&self, ids: &[UserId]) -> Result<Vec<User>, StoreError> {
+        users(self, among::<D>("user_account u WHERE u.id", ids.iter().map(|id| id.to_sql()))).await
+    }
+
+    async fn user_by_name(&self, name: &str) -> Result<Option<User>, StoreError> {
+        Ok(users(self, from("user_account u WHERE u.name = $1").bind(name)).await?.pop())
+    }
+
+    async fn list_users(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {
+        let found = from("user_account u WHERE u.id > $1 ORDER BY u.id LIMIT $2");
+        users(self, found.bind(after_of(after)).bind(limit_of(limit))).await
+    }
+
+    async fn count_users(&self) -> Result<u64, StoreError> {
+        count(self, from("SELECT count(*) FROM user_account WHERE NOT imported")).await
     }
 
     async fn owners(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {
@@ -42,60 +78,7 @@ impl<D: Database> AccountStore for D {
         Ok(self.read("owners", page).await?.iter().map(|row| rows::user(row, 0)).collect())
     }
 
-    async fn owned_by(&self, user: UserId, limit: usize) -> Result<Vec<Community>, StoreError> {
-        let sql = format!("SELECT {} FROM community c WHERE c.owner = $1 ORDER BY c.id LIMIT $2", rows::COMMUNITY);
-        let page = Statement::of(sql).bind(user.to_sql()).bind(limit_of(limit));
-        Ok(self.read("communities", page).await?.iter().map(rows::community).collect())
-    }
-
-    async fn list_communities(
-        &self,
-        name: Option<&str>,
-        after: Option<CommunityId>,
-        limit: usize,
-    ) -> Result<Vec<Community>, StoreError> {
-        let named = if name.is_some() { "AND c.name = $3 " } else { "" };
-        let sql =
-            format!("SELECT {} FROM community c WHERE c.id > $1 {named}ORDER BY c.id LIMIT $2", rows::COMMUNITY);
-        let page = Statement::of(sql).bind(after.map_or(-1, CommunityId::to_sql)).bind(limit_of(limit));
-        let page = name.into_iter().fold(page, Statement::bind);
-        Ok(self.read("communities", page).await?.iter().map(rows::community).collect())
-    }
-
-    async fn tokens(
-        &self,
-        user: Option<UserId>,
-        now: Timestamp,
-        after: Option<DeviceId>,
-        limit: usize,
-    ) -> Result<Vec<Session>, StoreError> {
-        let sql = format!(
-            "SELECT {} FROM session WHERE is_token AND ended_at IS NULL AND id > $1 AND expires_at > $2 \
-             AND ($3 = -1 OR user_id = $3) ORDER BY id LIMIT $4",
-            rows::SESSION
-        );
-        let page = Statement::of(sql).bind(after.map_or(-1, DeviceId::to_sql)).bind(now.0);
-        let page = page.bind(user.map_or(-1, UserId::to_sql)).bind(limit_of(limit));
-        Ok(self.read("tokens", page).await?.iter().map(rows::session).collect())
-    }
-
-    async fn end_sessions(
-        &self,
-        user: UserId,
-        kept: Option<DeviceId>,
-        tokens: bool,
-        now: Timestamp,
-    ) -> Result<Vec<DeviceId>, StoreError> {
-        let sql = "UPDATE session SET ended_at = $2 WHERE user_id = $1 AND ended_at IS NULL AND id <> $3 \
-                   AND ($4 OR NOT is_token) RETURNING id, expires_at";
-        let end = Statement::of(sql).bind(user.to_sql()).bind(now.0).bind(kept.map_or(-1, DeviceId::to_sql));
-        let ended = self.write("sessions", vec![end.bind(tokens)]).await?.rows;
-        let good = ended.iter().filter(|row| row.number(1) > now.0);
-        Ok(good.map(|row| DeviceId::from_sql(row.number(0))).collect())
-    }
-
-    async fn note_use(&self, id: DeviceId, now: Timestamp) -> Result<(), StoreError> {
-        let sql = "UPDATE session SET used_at = $2 WHERE id = $1 AND used_at < $2";
-        self.write("a session", vec![Statement::of(sql).bind(id.to_sql()).bind(now.0)]).await.map(drop)
+    async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError> {
+        Ok(self.write("a user", vec![replace_user(before, after)]).await?.affected == 1)
     }
 }

@@ -129,6 +129,7 @@ fn put_community(community: &Community) -> Statement {
 fn delete_community(community: CommunityId) -> Vec<Statement> {
     let texts = [
         "DELETE FROM room_member WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
+        "DELETE FROM notification_level WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM room WHERE community_id = $1",
         "DELETE FROM member WHERE community_id = $1",
         "DELETE FROM invite WHERE community_id = $1",
@@ -138,16 +139,22 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
 }
 
 fn delete_room(room: RoomId) -> Vec<Statement> {
-    let texts = ["DELETE FROM room_member WHERE room_id = $1", "DELETE FROM room WHERE id = $1"];
+    let texts = [
+        "DELETE FROM room_member WHERE room_id = $1",
+        "DELETE FROM notification_level WHERE room_id = $1",
+        "DELETE FROM room WHERE id = $1",
+    ];
     texts.map(|sql| Statement::of(sql).bind(room.to_sql())).to_vec()
 }
 
 fn put_member(member: &Member) -> Statement {
-    let sql = "INSERT INTO member (community_id, user_id, extra_permissions, joined_at) VALUES ($1, $2, $3, $4) \
-               ON CONFLICT (community_id, user_id) DO UPDATE SET \
-               extra_permissions = excluded.extra_permissions, joined_at = excluded.joined_at";
+    let sql = "INSERT INTO member (community_id, user_id, extra_permissions, joined_at, timed_out_until) \
+               VALUES ($1, $2, $3, $4, $5) ON CONFLICT (community_id, user_id) DO UPDATE SET \
+               extra_permissions = excluded.extra_permissions, joined_at = excluded.joined_at, \
+               timed_out_until = excluded.timed_out_until";
     let statement = Statement::of(sql).bind(member.community.to_sql()).bind(member.user.to_sql());
-    statement.bind(member.extra_permissions.0.cast_signed()).bind(member.joined_at.0)
+    let statement = statement.bind(member.extra_permissions.0.cast_signed()).bind(member.joined_at.0);
+    statement.bind(member.timed_out_until.map(|until| until.0))
 }
 
 fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {

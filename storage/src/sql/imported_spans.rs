@@ -19,7 +19,7 @@ use hubbub_protocol::{
     ids::{RoomId, Seq},
 };
 
-use super::{Database, ListOf, columns::Columns, people::numbers, statement::Statement};
+use super::{Database, ListOf, columns::Columns, select::numbers, statement::Statement};
 use crate::error::{ErrorChain, StoreError};
 
 /// The `kind` of these rows; no [`ImportKind`](crate::effect::ImportKind) has it.

@@ -19,7 +19,9 @@ pub(crate) const SESSION: &str = "id, user_id, device, refresh_hash, previous_ha
 pub(crate) const COMMUNITY: &str =
     "c.id, c.name, c.description, c.owner, c.public, c.member_permissions, c.created_at";
 /// Columns of a membership, in the order of [`member`].
-pub(crate) const MEMBER: &str = "community_id, user_id, extra_permissions, joined_at";
+pub(crate) const MEMBER: &str = "community_id, user_id, extra_permissions, joined_at, timed_out_until";
+/// The number of columns in [`MEMBER`].
+pub(crate) const MEMBER_COLUMNS: usize = 5;
 /// Columns of an invite, in the order of [`invite`].
 pub(crate) const INVITE: &str = "code, community_id, made_by, max_uses, uses, expires_at, created_at";
 /// Columns of a room, in the order of [`room`].
@@ -83,6 +85,7 @@ pub(crate) fn member(row: &impl Columns) -> Member {
         user: UserId::from_sql(row.number(1)),
         extra_permissions: Permissions(row.number(2).cast_unsigned()),
         joined_at: Timestamp(row.number(3)),
+        timed_out_until: row.maybe_number(4).map(Timestamp),
     }
 }
 

@@ -12,7 +12,7 @@ use hubbub_protocol::{
 };
 use sqlx::{AssertSqlSafe, Connection, Row, SqliteConnection};
 
-use super::{AsyncWork, SqliteStore, WorkError, facts, fast_append, read_failed};
+use super::{AsyncWork, SqliteStore, WorkError, database, fast_append, read_failed};
 use crate::{
     append::{AppendBatch, AppendOutcome, NewEvent, ShardAppend},
     error::StoreError,
@@ -23,7 +23,6 @@ use crate::{
         events::{body_of, refused, resolved},
         newest, redaction, tally,
     },
-    transfer::{backup::Snapshot, connection::StoreConnection},
 };
 
 /// Rows of one insert, largest first: four statements to prepare, whatever the size of a batch.
@@ -47,11 +46,11 @@ impl AsyncWork<Vec<AppendOutcome>> for Append {
         insert(connection, &events).await?;
         for deletion in events.iter().filter_map(|(_, event)| redaction::deletion(event)) {
             let Some(find) = redaction::texts_to_redact::<SqliteStore>(&deletion) else { continue };
-            let found = facts::run(connection, vec![find]).await?;
-            facts::run(connection, redaction::redact(&deletion, &found.rows)).await?;
+            let found = database::run(connection, vec![find]).await?;
+            database::run(connection, redaction::redact(&deletion, &found.rows)).await?;
         }
         for part in parts() {
-            facts::run(connection, SqliteStore::effects(&part.effects)).await?;
+            database::run(connection, SqliteStore::effects(&part.effects)).await?;
         }
         let mut outcomes = Vec::with_capacity(self.0.shards.len());
         for part in &self.0.shards {
@@ -185,12 +184,6 @@ impl LogStore for SqliteStore {
 
     async fn probe_write(&self) -> Result<(), StoreError> {
         self.probe().await
-    }
-
-    async fn snapshot(&self) -> Result<Option<Snapshot>, StoreError> {
-        let failed = read_failed("the store as it is now");
-        let connection = StoreConnection::Sqlite(self.detached_reader().await.map_err(&failed)?);
-        Snapshot::begin(connection).await.map(Some).map_err(&failed)
     }
 
     async fn close(&self) {

@@ -7,7 +7,10 @@ use sqlx::{
     sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous},
 };
 
-use super::open::{MIGRATIONS, migrate, open_failed};
+use super::{
+    migrations::MIGRATIONS,
+    open::{migrate, open_failed},
+};
 use crate::error::StoreError;
 
 /// Makes `file` with the tables of an earlier or this release. Nothing of it is synced, and nothing can be taken back.

@@ -89,7 +89,7 @@ pub(super) fn check(file: &Path) -> Result<(), StoreError> {
 mod tests {
     use tempfile::TempDir;
 
-    use crate::{MetaStore as _, SqliteStore};
+    use crate::{SecretStore as _, SqliteStore};
 
     #[tokio::test]
     async fn a_copy_without_its_journal_is_refused_and_others_open() {

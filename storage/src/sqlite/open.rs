@@ -15,20 +15,9 @@ use sqlx::{
 };
 use tokio::sync::Mutex;
 
-use super::{SqliteStore, Writer, copy_guard, rollback};
+use super::{SqliteStore, Writer, copy_guard, migrations::MIGRATIONS, rollback};
 use crate::{error::StoreError, sql::redaction};
 
-/// Each step of the schema, oldest first; a step that was released never changes.
-pub(super) const MIGRATIONS: &[&str] = &[
-    include_str!("schema/0001_first.sql"),
-    include_str!("schema/0002_tally.sql"),
-    include_str!("schema/0003_append.sql"),
-    include_str!("schema/0004_deleted.sql"),
-    include_str!("schema/0005_accounts.sql"),
-    include_str!("schema/0006_published.sql"),
-];
-/// The schema this program writes.
-pub const SCHEMA_VERSION: usize = MIGRATIONS.len();
 /// What the journal is given at the start: 1,000 pages of 4 KiB. It grows to what it may hold as it is needed.
 const JOURNAL_BYTES: u64 = 1_000 * 4_096;
 /// Free space from which the journal is given its size at the start: sixteen times what that takes.

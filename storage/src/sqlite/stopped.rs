@@ -118,7 +118,7 @@ mod tests {
     use tempfile::TempDir;
 
     use super::*;
-    use crate::MetaStore as _;
+    use crate::SecretStore as _;
 
     #[tokio::test]
     async fn a_copy_of_a_store_that_was_not_closed_is_whole_and_private() {

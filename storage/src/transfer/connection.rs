@@ -3,13 +3,8 @@
 use futures_util::{TryStreamExt as _, stream::BoxStream};
 use sqlx::{AssertSqlSafe, Connection as _, Executor as _, PgConnection, Row, SqliteConnection};
 
-use super::{
-    backup::SecretChange,
-    digest::{Cell, Digests},
-    shape::Shape,
-    tables::Kind,
-};
-use crate::postgres::stored_text;
+use super::{cell::Cell, digest::Digests, shape::Shape, tables::Kind};
+use crate::{log::LogStore as _, postgres::stored_text};
 
 /// Rows written by one call, and kept in memory together: 4,000 messages take about 40 ms.
 pub(crate) const BATCH_ROWS: usize = 4_000;
@@ -178,4 +173,15 @@ async fn insert_lists(
         };
     }
     query.execute(connection).await.map(drop)
+}
+
+/// A change to a secret, by its name, that is committed together with the restored rows.
+#[derive(Debug, Clone)]
+pub enum SecretChange {
+    /// Gives it this value.
+    Set(&'static str, Vec<u8>),
+    /// Removes it.
+    Remove(&'static str),
+    /// Removes it unless it has this value.
+    RemoveUnless(&'static str, Vec<u8>),
 }

@@ -13,7 +13,7 @@
 
 use uuid::Uuid;
 
-use super::{digest::Cell, shape::Shape, tables::Kind};
+use super::{cell::Cell, shape::Shape, tables::Kind};
 
 /// The bytes of `rows`, after those in `bytes`.
 pub(crate) fn pack(bytes: &mut Vec<u8>, rows: &[Vec<Cell>]) {

@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    digest::Cell,
+    cell::Cell,
     tables::{Cells, Kind, TABLES, Table},
 };
 
@@ -34,7 +34,7 @@ struct Column {
 mod words {
     use serde::{Deserialize, Deserializer, Serializer, de::Error};
 
-    use super::Kind;
+    use crate::transfer::tables::Kind;
 
     const WORDS: [(Kind, &str); 5] = [
         (Kind::Number, "number"),

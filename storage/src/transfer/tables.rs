@@ -101,7 +101,13 @@ pub(super) const TABLES: &[Table] = &[
     ),
     table(
         "member",
-        &[("community_id", Number), ("user_id", Number), ("extra_permissions", Number), ("joined_at", Number)],
+        &[
+            ("community_id", Number),
+            ("user_id", Number),
+            ("extra_permissions", Number),
+            ("joined_at", Number),
+            ("timed_out_until", Number),
+        ],
     ),
     table(
         "room",
@@ -136,6 +142,7 @@ pub(super) const TABLES: &[Table] = &[
         ],
     ),
     table("user_room", &[("user_id", Number), ("room_id", Number), ("read_seq", Number)]),
+    table("notification_level", &[("user_id", Number), ("room_id", Number), ("level", Text)]),
     table("mention", &[("user_id", Number), ("room_id", Number), ("seq", Number)]),
     table("resume_state", &[("session", Number), ("user_id", Number), ("state", Bytes), ("saved_at", Number)]),
     table(

@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use super::{Progress, TransferError, TransferSummary, tables::TABLES, to_postgres};
 use crate::{
-    MetaStore, SqliteStore,
+    AccountStore as _, SecretStore as _, SqliteStore,
     facts::User,
     postgres::{PostgresConfig, PostgresStore, testing::Database},
 };
@@ -107,16 +107,10 @@ async fn a_transfer_that_was_broken_off_is_begun_anew() {
 async fn an_account_can_be_used_after_the_move() {
     let (store, _folder) = embedded().await;
     let ada = User {
-        id: UserId::from_raw(u64::MAX),
-        name: "ada".to_owned(),
         display: "Ada\0\u{E000}".to_owned(),
-        email: None,
         avatar: Some("file".to_owned()),
         owner: true,
-        disabled: false,
-        imported: false,
-        unnamed_on_web: false,
-        created_at: Timestamp(-1),
+        ..User::new(UserId::from_raw(u64::MAX), "ada", Timestamp(-1))
     };
     store.create_user(&ada, Some("a hash")).await.expect("a write");
     store.secret_or("key", &[0, 255]).await.expect("a write");

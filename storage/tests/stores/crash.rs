@@ -18,7 +18,8 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use hubbub_storage::{
-    Activation, AppendBatch, AppendOutcome, Effect, LogStore, MetaStore, NewEvent, ShardAppend, SqliteStore,
+    Activation, AppendBatch, AppendOutcome, Effect, LogStore, NewEvent, ReadStateStore as _, ShardAppend,
+    SqliteStore,
 };
 use sqlx::Row;
 use tempfile::TempDir;

@@ -47,10 +47,10 @@ async fn what_was_written_is_there_after_opening_again() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let store = SqliteStore::open(&file).await.expect("a fresh store opens");
-    let kept = hubbub_storage::MetaStore::secret_or(&store, "key", b"first").await.expect("a write");
+    let kept = hubbub_storage::SecretStore::secret_or(&store, "key", b"first").await.expect("a write");
     store.close().await;
     drop(store);
     let again = SqliteStore::open(&file).await.expect("our own file opens");
-    let found = hubbub_storage::MetaStore::secret_or(&again, "key", b"second").await.expect("a read");
+    let found = hubbub_storage::SecretStore::secret_or(&again, "key", b"second").await.expect("a read");
     assert_eq!((kept, found), (b"first".to_vec(), b"first".to_vec()));
 }

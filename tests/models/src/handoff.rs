@@ -17,6 +17,7 @@
 
 use std::collections::BTreeSet;
 
+pub use self::map::Placed;
 use hubbub_cluster::control::Control;
 use stateright::{Model, Property};
 
@@ -63,17 +64,6 @@ pub struct Design {
 impl Design {
     /// All of it.
     pub const WHOLE: Self = Self { waits: true, fence: true, ends_silent_moves: true, one_batch: true };
-}
-
-/// Where the shard is: its owner (0 or 1), its epoch, and whether it is on its way to the other.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub struct Placed {
-    /// The owner.
-    pub owner: u8,
-    /// The epoch.
-    pub epoch: u8,
-    /// Whether it is moving.
-    pub moving: bool,
 }
 
 /// What an owner knows.

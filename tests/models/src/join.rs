@@ -15,7 +15,7 @@ use std::{
 
 use hubbub_cluster::control::{
     Answer, Command, Control, MemberState, NewMember, Request, RequestId, Role, Token, TokenId, VersionRange,
-    state, wire,
+    ca_facts, wire,
 };
 use hubbub_protocol::ids::NodeId;
 use stateright::{Model, Property};
@@ -152,7 +152,7 @@ impl Model for Join {
 
     fn init_states(&self) -> Vec<State> {
         let mut control = Control::default();
-        let ca = state::CaFacts { roots: vec![vec![0x30]], sealed_key: vec![9] };
+        let ca = ca_facts::CaFacts { roots: vec![vec![0x30]], sealed_key: vec![9] };
         let token =
             Token { secret_sha256: [3; 32], role: Role::Voter, uses_left: u32::from(USES), expires_ms: END_MS };
         for (index, command) in [

@@ -21,7 +21,6 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-use self::asking::{field, number};
 use super::{lab::Lab, load_balancer::Health};
 use crate::{postgres::Server, secrets};
 
@@ -361,4 +360,20 @@ impl Drop for Members {
             self.kill(node);
         }
     }
+}
+
+/// A field anywhere in `json`, the outermost first.
+pub(crate) fn field<'a>(json: &'a Value, name: &str) -> Option<&'a Value> {
+    match json {
+        Value::Object(fields) => fields
+            .get(name)
+            .filter(|value| !value.is_null())
+            .or_else(|| fields.values().find_map(|value| field(value, name))),
+        Value::Array(items) => items.iter().find_map(|value| field(value, name)),
+        _ => None,
+    }
+}
+
+pub(crate) fn number(value: &Value) -> Option<u64> {
+    value.as_u64().or_else(|| value.as_str()?.trim_start_matches('n').parse().ok())
 }

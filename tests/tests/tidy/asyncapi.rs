@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use hubbub_protocol::{error::ErrorCode, event::EventKind};
+use hubbub_protocol::{error::ErrorCode, event::EventKind, permissions::Permissions};
 
 use crate::{contract, repository::Repository};
 
@@ -40,7 +40,15 @@ pub(crate) fn unlike_the_code(repository: &Repository) -> Vec<String> {
     let codes = ErrorCode::ALL.iter().map(|code| code.as_str().to_owned()).collect();
     compare("error code", listed(&page, "    ErrorCode:", "        - "), codes);
     compare("close code", listed(&page, "    x-close-codes:", "      "), close_codes(&closes));
+    let bits = Permissions::NAMES.iter().map(|(right, name)| format!("{name}: {}", right.0.trailing_zeros()));
+    compare("permission bit", permission_bits(&page), bits.collect());
     findings
+}
+
+/// The entries of `x-permission-bits`, such as `view: 0`.
+fn permission_bits(page: &str) -> Words {
+    let below = page.lines().skip_while(|line| *line != "    x-permission-bits:").skip(1);
+    below.map_while(|line| line.strip_prefix("      ")).map(str::to_owned).collect()
 }
 
 /// The words of lines like `op: {const: send}`.

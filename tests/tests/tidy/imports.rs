@@ -1,150 +1,67 @@
-//! No ring of imports among the files of a crate: whoever reads one downwards never comes back to where they were.
+//! No import cycles: a reader who follows the imports of a file never comes back to it.
 //!
-//! Read from the text. A re-export counts for the file that uses it, as an import from where the name is defined, and
-//! not for the file that has it. Tests may import what they like.
+//! This holds for the source of every crate ([`rust`]) and for every script of the repository ([`scripts`]). Rust tests are
+//! exempt, because they share fixtures with the modules that declare them.
 
-use crate::repository::Repository;
+pub(crate) mod rust;
+mod scripts;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What each module is, by its path below the crate: `["room", "actor"]`; the crate's root is the empty one.
-type Modules = BTreeMap<Vec<String>, Source>;
+use crate::repository::Repository;
 
-#[derive(Debug, Default)]
-struct Source {
-    /// Paths of its imports, as they are written.
-    imports: Vec<Vec<String>>,
-    /// The same of its re-exports.
-    exports: Vec<Vec<String>>,
-}
+/// For each file, the files that it imports.
+pub(crate) type Graph = BTreeMap<String, BTreeSet<String>>;
 
-/// Files below `folder` that import each other in a ring, or lie between two rings.
-pub(crate) fn in_a_ring(repository: &Repository, folder: &str) -> Vec<String> {
-    let is_test =
-        |path: &str| path.ends_with("tests.rs") || path.contains("/tests/") || path.ends_with("samples.rs");
-    let sources = repository.all().filter(|path| path.ends_with(".rs") && !is_test(path)).filter_map(|path| {
-        let module = path.strip_prefix(folder)?.trim_start_matches('/').trim_end_matches(".rs");
-        let module = if module == "lib" { Vec::new() } else { module.split('/').map(str::to_owned).collect() };
-        Some((module, source(&repository.text(path)?)))
-    });
-    let left = rings(&sources.collect());
-    left.into_iter().map(|(module, imports)| format!("{module} imports {}", imports.join(", "))).collect()
-}
+/// Cycles that are accepted: all their files in order, and the reason.
+const ACCEPTED: &[(&[&str], &str)] = &[];
 
-/// What is left when files that import nothing, or that nobody imports, are taken away until there are none.
-fn rings(modules: &Modules) -> BTreeMap<String, Vec<String>> {
-    let mut graph: BTreeMap<&[String], BTreeSet<&[String]>> = modules
-        .iter()
-        .filter(|(module, _)| !module.is_empty())
-        .map(|(module, source)| {
-            let imports =
-                source.imports.iter().filter_map(|path| defined_in(modules, absolute(modules, module, path)?));
-            (module.as_slice(), imports.filter(|other| !other.is_empty() && other != module).collect())
-        })
-        .collect();
-    loop {
-        let imported: BTreeSet<&[String]> = graph.values().flatten().copied().collect();
-        let ends: Vec<&[String]> = graph
-            .iter()
-            .filter(|(module, imports)| imports.is_empty() || !imported.contains(*module))
-            .map(|(module, _)| *module)
-            .collect();
-        if ends.is_empty() {
-            break;
-        }
-        graph.retain(|module, _| !ends.contains(module));
-        graph.values_mut().for_each(|imports| imports.retain(|module| !ends.contains(module)));
+/// The cycles that are not accepted, and accepted ones that no longer exist.
+pub(crate) fn unexplained_cycles(repository: &Repository) -> Vec<String> {
+    let roots = repository.ending(&["Cargo.toml"]).map(|manifest| manifest.replace("Cargo.toml", "src"));
+    let mut graph: Graph = roots.flat_map(|root| rust::graph(repository, &root)).collect();
+    graph.extend(scripts::graph(repository));
+    for (file, imported) in [("node/src/serve.rs", "node/src/node.rs"), ("web/src/app/main.tsx", "web/src/app/app.tsx")] {
+        assert!(graph[file].contains(imported), "the imports of {file} are read");
     }
-    let name = |module: &[String]| module.join("::");
-    graph.into_iter().map(|(module, imports)| (name(module), imports.into_iter().map(name).collect())).collect()
+    let found = cycles(&graph);
+    let is_same = |cycle: &Vec<String>, files: &[&str]| cycle.iter().eq(files);
+    let new = found.iter().filter(|cycle| !ACCEPTED.iter().any(|(files, _)| is_same(cycle, files)));
+    let gone = ACCEPTED.iter().filter(|(files, _)| !found.iter().any(|cycle| is_same(cycle, files)));
+    let gone = gone.map(|(files, reason)| format!("{files:?} ({reason}) is no cycle any more: remove it from the list"));
+    new.map(|cycle| describe(&graph, cycle)).chain(gone).collect()
 }
 
-/// The path from the crate's root; nothing for a path into another crate.
-fn absolute(modules: &Modules, module: &[String], path: &[String]) -> Option<Vec<String>> {
-    let ups = path.iter().take_while(|segment| *segment == "super").count();
-    let from = |base: &[String], skipped: usize| Some([base, &path[skipped..]].concat());
-    match path.first()?.as_str() {
-        "crate" => from(&[], 1),
-        "self" => from(module, 1),
-        "super" => from(&module[..module.len().checked_sub(ups)?], ups),
-        child => modules.contains_key(&[module, &[child.to_owned()]].concat()).then(|| from(module, 0))?,
+/// The groups of files in which each one leads to all others.
+pub(crate) fn cycles(graph: &Graph) -> BTreeSet<Vec<String>> {
+    let reach: BTreeMap<&str, BTreeSet<&str>> = graph.keys().map(|file| (&**file, reachable(graph, file))).collect();
+    let leads = |from: &str, to: &str| reach.get(from).is_some_and(|reached| reached.contains(to));
+    let group = |file: &str| reach[file].iter().filter(|other| leads(other, file)).map(|it| (*it).to_owned()).collect();
+    graph.keys().filter(|file| leads(file, file)).map(|file| group(file)).collect()
+}
+
+fn reachable<'a>(graph: &'a Graph, from: &'a str) -> BTreeSet<&'a str> {
+    let (mut reached, mut open) = (BTreeSet::new(), vec![from]);
+    while let Some(file) = open.pop() {
+        open.extend(graph.get(file).into_iter().flatten().map(String::as_str).filter(|next| reached.insert(*next)));
     }
+    reached
 }
 
-/// The module that defines what a path from the root names.
-fn defined_in(modules: &Modules, mut path: Vec<String>) -> Option<&[String]> {
-    // More re-exports of re-exports than this would be a riddle of their own.
-    for _ in 0..8 {
-        let depth = (0..=path.len()).rev().find(|depth| modules.contains_key(&path[..*depth]))?;
-        let (module, source) = modules.get_key_value(&path[..depth])?;
-        let exported =
-            source.exports.iter().find(|export| path.get(depth).is_some_and(|name| export.last() == Some(name)));
-        match exported.and_then(|export| absolute(modules, module, export)) {
-            Some(origin) if origin != path => path = origin,
-            _ => return Some(module),
-        }
-    }
-    None
-}
-
-fn source(text: &str) -> Source {
-    let code = text.split("\nmod tests {").next().unwrap_or_default();
-    let mut source = Source::default();
-    let mut statement = String::new();
-    for line in code.lines().map(str::trim).filter(|line| !line.starts_with("//")) {
-        if statement.is_empty() && !is_import(line) {
-            source.imports.extend(named_in_full(line));
-            continue;
-        }
-        statement.push_str(line);
-        if let Some(import) = statement.strip_suffix(';') {
-            let (visibility, tree) = import.split_once("use ").unwrap_or_default();
-            let paths = paths(tree).into_iter().map(|path| path.split("::").map(str::to_owned).collect());
-            if visibility.is_empty() {
-                source.imports.extend(paths)
-            } else {
-                source.exports.extend(paths)
-            }
-            statement.clear();
-        }
-    }
-    source
-}
-
-fn is_import(line: &str) -> bool {
-    line.starts_with("use ") || (line.starts_with("pub") && line.split_whitespace().nth(1) == Some("use"))
-}
-
-/// Paths such as `crate::room::RoomRef` in the midst of code.
-fn named_in_full(line: &str) -> impl Iterator<Item = Vec<String>> {
-    let words = line.split(|c: char| !c.is_ascii_alphanumeric() && c != '_' && c != ':');
-    words.filter(|word| word.starts_with("crate::")).map(|word| word.split("::").map(str::to_owned).collect())
-}
-
-/// `a::{b, c::{d, e}}` as `a::b`, `a::c::d` and `a::c::e`.
-fn paths(tree: &str) -> Vec<String> {
-    let Some((stem, branches)) = tree.split_once('{') else {
-        return tree.split(" as ").next().map(|path| path.trim().to_owned()).into_iter().collect();
+/// The imports that make up a cycle.
+pub(crate) fn describe(graph: &Graph, cycle: &[String]) -> String {
+    let imports = |file: &String| {
+        let within: Vec<&str> = graph[file].iter().filter(|it| cycle.contains(it)).map(String::as_str).collect();
+        format!("{file} imports {}", within.join(", "))
     };
-    let branches = branches.trim_end().strip_suffix('}').unwrap_or(branches);
-    let mut depth = 0_i32;
-    let parts = branches.split(|c: char| {
-        depth += i32::from(c == '{') - i32::from(c == '}');
-        c == ',' && depth == 0
-    });
-    let below = parts.filter(|part| !part.trim().is_empty()).flat_map(paths);
-    below.map(|path| format!("{}{path}", stem.trim())).collect()
+    cycle.iter().map(imports).collect::<Vec<_>>().join("; ")
 }
 
 #[test]
-fn a_ring_is_found_through_re_exports_and_without_its_neighbours() {
-    let module = |path: &str, text: &str| (path.split('/').map(str::to_owned).collect(), source(text));
-    let mut modules = Modules::from([
-        module("above", "use crate::{\n    Word,\n    room::{self, Room},\n};"),
-        module("room", "pub use actor::Actor;\nuse std::fmt;\nstruct Room;"),
-        module("room/actor", "use super::Room;\nuse crate::below::Below;"),
-        module("below", "// use crate::room::Room;\nstruct Below;\nmod tests {\n    use crate::room::Room;"),
-    ]);
-    assert!(rings(&modules).is_empty(), "{:?}", rings(&modules));
-    modules.extend([module("below", "fn below(actor: &crate::room::Actor) {}")]);
-    assert_eq!(rings(&modules).into_keys().collect::<Vec<_>>(), ["below", "room::actor"]);
+fn cycles_are_found_without_the_files_around_and_between_them() {
+    let mut graph = Graph::new();
+    for (from, to) in [("top", "a"), ("a", "b"), ("b", "a"), ("b", "link"), ("link", "c"), ("c", "d"), ("d", "c")] {
+        graph.entry(from.to_owned()).or_default().insert(to.to_owned());
+    }
+    assert_eq!(Vec::from_iter(cycles(&graph)), [["a", "b"], ["c", "d"]]);
 }

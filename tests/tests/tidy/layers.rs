@@ -17,7 +17,7 @@ enum Reach {
 }
 
 /// `(crate, reach, what it may not know)`.
-const RULES: [(&str, Reach, &[&str]); 7] = [
+const RULES: [(&str, Reach, &[&str]); 9] = [
     ("hubbub-protocol", Reach::Anywhere, &["tokio", "sqlx", "quinn", "openraft", "ractor", "axum", "hyper"]),
     ("hubbub-storage", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
     ("hubbub-search", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
@@ -25,16 +25,19 @@ const RULES: [(&str, Reach, &[&str]); 7] = [
     ("hubbub-actors", Reach::Direct, &["sqlx"]),
     ("hubbub-actors", Reach::Anywhere, &["axum", "hyper", "quinn", "openraft"]),
     ("hubbub-client", Reach::Anywhere, &["ractor", "axum", "sqlx"]),
+    ("hubbub-archive", Reach::Anywhere, &["axum", "clap", "quinn", "openraft"]),
+    ("hubbub-node", Reach::Direct, &["ratatui", "indicatif", "hubbub-cli"]),
 ];
 
 /// `(crate, the crates of ours that it may name)`. Those of tests and benches are free.
-const OURS: [(&str, &[&str]); 6] = [
+const OURS: [(&str, &[&str]); 7] = [
     ("hubbub-protocol", &[]),
     ("hubbub-storage", &["hubbub-protocol"]),
     ("hubbub-search", &["hubbub-protocol", "hubbub-storage"]),
     ("hubbub-cluster", &["hubbub-protocol"]),
     ("hubbub-actors", &["hubbub-protocol", "hubbub-storage"]),
     ("hubbub-client", &["hubbub-protocol"]),
+    ("hubbub-archive", &["hubbub-protocol", "hubbub-storage", "hubbub-actors", "hubbub-client"]),
 ];
 
 type Graph = BTreeMap<String, BTreeSet<String>>;

@@ -14,6 +14,7 @@ mod error_codes;
 mod imports;
 mod layers;
 mod links;
+mod module_layers;
 mod names;
 mod repository;
 mod sources;
@@ -87,9 +88,16 @@ fn no_part_of_the_actors_knows_the_whole() {
 }
 
 #[test]
-fn no_files_of_the_actors_import_each_other_in_a_ring() {
-    assert_none(
-        &imports::in_a_ring(&Repository::open(), "actors/src"),
-        "what a file of the actors needs lies below it",
-    );
+fn no_files_import_each_other_in_a_cycle() {
+    assert_none(&imports::unexplained_cycles(&Repository::open()), "move what both files need into one below them");
+}
+
+#[test]
+fn the_modules_of_the_node_import_downwards() {
+    assert_none(&module_layers::broken_in_the_node(&Repository::open()), "layers of node/README.md");
+}
+
+#[test]
+fn converters_of_archives_are_pure() {
+    assert_none(&module_layers::impure_converters(&Repository::open()), "layers of archive/README.md");
 }

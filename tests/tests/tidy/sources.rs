@@ -45,6 +45,8 @@ pub(crate) fn written_without_a_sync(repository: &Repository) -> Vec<String> {
     let is_product = |path: &&str| {
         let crates = [
             "actors/src/",
+            "archive/src/",
+            "cli/src/",
             "client/src/",
             "cluster/src/",
             "node/src/",

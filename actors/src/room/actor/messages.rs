@@ -138,8 +138,8 @@ impl RoomState {
             },
             RoomRequest::Post { .. }
             | RoomRequest::Record { .. }
-            | RoomRequest::Archive { .. }
-            | RoomRequest::ArchiveNext(_) => pending.refuse(unavailable()),
+            | RoomRequest::Import { .. }
+            | RoomRequest::ImportNext(_) => pending.refuse(unavailable()),
         }
     }
 

@@ -15,7 +15,7 @@ use crate::{
         core::RoomCore,
         json::Json,
         message::PendingRequest,
-        request::{Archived, Record, RoomReply, RoomRequest},
+        request::{ImportedEvent, Record, RoomReply, RoomRequest},
     },
 };
 
@@ -31,20 +31,20 @@ impl RoomState {
                 Ok((record, effects)) => return self.record_one(record, effects, answer),
                 Err(refusal) => Err(refusal),
             },
-            RoomRequest::Archive { events, .. } if events.is_empty() => {
+            RoomRequest::Import { events, .. } if events.is_empty() => {
                 return answer.give(Ok(RoomReply::Seq(next)));
             }
             // Somebody else was faster: the archive is built anew.
-            RoomRequest::Archive { first, .. } if first != next => Err(busy()),
-            RoomRequest::Archive { events, effects, .. } => {
+            RoomRequest::Import { first, .. } if first != next => Err(busy()),
+            RoomRequest::Import { events, effects, .. } => {
                 let events = events.into_iter().map(Json::open).collect::<Result<_, Refusal>>();
                 events.and_then(|events| Ok((events, effects.open()?)))
             }
-            RoomRequest::ArchiveNext(builder) => Ok(builder.build(next)),
+            RoomRequest::ImportNext(builder) => Ok(builder.build(next)),
             RoomRequest::Post { .. } | RoomRequest::Change { .. } | RoomRequest::Thread { .. } => return,
         };
         match opened {
-            Ok((events, effects)) => self.archive(events, effects, answer),
+            Ok((events, effects)) => self.import(events, effects, answer),
             Err(refusal) => answer.give(Err(refusal)),
         }
     }
@@ -60,12 +60,12 @@ impl RoomState {
         }
     }
 
-    fn archive(&mut self, events: Vec<Archived>, effects: Vec<Effect>, answer: Answer<RoomReply>) {
+    fn import(&mut self, events: Vec<ImportedEvent>, effects: Vec<Effect>, answer: Answer<RoomReply>) {
         let Some(core) = &self.core else { return };
         let (first, now) = (core.head().next(), self.deps.env.now());
         let mut newest = core.not_before(now);
         let mut accepted = Vec::with_capacity(events.len());
-        for (seq, Archived { by, ts, key, body }) in (first.0..).map(Seq).zip(events) {
+        for (seq, ImportedEvent { by, ts, key, body }) in (first.0..).map(Seq).zip(events) {
             // What is dated in the future says nothing of those that follow.
             newest = if ts > now { newest } else { newest.max(ts) };
             let event = Event { room: self.room, seq, ts: ts.max(newest), by, key, body };

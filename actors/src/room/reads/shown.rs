@@ -84,7 +84,7 @@ fn as_sent(caller: Caller, room: RoomId, post: NewPost, sent: Sent, rights: Perm
         edited_at: None,
         deleted: false,
         reply_to: post.reply_to,
-        files: post.files,
+        files: Vec::new(),
         mentions,
         mentioned: Vec::new(),
         reactions: Vec::new(),

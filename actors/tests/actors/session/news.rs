@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hubbub_actors::{Caller, room::Archived};
+use hubbub_actors::{Caller, room::ImportedEvent};
 use hubbub_protocol::{
     event::{EventBody, Imported, MessageContent},
     ids::{RoomId, Seq},
@@ -33,8 +33,8 @@ async fn import(world: &World, by: Caller, room: RoomId) {
     let imported = Some(Imported { id: "1".into(), ts: LONG_AGO.into(), ..Imported::default() });
     let content = MessageContent { text: "@everyone, long ago".into(), imported, ..MessageContent::default() };
     let ts = Timestamp::parse(LONG_AGO).expect("a time");
-    let event = Archived { by: by.user, ts, key: None, body: EventBody::MessageCreated(Box::new(content)) };
-    world.hub.rooms().archive(room, move |_| (vec![event.clone()], Vec::new())).await.expect("an import");
+    let event = ImportedEvent { by: by.user, ts, key: None, body: EventBody::MessageCreated(Box::new(content)) };
+    world.hub.rooms().import(room, move |_| (vec![event.clone()], Vec::new())).await.expect("an import");
 }
 
 #[tokio::test(start_paused = true)]

@@ -9,7 +9,9 @@ use hubbub_protocol::{
     op::{Mode, Op},
     text::Mentions,
 };
-use hubbub_storage::{Effect, LogStore, MetaStore, NoCache};
+use hubbub_storage::{
+    AccountStore as _, CommunityStore as _, Effect, LogStore, NoCache, RoomStore as _, SecretStore as _,
+};
 use serde_json::Value;
 
 use crate::support::World;

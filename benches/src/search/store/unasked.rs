@@ -1,19 +1,21 @@
-//! The parts of a store: what the search asks is answered, and the rest is an error that names what was asked.
+//! The store traits of [`EndlessStore`]: it answers the calls that search makes, and fails all others by name.
 
 use std::collections::{BTreeMap, HashMap};
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::{
-    CommunityId, DeviceId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId,
+use hubbub_protocol::{
+    ids::{CommunityId, DeviceId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId},
+    message::MessageState,
+    notification::NotificationLevel,
+    shard::ShardId,
+    time::Timestamp,
 };
-use hubbub_protocol::message::MessageState;
-use hubbub_protocol::shard::ShardId;
-use hubbub_protocol::time::Timestamp;
-use hubbub_storage::effect::ImportKind;
-use hubbub_storage::facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User};
 use hubbub_storage::{
-    AccountStore, Activation, AppendBatch, AppendOutcome, Effect, LogStore, MessagePage, MetaStore, NewestMessage,
-    OpenCommunityStore, PublishedStore, RecentKey, StoreError, StoredEvent, Window,
+    AccountStore, Activation, AppendBatch, AppendOutcome, BackupSource, CommunityStore, Effect, EffectStore,
+    ImportStore, InviteStore, LogStore, MemberStore, MessagePage, NewestMessage, NotificationStore, ReadStateStore,
+    RecentKey, ResumeStore, RoomStore, SecretStore, SessionStore, StoreError, StoredEvent, Window,
+    effect::ImportKind,
+    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
 };
 
 use super::{EndlessStore, facts_of};
@@ -22,7 +24,7 @@ fn unasked(what: &'static str) -> StoreError {
     StoreError::Read { what, source: "this store has nothing but messages".into() }
 }
 
-/// Implements a part of the store by the functions in braces, and refuses those that are only named.
+/// Implements a store trait with the functions in braces. Those that are only listed fail.
 macro_rules! part {
     ($part:ident { $($answered:tt)* } $($name:ident($($asked:ty),*) -> $answer:ty;)*) => {
         #[async_trait]
@@ -63,12 +65,7 @@ part! {
 }
 
 part! {
-    MetaStore {
-        async fn rooms(&self, ids: &[RoomId]) -> Result<Vec<Room>, StoreError> {
-            Ok(ids.iter().copied().map(facts_of).collect())
-        }
-    }
-    apply(&[Effect]) -> ();
+    AccountStore {}
     create_user(&User, Option<&str>) -> ();
     password_hash(UserId) -> Option<String>;
     set_password_hash(UserId, &str) -> ();
@@ -76,62 +73,103 @@ part! {
     user_by_name(&str) -> Option<User>;
     list_users(Option<UserId>, usize) -> Vec<User>;
     count_users() -> u64;
+    owners(Option<UserId>, usize) -> Vec<User>;
+    replace_user(&User, &User) -> bool;
+}
+
+part! {
+    SessionStore {}
     create_session(&Session) -> ();
     sessions(&[DeviceId]) -> Vec<Session>;
     sessions_of(UserId, Timestamp) -> Vec<Session>;
+    tokens(Option<UserId>, Timestamp, Option<DeviceId>, usize) -> Vec<Session>;
     rotate_session(DeviceId, &[u8; 32], &[u8; 32], Timestamp, Timestamp, Option<&str>) -> bool;
+    note_use(DeviceId, Timestamp) -> ();
     end_session(DeviceId, Timestamp) -> ();
+    end_sessions(UserId, Option<DeviceId>, bool, Timestamp) -> Vec<DeviceId>;
+}
+
+part! {
+    SecretStore {}
     secret_or(&str, &[u8]) -> Vec<u8>;
     secret(&str) -> Option<Vec<u8>>;
     forget_secret(&str) -> bool;
+}
+
+part! {
+    CommunityStore {}
     communities(&[CommunityId]) -> Vec<Community>;
     community_by_name(&str) -> Option<Community>;
     communities_of(UserId) -> Vec<Community>;
+    owned_by(UserId, usize) -> Vec<Community>;
+    list_communities(Option<&str>, Option<CommunityId>, usize) -> Vec<Community>;
+    open_communities(Option<CommunityId>, usize) -> Vec<Community>;
+}
+
+part! {
+    MemberStore {}
     memberships(&[UserId]) -> Vec<Member>;
     member(CommunityId, UserId) -> Option<Member>;
     members(CommunityId, Option<UserId>, usize, Option<&str>) -> Vec<(Member, User)>;
     member_count(CommunityId) -> u64;
+    member_counts(&[CommunityId]) -> BTreeMap<CommunityId, u64>;
     acquainted(UserId, UserId) -> bool;
-    rooms_of(CommunityId, bool) -> Vec<Room>;
     own_rooms(UserId) -> Vec<Room>;
     own_rooms_of(&[UserId]) -> Vec<(UserId, RoomId)>;
     is_room_member(RoomId, UserId) -> bool;
     room_members(RoomId, Option<UserId>, usize, Option<&str>) -> Vec<User>;
     room_member_count(RoomId) -> u64;
+}
+
+part! {
+    RoomStore {
+        async fn rooms(&self, ids: &[RoomId]) -> Result<Vec<Room>, StoreError> {
+            Ok(ids.iter().copied().map(facts_of).collect())
+        }
+    }
+    rooms_of(CommunityId, bool) -> Vec<Room>;
     dm_of(UserId, UserId) -> Option<Room>;
+    threads_of(RoomId, Option<RoomId>, usize) -> Vec<Room>;
+    published_rooms(Option<RoomId>, usize) -> Vec<Room>;
+}
+
+part! {
+    InviteStore {}
     invite(&str) -> Option<Invite>;
     invites(CommunityId, Option<UserId>, Option<(Timestamp, &str)>, usize) -> Vec<Invite>;
     use_invite(&str, Timestamp) -> Option<Invite>;
     give_back_invite(&str) -> ();
+}
+
+part! {
+    ReadStateStore {}
     markers_of(&[UserId]) -> HashMap<(UserId, RoomId), Seq>;
     unread_mentions(&[(UserId, RoomId)]) -> HashMap<(UserId, RoomId), Vec<Seq>>;
     mentioned_threads(&[UserId]) -> Vec<MentionedThread>;
+}
+
+part! {
+    ResumeStore {}
     put_resume_states(&[ResumeState]) -> ();
     resume_states(&[SessionId]) -> Vec<ResumeState>;
     forget_resume_states(Timestamp) -> u64;
+}
+
+part! {
+    ImportStore {}
     imported(CommunityId, ImportKind, &[String]) -> HashMap<String, (u64, Seq)>;
     imported_names(CommunityId, ImportKind, &[u64]) -> HashMap<u64, String>;
 }
 
 part! {
-    AccountStore {}
-    replace_user(&User, &User) -> bool;
-    owners(Option<UserId>, usize) -> Vec<User>;
-    owned_by(UserId, usize) -> Vec<Community>;
-    list_communities(Option<&str>, Option<CommunityId>, usize) -> Vec<Community>;
-    tokens(Option<UserId>, Timestamp, Option<DeviceId>, usize) -> Vec<Session>;
-    end_sessions(UserId, Option<DeviceId>, bool, Timestamp) -> Vec<DeviceId>;
-    note_use(DeviceId, Timestamp) -> ();
+    NotificationStore {}
+    notification_levels(UserId, Option<RoomId>, usize) -> Vec<(RoomId, NotificationLevel)>;
+    set_notification_level(UserId, RoomId, Option<NotificationLevel>) -> ();
 }
 
 part! {
-    OpenCommunityStore {}
-    open_communities(Option<CommunityId>, usize) -> Vec<Community>;
-    member_counts(&[CommunityId]) -> BTreeMap<CommunityId, u64>;
+    EffectStore {}
+    apply(&[Effect]) -> ();
 }
 
-part! {
-    PublishedStore {}
-    published_rooms(Option<RoomId>, usize) -> Vec<Room>;
-    threads_of(RoomId, Option<RoomId>, usize) -> Vec<Room>;
-}
+impl BackupSource for EndlessStore {}

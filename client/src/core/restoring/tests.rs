@@ -8,7 +8,7 @@ use hubbub_protocol::{
 use serde_json::json;
 
 use super::*;
-use crate::track::RoomEvent;
+use crate::room_event::RoomEvent;
 
 const ROOM: RoomId = RoomId::from_raw(1);
 const RESTORED_AT: Timestamp = Timestamp(1_000);

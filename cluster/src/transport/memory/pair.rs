@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::future::join_all;
+use hubbub_protocol::ids::NodeId;
 use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
 
 use super::{
     super::{
@@ -16,9 +18,7 @@ use super::{
         queue::QueueReader,
         stream_id::{Purpose, StreamId},
     },
-    Network,
-    node::Node,
-    pair,
+    network::{Network, Node, pair},
 };
 
 /// Datagrams in flight: as many of the largest as the buffer of a socket holds.
@@ -116,5 +116,41 @@ async fn carry(id: StreamId, mut queue: QueueReader, dispatcher: &Dispatcher, ne
                 return;
             }
         }
+    }
+}
+
+impl Node {
+    /// Links to `peer` whenever that can be, until `forgotten`.
+    pub(super) async fn keep_linked(self: Arc<Self>, peer: NodeId, forgotten: CancellationToken) {
+        let mut changes = self.network.changes.subscribe();
+        loop {
+            self.try_link(peer);
+            tokio::select! {
+                changed = changes.changed() => if changed.is_err() { return },
+                () = forgotten.cancelled() => return,
+                () = self.closed.cancelled() => return,
+            }
+        }
+    }
+
+    fn try_link(self: &Arc<Self>, peer: NodeId) {
+        let other = {
+            let mut state = self.network.state.lock();
+            let Some(other) = state.node(peer) else { return };
+            let closed = self.closed.is_cancelled() || other.closed.is_cancelled();
+            let key = pair(self.me, peer);
+            if closed || self.refuses(peer) || state.cuts.contains(&key) {
+                return;
+            }
+            if other.refuses(self.me) {
+                self.removed.cancel();
+                return;
+            }
+            if !state.paired.insert(key) {
+                return;
+            }
+            other
+        };
+        link(self.network.clone(), self.clone(), other);
     }
 }

@@ -12,17 +12,18 @@ use quinn::{Connection, Incoming, crypto::rustls::HandshakeData};
 use rustls::pki_types::CertificateDer;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::super::{
-    limits::{CONNECT_TIMEOUT, HANDSHAKES_MAX},
-    link::{Link, Origin},
-    links::DuplicateLink,
-    stream_id::Purpose,
-};
 use super::{
-    PeerFault, Shared, endpoint,
-    fault::{CLOSE_DUPLICATE, CLOSE_NOT_WELCOME, CLOSE_VIOLATION},
-    hello::{self, Hello, HelloRefusal},
+    super::{
+        limits::{CONNECT_TIMEOUT, HANDSHAKES_MAX},
+        link::{Link, Origin},
+        links::DuplicateLink,
+        stream_id::Purpose,
+    },
+    PeerFault, endpoint,
+    fault::{CLOSE_DUPLICATE, CLOSE_NOT_WELCOME, CLOSE_VIOLATION, HelloRefusal},
+    hello::{self, Hello},
     serve,
+    shared::Shared,
 };
 use crate::join;
 

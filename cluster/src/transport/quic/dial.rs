@@ -6,18 +6,19 @@ use hubbub_protocol::ids::NodeId;
 use quinn::Connection;
 use rand::RngExt as _;
 
-use super::super::{
-    limits::{CONNECT_TIMEOUT, HIGHER_DIALS_AFTER, REDIAL_MAX, REDIAL_MIN},
-    link::{Link, Origin},
-    links::{DuplicateLink, Registration},
-    stream_id::Purpose,
-};
 use super::{
-    KnownPeer, PeerFault, Shared,
+    super::{
+        limits::{CONNECT_TIMEOUT, HIGHER_DIALS_AFTER, REDIAL_MAX, REDIAL_MIN},
+        link::{Link, Origin},
+        links::{DuplicateLink, Registration},
+        stream_id::Purpose,
+    },
+    PeerFault,
     accept::certified,
-    fault::{CLOSE_DUPLICATE, CLOSE_NOT_WELCOME},
-    hello::{self, Hello, HelloRefusal},
+    fault::{CLOSE_DUPLICATE, CLOSE_NOT_WELCOME, HelloRefusal},
+    hello::{self, Hello},
     serve,
+    shared::{KnownPeer, Shared},
 };
 use crate::identity::node_name;
 

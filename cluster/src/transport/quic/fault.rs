@@ -2,10 +2,11 @@
 
 use std::{io, net::SocketAddr};
 
+use hubbub_protocol::ids::NodeId;
 use quinn::{ConnectionError, VarInt};
+use serde::{Deserialize, Serialize};
 
 use super::super::dispatch::Violation;
-use super::hello::HelloRefusal;
 
 /// Codes of a close between nodes: the node stops; another link is kept; the peer broke the rules; no welcome.
 pub(super) const CLOSE_LEAVING: u32 = 1;
@@ -145,4 +146,34 @@ fn alert(code: u64, ours: bool) -> Option<PeerFault> {
         ALERT_NO_PROTOCOL => PeerFault::OtherProtocol,
         _ => return None,
     })
+}
+
+/// Why a node refuses the connection.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum HelloRefusal {
+    /// The hello names another cluster than the certificate.
+    #[error("the greeting names a cluster other than the certificate's")]
+    Cluster,
+    /// The hello names another node than the certificate.
+    #[error("the greeting claims to be node {claimed}, and the certificate names node {certified}")]
+    Node {
+        /// What it said.
+        claimed: NodeId,
+        /// What it showed.
+        certified: NodeId,
+    },
+    /// No version in common.
+    #[error("versions {} to {} meet {} to {}: finish the upgrade of the older node", theirs.0, theirs.1, ours.0, ours.1)]
+    Versions {
+        /// The dialler's.
+        theirs: (u8, u8),
+        /// The dialled node's.
+        ours: (u8, u8),
+    },
+    /// Another link between the two is kept.
+    #[error("another link between the two nodes is kept")]
+    DuplicateLink,
+    /// Removed from the cluster.
+    #[error("this node was removed from the cluster: join it anew, with an empty data directory")]
+    Revoked,
 }

@@ -6,8 +6,7 @@ use hubbub_protocol::{codec, ids::NodeId, peer::PEER_VERSION};
 use quinn::{RecvStream, SendStream};
 use serde::{Deserialize, Serialize};
 
-use super::super::limits::HELLO_BYTES_MAX;
-use super::PeerFault;
+use super::{super::limits::HELLO_BYTES_MAX, PeerFault, fault::HelloRefusal};
 
 /// The version of this message; later releases must still read it.
 const HELLO_VERSION: u8 = 1;
@@ -23,36 +22,6 @@ pub(super) struct Hello {
     pub(super) incarnation: u64,
     /// Oldest and newest peer version it reads.
     pub(super) versions: (u8, u8),
-}
-
-/// Why a node refuses the connection.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
-pub enum HelloRefusal {
-    /// The hello names another cluster than the certificate.
-    #[error("the greeting names a cluster other than the certificate's")]
-    Cluster,
-    /// The hello names another node than the certificate.
-    #[error("the greeting claims to be node {claimed}, and the certificate names node {certified}")]
-    Node {
-        /// What it said.
-        claimed: NodeId,
-        /// What it showed.
-        certified: NodeId,
-    },
-    /// No version in common.
-    #[error("versions {} to {} meet {} to {}: finish the upgrade of the older node", theirs.0, theirs.1, ours.0, ours.1)]
-    Versions {
-        /// The dialler's.
-        theirs: (u8, u8),
-        /// The dialled node's.
-        ours: (u8, u8),
-    },
-    /// Another link between the two is kept.
-    #[error("another link between the two nodes is kept")]
-    DuplicateLink,
-    /// Removed from the cluster.
-    #[error("this node was removed from the cluster: join it anew, with an empty data directory")]
-    Revoked,
 }
 
 impl Hello {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use hubbub_storage::cache::ANSWER_WITHIN;
 
-use super::{super::facts::CacheFacts, Finding, about};
+use super::{super::facts::CacheFacts, Finding, wording::about};
 
 /// From here on answers are often too late to be used.
 const SLOW: Duration = Duration::from_millis(ANSWER_WITHIN.as_millis() as u64 / 2);

@@ -3,7 +3,7 @@
 use super::{
     super::facts::{ClockFacts, ClusterFacts, MemberFacts},
     Finding,
-    cluster::{name, named},
+    wording::{name, named},
 };
 
 /// Clocks that are kept in step are a few milliseconds apart.

@@ -6,11 +6,9 @@ use hubbub_protocol::ids::NodeId;
 use super::{
     super::facts::{ClusterFacts, MemberFacts},
     Finding, clocks,
+    wording::{name, named},
 };
 use crate::membership::address::misplaced;
-
-/// Most members that one finding names.
-const NAMED_MAX: usize = 5;
 
 pub(super) fn check(cluster: &ClusterFacts) -> Vec<Finding> {
     if cluster.removed {
@@ -41,24 +39,6 @@ impl ClusterFacts {
     fn reaches(&self, member: &MemberFacts) -> bool {
         member.node == self.me || (member.state != MemberState::Down && member.linked)
     }
-}
-
-/// Names members, each by `tell`.
-pub(super) fn named<'a>(
-    members: impl IntoIterator<Item = &'a MemberFacts>,
-    describe: impl Fn(&MemberFacts) -> String,
-) -> String {
-    let mut names: Vec<String> = members.into_iter().map(describe).collect();
-    let more = names.len().saturating_sub(NAMED_MAX);
-    names.truncate(NAMED_MAX);
-    if more > 0 {
-        names.push(format!("{more} more"));
-    }
-    names.join(", ")
-}
-
-pub(super) fn name(member: &MemberFacts) -> String {
-    format!("node {} `{}`", member.node, member.name)
 }
 
 fn removed(me: NodeId) -> Finding {

@@ -6,7 +6,8 @@ use hubbub_protocol::time::Timestamp;
 
 use super::{
     super::facts::{IdentityFacts, ValidityFacts},
-    Finding, about,
+    Finding,
+    wording::about,
 };
 
 /// A root that ends sooner should be planned for.

@@ -2,9 +2,10 @@
 
 use super::{
     super::facts::{DiskFacts, FileFacts, SocketFacts},
-    Facts, Finding, sized,
+    Facts, Finding,
+    wording::sized,
 };
-use crate::net::{Connections, FILES_FEW};
+use crate::{config::values::Connections, net::FILES_FEW};
 
 /// Free space at which sends fail any moment: what the embedded store's journal takes.
 const SPACE_GONE_BYTES: u64 = 4 << 20;

@@ -7,6 +7,7 @@ use hubbub_protocol::{ids::NodeId, time::Timestamp};
 use hubbub_storage::{Durability, StoreInfo};
 
 use crate::{
+    config::values::Connections,
     doctor::{
         Finding, State,
         facts::{
@@ -14,7 +15,6 @@ use crate::{
             SocketFacts, StoreFacts, ValidityFacts,
         },
     },
-    net::Connections,
 };
 
 pub(super) const NOW: Timestamp = Timestamp(1_800_000_000_000);

@@ -1,7 +1,7 @@
 //! The search index.
 
 use crate::{
-    doctor::Finding,
+    doctor::finding::Finding,
     search::{SearchState, SearchStatus},
 };
 

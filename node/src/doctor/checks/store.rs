@@ -6,7 +6,8 @@ use hubbub_storage::{Durability, StoreInfo};
 
 use super::{
     super::facts::{ReachedStore, StoreFacts},
-    Finding, about, clocks,
+    Finding, clocks,
+    wording::about,
 };
 
 /// A read from a database in the same region takes one or two; from here on people notice.

@@ -38,6 +38,7 @@ use crate::{
 /// Most files that are listed.
 const FILES_MAX: usize = 100;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(backup))

@@ -16,16 +16,18 @@ use super::{
         signed_in::Operator,
     },
     backup::require_socket,
-    stream,
+    streaming::stream,
 };
 use crate::{
-    backup::{schedule, sealing::Passphrase, writing::FinishedBackup},
+    backup::{sealing::Passphrase, writing::FinishedBackup},
+    backup_runs,
     state::App,
 };
 
 /// How often progress is reported. A report that cannot be sent shows that the command has gone.
 const REPORT_EVERY: Duration = Duration::from_millis(200);
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(create_backup))
 }
@@ -120,7 +122,7 @@ async fn create_backup(
             }
         };
         let last = tokio::select! {
-            made = schedule::make_now(&app, passphrase) => match made {
+            made = backup_runs::make_now(&app, passphrase) => match made {
                 Ok(made) => BackupReport::Done((&made).into()),
                 Err(failure) => BackupReport::Error(failure.to_string()),
             },

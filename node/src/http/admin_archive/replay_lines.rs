@@ -10,6 +10,10 @@ use axum::{
     extract::State,
     http::StatusCode,
 };
+use hubbub_archive::import::{
+    importer::Importer,
+    replay_lines::{ReplayAnswer, ReplayLine, SentLine},
+};
 use hubbub_protocol::error::Refusal;
 use serde::de::DeserializeOwned;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -20,19 +24,14 @@ use super::{
         query::ApiQuery,
         signed_in::Operator,
     },
-    ImportQuery,
+    streaming::ImportQuery,
 };
-use crate::{
-    archive::{
-        importer::Importer,
-        replay_lines::{ReplayAnswer, ReplayLine, SentLine},
-    },
-    state::App,
-};
+use crate::state::App;
 
 /// Largest body: a batch of 8 MiB of lines, the longest line, and what is said of them.
 const BODY_BYTES_MAX: usize = 32 * 1024 * 1024;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(known)).routes(routes!(sent))
 }

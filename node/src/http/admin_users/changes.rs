@@ -2,6 +2,7 @@
 
 use axum::{Json, extract::State};
 use hubbub_actors::peers::Fact;
+use hubbub_archive::import::community;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, UserId},
@@ -13,9 +14,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Map;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{Account, account};
+use super::account::{Account, account};
 use crate::{
-    archive::community,
     http::{
         body::MaybeJson,
         error::{ApiResult, ErrorBody},
@@ -28,6 +28,7 @@ use crate::{
 /// Communities handed over at once.
 const COMMUNITIES: usize = 100;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(disable))
@@ -109,7 +110,7 @@ async fn hand_over_communities(app: &App, from: UserId, to: UserId) -> Result<()
     let mut last: Option<CommunityId> = None;
     loop {
         let theirs = app.store().owned_by(from, COMMUNITIES).await;
-        let theirs = theirs.map_err(|error| crate::store::store_refusal(&error))?;
+        let theirs = theirs.map_err(|error| hubbub_storage::refusal::store_refusal(&error))?;
         // What was handed over and is theirs still would be so for ever.
         let Some(first) = theirs.first().filter(|first| Some(first.id) != last) else { return Ok(()) };
         last = Some(first.id);

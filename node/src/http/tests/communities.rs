@@ -4,7 +4,7 @@ use axum::http::StatusCode;
 use serde_json::{Value, json};
 
 use super::rooms::{Lab, id_of};
-use crate::{auth::Registration, testing::World};
+use crate::{config::values::Registration, testing::World};
 
 #[tokio::test]
 async fn a_community_begins_with_one_room_and_its_owner() {

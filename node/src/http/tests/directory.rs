@@ -3,14 +3,13 @@
 use axum::http::StatusCode;
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
-    permissions::Permissions,
     time::Timestamp,
 };
-use hubbub_storage::{Effect, MetaStore as _, facts};
+use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, facts};
 use serde_json::{Value, json};
 
 use super::rooms::{Lab, id_of};
-use crate::{auth::Registration, testing::World};
+use crate::{config::values::Registration, testing::World};
 
 /// The pages of the directory for a query, each as the names on it.
 async fn pages(world: &World, by: &Value, query: &str) -> Vec<Vec<String>> {
@@ -71,13 +70,13 @@ async fn open_communities_are_listed_searched_and_paged() {
 async fn a_search_of_very_many_communities_continues_on_the_next_page() {
     let lab = Lab::new().await;
     let community = |number: u64| facts::Community {
-        id: CommunityId::from_raw(number),
-        name: format!("Club {number}"),
-        description: String::new(),
-        owner: UserId::from_raw(1),
         public: true,
-        member_permissions: Permissions::MEMBER,
-        created_at: Timestamp(0),
+        ..facts::Community::new(
+            CommunityId::from_raw(number),
+            format!("Club {number}"),
+            UserId::from_raw(1),
+            Timestamp(0),
+        )
     };
     let effects: Vec<Effect> =
         (1..=5_100).map(|number| Effect::PutCommunity(Box::new(community(number)))).collect();

@@ -7,7 +7,7 @@ use axum::{
     http::{Request, StatusCode},
 };
 use hubbub_protocol::{error::ErrorCode, ids::RoomId, room::RoomKind, time::Timestamp};
-use hubbub_storage::{Effect, MetaStore, facts::Room};
+use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, RoomStore as _, facts::Room};
 use serde_json::{Value, json};
 use tower::ServiceExt;
 
@@ -67,7 +67,7 @@ async fn whoever_reaches_the_socket_is_an_operator() {
 
 #[tokio::test]
 async fn an_operator_makes_lists_and_disables_accounts() {
-    let world = World::with(crate::auth::Registration::Closed, true).await;
+    let world = World::with(crate::config::values::Registration::Closed, true).await;
     let root = world.owner("root").await;
     let create = |body: Value| {
         let asking = world.request("POST", "/v1/admin/users").by(&root);
@@ -187,19 +187,8 @@ async fn an_operator_finds_nodes_shards_rooms_and_settings() {
     assert_eq!(numbers, (0..256).collect::<Vec<_>>());
     let room = RoomId::from_raw(4_242);
     let put = Effect::PutRoom(Box::new(Room {
-        id: room,
-        community: None,
-        kind: RoomKind::Group,
-        name: String::new(),
-        topic: String::new(),
         private: true,
-        parent: None,
-        category: None,
-        position: 0,
-        slow_mode_s: 0,
-        archived: false,
-        published: false,
-        created_at: Timestamp(0),
+        ..Room::new(room, None, RoomKind::Group, String::new(), Timestamp(0))
     }));
     world.store.apply(&[put]).await.expect("the store works");
     let place = get(&format!("/v1/admin/rooms/{room}/where")).await.body;

@@ -1,14 +1,17 @@
 //! Who runs the installation, whose a community is, and who is next.
 
-use axum::http::StatusCode;
-use hubbub_storage::MetaStore;
+use axum::{
+    body::Body,
+    http::{Request, StatusCode},
+};
+use hubbub_archive::import::{community, importer::Importer};
+use hubbub_storage::CommunityStore as _;
 use serde_json::{Value, json};
+use tower::ServiceExt as _;
 
 use super::rooms::{Lab, id_of};
 use crate::{
-    archive::community,
     auth::accounts::NewAccount,
-    cli::admin_link::AdminLink,
     http::over_socket,
     testing::{Answer, PASSWORD, World},
 };
@@ -173,8 +176,9 @@ async fn what_was_imported_before_anybody_was_there_belongs_to_the_first_who_run
     assert_ne!(whose(&world).await, id_of(&stranger.body), "anybody could be faster than who imported it");
     let ada = world.app.auth.create(account("ada")).await.expect("a free name");
     assert_ne!(whose(&world).await, ada.id.to_string(), "she is not the first, and no owner");
-    let link = AdminLink::Local(Box::new(over_socket(&world.app)));
-    let _promoted: Value = link.post("/v1/admin/users/ada/promote", &json!({})).await.expect("an operator may");
+    let promote = Request::post("/v1/admin/users/ada/promote").header("content-type", "application/json");
+    let promoted = over_socket(&world.app).oneshot(promote.body(Body::from("{}")).expect("a request")).await;
+    assert_eq!(promoted.expect("a response").status(), StatusCode::OK);
     assert_eq!(whose(&world).await, ada.id.to_string());
 
     // Whether with a password or, for `hubbub token`, without one.
@@ -200,4 +204,24 @@ async fn what_was_imported_first_belongs_to_the_first_who_registers_at_the_node_
         let archive = world.store.community_by_name("Archive").await.expect("a read").expect("it was imported");
         assert_eq!(archive.owner.to_string() == id_of(&ada.body), belongs, "{forwarded_for:?}");
     }
+}
+
+/// Who set an installation up after an import saw none of what was imported.
+#[tokio::test]
+async fn the_first_owner_has_what_was_imported_before() {
+    let world = World::new().await;
+    Importer::begin(world.app.hub.clone(), "Archive").await.expect("a community");
+    let importer = Importer::begin(world.app.hub.clone(), "Another").await.expect("a community");
+    let boss = world.owner("boss").await;
+    let mine = world.request("GET", "/v1/communities").by(&boss).send().await.body;
+    let names: Vec<_> = mine["items"].as_array().expect("a list").iter().map(|it| it["name"].clone()).collect();
+    assert_eq!(names, ["Archive", "Another"]);
+    let me = world.request("GET", "/v1/users/@me").by(&boss).send().await;
+    assert_eq!((me.text("name"), me.text("display")), ("boss", "boss"));
+    let owner = world.app.store.community(importer.community()).await.expect("a store").expect("it is there").owner;
+    assert_eq!(me.text("id"), owner.to_string());
+    let second = world.request("POST", "/v1/admin/users").by(&boss);
+    let second =
+        second.json(&serde_json::json!({"name": "second", "password": "x".repeat(12), "owner": true})).await;
+    assert_ne!(second.text("id"), owner.to_string(), "there is one first owner");
 }

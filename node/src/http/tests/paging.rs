@@ -3,15 +3,12 @@
 use std::collections::BTreeSet;
 
 use hubbub_protocol::{ids::UserId, rest};
-use hubbub_storage::{MetaStore, facts::User};
+use hubbub_storage::{AccountStore as _, SessionStore as _, facts::User};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 
 use super::rooms::id_of;
-use crate::{
-    auth::{Registration, sessions::Device},
-    testing::World,
-};
+use crate::{auth::sessions::Device, config::values::Registration, testing::World};
 
 /// Entries that there may be at a time, and people to make them.
 const ENTRIES: usize = 9;
@@ -85,18 +82,7 @@ struct ListUnderTest<'a> {
 /// Somebody signed in, who never chose a password: hashing one takes longer than all the rest.
 async fn person(world: &World, name: &str, owner: bool) -> Value {
     let app = &world.app;
-    let user = User {
-        id: UserId::from_raw(app.hub.next_id()),
-        name: name.to_owned(),
-        display: name.to_owned(),
-        email: None,
-        avatar: None,
-        owner,
-        disabled: false,
-        imported: false,
-        unnamed_on_web: false,
-        created_at: app.hub.now(),
-    };
+    let user = User { owner, ..User::new(UserId::from_raw(app.hub.next_id()), name, app.hub.now()) };
     world.store.create_user(&user, None).await.expect("a free name");
     let signed: rest::SignedIn = app.auth.begin(&user, Device::default()).await.expect("a session");
     serde_json::to_value(signed).expect("plain data")

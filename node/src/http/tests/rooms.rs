@@ -1,10 +1,11 @@
 //! Rooms, the members of those that have their own, conversations.
 
 use axum::http::StatusCode;
+use hubbub_protocol::permissions::Permissions;
 use serde_json::{Value, json};
 
 use crate::{
-    auth::Registration,
+    config::values::Registration,
     testing::{Answer, World},
 };
 
@@ -213,4 +214,27 @@ async fn conversations_are_for_people_who_know_each_other() {
     let post =
         lab.world.request("POST", &format!("{path}/messages")).by(&lab.bob).json(&json!({"text": "psst"})).await;
     assert_eq!(post.status, StatusCode::CREATED);
+}
+
+#[tokio::test]
+async fn communities_and_rooms_carry_the_rights_of_the_caller() {
+    let lab = Lab::new().await;
+    let rights = |permissions: Permissions| json!(permissions);
+    let news = lab.make_room(json!({"name": "news", "kind": "announcement"})).await;
+    assert_eq!(news.body["permissions"], rights(Permissions::ALL));
+    let eve = lab.world.register("eve").await;
+    for (by, expected) in [(&lab.ada, Permissions::ALL), (&lab.bob, Permissions::MEMBER), (&eve, Permissions::NONE)]
+    {
+        assert_eq!(
+            lab.world.request("GET", &lab.path("")).by(by).send().await.body["permissions"],
+            rights(expected)
+        );
+    }
+    let mine = lab.world.request("GET", "/v1/communities").by(&lab.bob).send().await;
+    assert_eq!(mine.body["items"][0]["permissions"], rights(Permissions::MEMBER));
+    let rooms = lab.world.request("GET", &lab.path("/rooms")).by(&lab.bob).send().await.body;
+    assert_eq!(rooms["items"][0]["permissions"], rights(Permissions::MEMBER));
+    assert_eq!(rooms["items"][1]["permissions"], rights(Permissions::MEMBER.without(Permissions::SEND)));
+    let joined = lab.world.request("PUT", &lab.path("/members/@me")).by(&eve).send().await;
+    assert_eq!(joined.body["community"]["permissions"], rights(Permissions::MEMBER));
 }

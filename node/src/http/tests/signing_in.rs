@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use hubbub_storage::{MetaStore, mem::AppendFault};
+use hubbub_storage::{InviteStore as _, mem::AppendFault};
 use serde_json::{Value, json};
 
 use crate::{
-    auth::Registration,
+    config::values::Registration,
     testing::{PASSWORD, World},
 };
 

@@ -31,7 +31,7 @@ fn the_web_client_has_the_types_of_this_node() {
     let there = fs::read_to_string(&path).unwrap_or_default();
     assert!(
         there == wanted,
-        "{FILE} is not as this node speaks; renew it with\n  {RENEW}=1 cargo test -p hubbub typescript"
+        "{FILE} is not as this node speaks; renew it with\n  {RENEW}=1 cargo test --workspace --lib typescript"
     );
 }
 

@@ -1,12 +1,12 @@
 //! What readers, feed readers and search engines rely on: names, dates, ids, headings and sitemaps.
 
 use bytes::Bytes;
-
-use super::*;
-use crate::archive::{
-    importer::Importer,
+use hubbub_archive::{
+    import::importer::Importer,
     source::{Chunks, batches},
 };
+
+use super::*;
 
 /// What stands in `text` between each `begin` and the next `end`.
 fn between<'a>(text: &'a str, begin: &str, end: &str) -> Vec<&'a str> {

@@ -1,10 +1,11 @@
 //! Search sees what readers see: names in place of mentions, and imported messages under their own date.
 
-use super::*;
-use crate::archive::{
-    importer::Importer,
+use hubbub_archive::{
+    import::importer::Importer,
     source::{Chunks, batches},
 };
+
+use super::*;
 
 async fn found(scene: &Scene, by: &Value, q: &str) -> usize {
     let answer = scene.search(by, &typed(q)).await;

@@ -17,7 +17,7 @@ use sqlx::{Connection as _, Executor as _, PgConnection};
 
 use super::{EPOCH, ROOM, SHARD, head, messages, ours};
 use crate::{
-    Activation, AppendOutcome, LogStore, MetaStore, Window,
+    Activation, AppendOutcome, LogStore, SecretStore as _, Window,
     postgres::{PostgresConfig, PostgresStore, PostgresUrl},
 };
 

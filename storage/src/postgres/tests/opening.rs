@@ -10,9 +10,10 @@ use hubbub_tests::postgres::{Server, database_of};
 use sqlx::{Connection as _, Executor as _, PgConnection};
 
 use crate::{
-    AccountStore as _, LogStore, MetaStore as _, StoreError,
+    LogStore, RoomStore as _, SessionStore as _, StoreError,
     postgres::{
-        PostgresConfig, PostgresStore, PostgresUrl, SCHEMA_VERSION, open, session::Session, testing::Database,
+        PostgresConfig, PostgresStore, PostgresUrl, SCHEMA_VERSION, session::Session, testing::Database, upgrade,
+        version,
     },
     sql::{
         events::body_of,
@@ -121,14 +122,14 @@ async fn a_step_of_the_schema_that_fails_changes_nothing_and_can_be_tried_again(
     let database = Database::bare().await;
     let session = async || Session::connect(database.url.options(), "test").await.expect("it connects");
     let mut one = session().await;
-    open::migrate(&mut one.connection, &database.url, &[FIRST]).await.expect("a sound step");
+    upgrade::migrate(&mut one.connection, &database.url, &[FIRST]).await.expect("a sound step");
     let broken = "CREATE TABLE half (number bigint); CREATE TABLE half (number bigint)";
     let error =
-        open::migrate(&mut one.connection, &database.url, &[FIRST, broken]).await.expect_err("a broken step");
+        upgrade::migrate(&mut one.connection, &database.url, &[FIRST, broken]).await.expect_err("a broken step");
     assert!(matches!(error, StoreError::Open(_)), "{error}");
     let sound = "ALTER TABLE kept ADD COLUMN more bigint";
     let mut other = session().await;
-    open::migrate(&mut other.connection, &database.url, &[FIRST, sound]).await.expect("sound steps");
+    upgrade::migrate(&mut other.connection, &database.url, &[FIRST, sound]).await.expect("sound steps");
     let kept = sqlx::query("SELECT number FROM kept WHERE more IS NULL").fetch_all(&mut other.connection).await;
     assert_eq!(kept.expect("rows").len(), 1);
     let half = sqlx::query("SELECT to_regclass('half') IS NULL").fetch_one(&mut other.connection).await;
@@ -140,7 +141,9 @@ async fn words_of_what_was_deleted_under_the_release_before_are_taken_out() {
     const SECRET: &str = "SWORDFISH";
     let database = Database::bare().await;
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
-    open::migrate(&mut old.connection, &database.url, &open::MIGRATIONS[..1]).await.expect("the steps of then");
+    upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..1])
+        .await
+        .expect("the steps of then");
     let (target, room) = (Seq(1), RoomId::from_raw(5_001));
     let created = MessageContent { text: format!("it is {SECRET}"), ..MessageContent::default() };
     let bodies = [
@@ -175,7 +178,9 @@ async fn nodes_of_the_release_before_go_on_writing_sessions() {
                          created_at, used_at, expires_at, ended_at) VALUES ($1, 101, 'api', '\\x01', NULL, NULL, 1, 2, 3, NULL)";
     let database = Database::bare().await;
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
-    open::migrate(&mut old.connection, &database.url, &open::MIGRATIONS[..2]).await.expect("the steps of then");
+    upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..2])
+        .await
+        .expect("the steps of then");
     sqlx::query(WRITE).bind(7_i64).execute(&mut old.connection).await.expect("a row");
     let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("an old store opens");
     sqlx::query(WRITE).bind(8_i64).execute(&mut old.connection).await.expect("the same statement, prepared before");

@@ -11,7 +11,7 @@ use sqlx::{AssertSqlSafe, Executor as _, PgConnection, Row};
 
 use super::{EPOCH, SHARD, messages};
 use crate::{
-    Effect, LogStore, MetaStore,
+    Effect, LogStore, ReadStateStore,
     postgres::{PostgresConfig, PostgresStore, testing::Database},
     sql::testing::{ADA, ROOM, Statements, run_all},
 };
@@ -146,5 +146,5 @@ async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_parti
         let most = if EVERY_PARTITION.iter().any(|part| statement.contains(part)) { 64 } else { 1 };
         assert!(partitions.len() <= most, "{statement}\nlooks at {} partitions", partitions.len());
     }
-    MetaStore::markers(&store, ADA).await.expect("the store still serves");
+    ReadStateStore::markers(&store, ADA).await.expect("the store still serves");
 }

@@ -5,7 +5,7 @@ use tokio::task::JoinSet;
 
 use super::{ROOM, messages, ours};
 use crate::{
-    LogStore, MetaStore, Window,
+    LogStore, MemberStore as _, Window,
     postgres::{PostgresConfig, PostgresStore},
     sql::{Database as _, statement::Statement},
 };

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use sqlx::{Executor as _, PgConnection, Row};
 
-use crate::postgres::{PostgresStore, SCHEMA_VERSION, open, session::Session, testing::Database};
+use crate::postgres::{PostgresStore, SCHEMA_VERSION, session::Session, testing::Database, upgrade, version};
 
 const APPEND: &str = "INSERT INTO message (room_id, seq, shard_seq, shard_id, sender, kind, ts, body) \
      SELECT room, coalesce((SELECT max(seq) FROM message), 0) + 1, 1, 7, 101, 1, 7, '' \
@@ -15,7 +15,7 @@ const WAITING_BUILD: &str = "SELECT pid FROM pg_stat_activity WHERE datname = cu
 async fn first_schema() -> Database {
     let database = Database::bare().await;
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
-    open::migrate(&mut old.connection, &database.url, &open::MIGRATIONS[..1]).await.expect("the first step");
+    upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..1]).await.expect("the first step");
     database
 }
 

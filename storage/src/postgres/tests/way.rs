@@ -12,7 +12,7 @@ use tokio::{
 
 use super::{EPOCH, ROOM, SHARD, head, messages};
 use crate::{
-    AppendOutcome, LogStore, MetaStore,
+    AppendOutcome, LogStore, SecretStore as _,
     postgres::{PostgresConfig, PostgresStore, testing::Database},
 };
 

@@ -57,7 +57,7 @@ impl Index {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::postgres::open::MIGRATIONS;
+    use crate::postgres::version::MIGRATIONS;
 
     #[test]
     fn no_upgrade_builds_an_index_inside_its_transaction() {

@@ -12,11 +12,11 @@ use tempfile::TempDir;
 
 use super::{ROOM, messages, open, ours};
 use crate::{
+    ReadStateStore as _, RoomStore as _,
     append::NewEvent,
     log::LogStore,
-    meta::MetaStore,
     sql::{events::body_of, testing::ADA},
-    sqlite::SqliteStore,
+    sqlite::{SqliteStore, migrations},
 };
 
 const SECRET: &str = "SWORDFISH";
@@ -68,7 +68,7 @@ async fn what_was_deleted_under_the_release_before_is_told_no_more() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = SqliteConnection::connect_with(&open::options(&file)).await.expect("plain SQLite");
-    open::migrate(&mut old, &file, &open::MIGRATIONS[..3]).await.expect("the steps of then");
+    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..3]).await.expect("the steps of then");
     for event in events() {
         let insert = "INSERT INTO message (room_id, seq, shard_id, shard_seq, sender, kind, ts, target, body) \
                       VALUES (?, ?, 7, ?, ?, ?, ?, ?, ?)";

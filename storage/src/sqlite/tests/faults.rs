@@ -7,10 +7,10 @@ use sqlx::SqliteConnection;
 
 use super::{ROOM, head, messages, ours};
 use crate::{
+    SecretStore as _,
     append::AppendOutcome,
     error::{Aftermath, StoreError},
     log::LogStore,
-    meta::MetaStore,
     sqlite::{AsyncWork, WorkError},
 };
 

@@ -13,11 +13,10 @@ use tempfile::TempDir;
 
 use super::{head, messages, ours};
 use crate::{
-    accounts::AccountStore,
+    SessionStore as _,
     error::StoreError,
     log::LogStore,
-    meta::MetaStore,
-    sqlite::{SqliteStore, open},
+    sqlite::{SqliteStore, migrations, open},
 };
 
 const FIRST: &str = "CREATE TABLE kept (number INTEGER); INSERT INTO kept VALUES (42)";
@@ -117,7 +116,7 @@ async fn sessions_of_the_release_before_go_on_and_are_no_tokens_of_programs() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = raw(&file).await;
-    open::migrate(&mut old, &file, &open::MIGRATIONS[..4]).await.expect("the steps of then");
+    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..4]).await.expect("the steps of then");
     sqlx::raw_sql(OLD_SESSION).execute(&mut old).await.expect("a row");
     old.close().await.expect("it closes");
     let store = SqliteStore::open(&file).await.expect("an old file opens");

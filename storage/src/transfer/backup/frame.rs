@@ -1,6 +1,6 @@
 //! The frames of a backup: written whole, and found again in bytes that come in pieces of any size.
 
-use super::{Flaw, Header};
+use super::{error::Flaw, header::Header};
 
 /// How every backup of this format begins.
 pub const MARK: &[u8; 16] = b"hubbub backup 1\n";

@@ -5,14 +5,11 @@ use std::io::Read;
 use tokio::sync::mpsc;
 
 use super::{
-    Flaw, Header,
+    error::Flaw,
     frame::{Frame, Kind, Splitter},
+    header::Header,
 };
-use crate::transfer::{
-    digest::{Cell, Digests},
-    packed::unpack,
-    shape::Shape,
-};
+use crate::transfer::{cell::Cell, digest::Digests, packed::unpack, shape::Shape};
 
 /// Bytes read at once.
 const READ_BYTES: usize = 256 * 1024;

@@ -10,10 +10,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use futures_util::future::BoxFuture;
 use tokio::sync::mpsc;
 
 use super::{
-    Flaw, Header, RestoreError,
+    error::{Flaw, RestoreError},
+    header::Header,
     read::{Part, read},
 };
 use crate::{
@@ -21,7 +23,12 @@ use crate::{
     log::LogStore as _,
     postgres::{self, PostgresConfig, PostgresStore, PostgresUrl},
     sqlite::{self, SqliteStore},
-    transfer::{self, Progress, TransferError, TransferSummary, connection::StoreConnection, digest::Digests},
+    transfer::{
+        self,
+        connection::{SecretChange, StoreConnection},
+        digest::Digests,
+        outcome::{self, Progress, TransferError, TransferSummary},
+    },
 };
 
 /// Parts that are read ahead.
@@ -36,17 +43,6 @@ pub enum RestoreTarget<'a> {
     File(&'a Path),
     /// An empty database.
     Database(&'a PostgresUrl),
-}
-
-/// A change to a secret, by its name, that is committed together with the restored rows.
-#[derive(Debug, Clone)]
-pub enum SecretChange {
-    /// Gives it this value.
-    Set(&'static str, Vec<u8>),
-    /// Removes it.
-    Remove(&'static str),
-    /// Removes it unless it has this value.
-    RemoveUnless(&'static str, Vec<u8>),
 }
 
 /// What was restored.
@@ -74,18 +70,30 @@ pub async fn restore(
     changes: &[SecretChange],
     mut progress: impl FnMut(Progress) + Send,
 ) -> Result<RestoreSummary, RestoreError> {
-    let (to, mut parts) = mpsc::channel(PARTS_AHEAD);
-    tokio::task::spawn_blocking(move || read(backup, &to));
-    let Some(Part::Header(header)) = parts.recv().await.transpose()? else {
-        return Err(Flaw::Damaged("it has no header").into());
-    };
-    let mut job = RestoreJob { header: &header, parts, changes, progress: &mut progress, done: 0 };
-    let moved = match target {
-        RestoreTarget::File(file) => into_file(file, &mut job).await,
-        RestoreTarget::Database(url) => into_database(url, &mut job).await,
-    };
-    drop(job);
-    Ok(RestoreSummary { moved: moved?, header: *header })
+    restore_from(Box::new(backup), target, changes, &mut progress).await
+}
+
+fn restore_from<'a>(
+    backup: Box<dyn Read + Send>,
+    target: RestoreTarget<'a>,
+    changes: &'a [SecretChange],
+    progress: &'a mut (dyn FnMut(Progress) + Send),
+) -> BoxFuture<'a, Result<RestoreSummary, RestoreError>> {
+    // Boxed so that it is compiled, and optimised, in this crate.
+    Box::pin(async move {
+        let (to, mut parts) = mpsc::channel(PARTS_AHEAD);
+        tokio::task::spawn_blocking(move || read(backup, &to));
+        let Some(Part::Header(header)) = parts.recv().await.transpose()? else {
+            return Err(Flaw::Damaged("it has no header").into());
+        };
+        let mut job = RestoreJob { header: &header, parts, changes, progress, done: 0 };
+        let moved = match target {
+            RestoreTarget::File(file) => into_file(file, &mut job).await,
+            RestoreTarget::Database(url) => into_database(url, &mut job).await,
+        };
+        drop(job);
+        Ok(RestoreSummary { moved: moved?, header: *header })
+    })
 }
 
 struct RestoreJob<'a> {
@@ -237,10 +245,10 @@ async fn into_database(url: &PostgresUrl, job: &mut RestoreJob<'_>) -> Result<Tr
             return Err(error.into());
         }
     };
-    let moved = job.fill(&mut connection, transfer::target).await?;
+    let moved = job.fill(&mut connection, outcome::target).await?;
     // Without statistics the first pages would be planned blindly.
-    connection.run("ANALYZE").await.map_err(transfer::target)?;
-    connection.close().await.map_err(transfer::target)?;
+    connection.run("ANALYZE").await.map_err(outcome::target)?;
+    connection.close().await.map_err(outcome::target)?;
     PostgresStore::open(url, PostgresConfig::default()).await.map_err(open)?.close().await;
     Ok(moved)
 }

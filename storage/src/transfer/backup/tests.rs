@@ -8,12 +8,13 @@ use tempfile::TempDir;
 use tokio::sync::mpsc;
 
 use super::{
-    BackupInfo, Flaw, Header, RestoreError, RestoreSummary, RestoreTarget, Schemas, SecretChange, Snapshot,
+    BackupInfo, BackupSource, Flaw, Header, RestoreError, RestoreSummary, RestoreTarget, Schemas, SecretChange,
+    Snapshot,
     frame::{END_BYTES, Frame, Kind, MARK, Splitter},
     restore,
 };
 use crate::{
-    LogStore, MetaStore, SqliteStore,
+    LogStore, SecretStore as _, SqliteStore,
     postgres::{PostgresConfig, PostgresStore, testing::Database},
     transfer::tests::{embedded, fill},
 };
@@ -33,7 +34,7 @@ async fn written(snapshot: Snapshot) -> Vec<u8> {
     bytes
 }
 
-async fn backup(store: &dyn LogStore) -> Vec<u8> {
+async fn backup(store: &dyn BackupSource) -> Vec<u8> {
     written(store.snapshot().await.expect("it is read").expect("it is kept on disk")).await
 }
 

@@ -3,19 +3,20 @@
 use std::{sync::Arc, time::Duration};
 
 use bytes::Bytes;
-use futures_util::TryStreamExt as _;
+use futures_util::{TryStreamExt as _, future::BoxFuture};
 use hubbub_protocol::time::Timestamp;
 use tokio::sync::mpsc;
 
 use super::{
-    Header, Schemas,
     frame::{Frame, Kind, MARK},
+    header::{Header, Schemas},
 };
 use crate::{
     error::{Cause, ErrorChain},
     transfer::{
+        cell::Cell,
         connection::{BATCH_BYTES, BATCH_ROWS, StoreConnection},
-        digest::{Cell, Digests},
+        digest::Digests,
         packed::pack,
         shape::{Shape, shapes},
     },
@@ -86,29 +87,36 @@ impl Snapshot {
     ///
     /// # Errors
     /// [`UnfinishedBackup`]: what was given has no end, and so is no backup.
-    pub async fn write(mut self, about: BackupInfo, to: &mpsc::Sender<Bytes>) -> Result<Header, UnfinishedBackup> {
-        let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
-        let (mut rows, mut events) = (0, 0);
-        for shape in &tables {
-            let count = self.connection.count(shape).await?;
-            rows += count;
-            events += if shape.by_room { count } else { 0 };
-        }
-        let BackupInfo { hubbub, now, shard_bits, settings } = about;
-        let store =
-            if matches!(self.connection, StoreConnection::Sqlite(_)) { "sqlite" } else { "postgres" }.to_owned();
-        let header = Header { hubbub, cut: now, store, rows, events, shard_bits, settings, schema, tables };
-        give(to, MARK.to_vec()).await?;
-        let text = serde_json::to_vec(&header).map_err(|error| UnfinishedBackup::Store(error.into()))?;
-        give(to, Frame::bytes(Kind::Header, &text)).await?;
-        for (number, shape) in header.tables.iter().enumerate() {
-            let digests = self.table(number, shape, to).await?;
-            give_digests(number, &digests, to).await?;
-        }
-        give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
-        // Nothing was changed: however the connection ends, there is nothing to lose.
-        let _ = self.connection.close().await;
-        Ok(header)
+    pub fn write<'a>(
+        mut self,
+        about: BackupInfo,
+        to: &'a mpsc::Sender<Bytes>,
+    ) -> BoxFuture<'a, Result<Header, UnfinishedBackup>> {
+        // Boxed so that it is compiled, and optimised, in this crate.
+        Box::pin(async move {
+            let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
+            let (mut rows, mut events) = (0, 0);
+            for shape in &tables {
+                let count = self.connection.count(shape).await?;
+                rows += count;
+                events += if shape.by_room { count } else { 0 };
+            }
+            let BackupInfo { hubbub, now, shard_bits, settings } = about;
+            let store = if matches!(self.connection, StoreConnection::Sqlite(_)) { "sqlite" } else { "postgres" }
+                .to_owned();
+            let header = Header { hubbub, cut: now, store, rows, events, shard_bits, settings, schema, tables };
+            give(to, MARK.to_vec()).await?;
+            let text = serde_json::to_vec(&header).map_err(|error| UnfinishedBackup::Store(error.into()))?;
+            give(to, Frame::bytes(Kind::Header, &text)).await?;
+            for (number, shape) in header.tables.iter().enumerate() {
+                let digests = self.table(number, shape, to).await?;
+                give_digests(number, &digests, to).await?;
+            }
+            give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
+            // Nothing was changed: however the connection ends, there is nothing to lose.
+            let _ = self.connection.close().await;
+            Ok(header)
+        })
     }
 
     async fn table(

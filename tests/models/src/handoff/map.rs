@@ -2,14 +2,12 @@
 
 use hubbub_cluster::control::{
     Answer, Command, Control, MemberState, NewMember, Request, Role, ShardMove, ShardPlacement, ShardState, Token,
-    TokenId, VersionRange, state::CaFacts,
+    TokenId, VersionRange, ca_facts::CaFacts,
 };
 use hubbub_protocol::{
     ids::{Epoch, NodeId},
     shard::ShardId,
 };
-
-use super::Placed;
 
 const SHARD: ShardId = ShardId(0);
 const SECOND: NodeId = NodeId(12);
@@ -81,4 +79,15 @@ fn member(number: u8) -> NewMember {
         key_sha256: [number; 32],
         data_dir: u128::from(number),
     }
+}
+
+/// Where the shard is: its owner (0 or 1), its epoch, and whether it is on its way to the other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct Placed {
+    /// The owner.
+    pub owner: u8,
+    /// The epoch.
+    pub epoch: u8,
+    /// Whether it is moving.
+    pub moving: bool,
 }

@@ -1,8 +1,8 @@
 //! The steps of [`super::Handoff`]: when each may come, and what it does.
 
 use super::{
-    Ask, CANCELS, EPOCHS, Handoff, KEYS, OTHER, Owner, Placed, State, Statement, Step,
-    map::{Change, changed},
+    Ask, CANCELS, EPOCHS, Handoff, KEYS, OTHER, Owner, State, Statement, Step,
+    map::{Change, Placed, changed},
 };
 
 /// The edge's place among the views.

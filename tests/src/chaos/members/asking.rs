@@ -7,28 +7,12 @@ use hubbub_protocol::{ids::RoomId, shard::ShardBits};
 use serde_json::Value;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{ASKED_EVERY, COMMAND_WITHIN, Members};
+use super::{ASKED_EVERY, COMMAND_WITHIN, Members, field, number};
 
 /// How long the cluster may take until three vote: 10 s of good health, 10 s of rest, and a busy machine.
 const ESTABLISHED_WITHIN: Duration = Duration::from_secs(90);
 /// The default of `store.shard_bits`.
 const SHARD_BITS: u8 = 6;
-
-/// A field anywhere in `json`, the outermost first.
-pub(super) fn field<'a>(json: &'a Value, name: &str) -> Option<&'a Value> {
-    match json {
-        Value::Object(fields) => fields
-            .get(name)
-            .filter(|value| !value.is_null())
-            .or_else(|| fields.values().find_map(|value| field(value, name))),
-        Value::Array(items) => items.iter().find_map(|value| field(value, name)),
-        _ => None,
-    }
-}
-
-pub(super) fn number(value: &Value) -> Option<u64> {
-    value.as_u64().or_else(|| value.as_str()?.trim_start_matches('n').parse().ok())
-}
 
 impl Members {
     /// The node that orders `room`, by what the store's fence says; none while the database is away.

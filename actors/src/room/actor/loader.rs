@@ -1,0 +1,77 @@
+//! Loads a room: first the fence, then what its rules need from the log.
+
+use std::sync::Arc;
+
+use hubbub_protocol::{
+    ids::{RoomId, Seq},
+    limits::KEY_WINDOW_MS,
+};
+use ractor::ActorRef;
+
+use super::RoomMessage;
+use crate::{
+    env::Env,
+    room::{
+        Dependencies,
+        core::Rules,
+        keys::{AUTHORS_MAX, KEYS_MAX, KeyWindow, SKEW_MS},
+        message::{LoadError, Loaded},
+    },
+};
+
+/// Reads the log for `actor`.
+pub(super) async fn load(deps: Arc<Dependencies>, room: RoomId, actor: ActorRef<RoomMessage>) {
+    let loaded = Box::new(read(&deps, room).await);
+    let rules = rules_of_thread(&deps, room).await;
+    // When the room has died meanwhile nobody waits for this.
+    let _ = actor.cast(RoomMessage::Loaded(loaded, rules));
+}
+
+async fn read(deps: &Dependencies, room: RoomId) -> Result<Loaded, LoadError> {
+    let (env, directory) = (&deps.env, &deps.directory);
+    // The fence first: what another owner stored before it lost the shard is read below, and more cannot come.
+    let shard = env.shard_of(room);
+    let epoch = deps.appenders.of(shard).activate(shard).await?.ok_or(LoadError::NotOwner)?;
+    let facts = directory.room(room).await.ok().flatten();
+    let rules =
+        facts.map_or(Rules::default(), |facts| Rules { archived: facts.archived, slow_mode_s: facts.slow_mode_s });
+    let head = directory.stored_head(room).await?;
+    let keys = read_keys(env, room, rules).await?;
+    let last = env.store.events(room, Seq(head.0.saturating_sub(1)), 1).await?;
+    Ok(Loaded { epoch, head, last: last.into_iter().next(), keys, rules })
+}
+
+async fn read_keys(env: &Env, room: RoomId, rules: Rules) -> Result<KeyWindow, LoadError> {
+    let now = env.now();
+    let window_ms = KEY_WINDOW_MS.max(u64::from(rules.slow_mode_s) * 1_000);
+    let mut since = now.plus_ms(-(window_ms.cast_signed()));
+    let recent = env.store.recent_keys(room, since, KEYS_MAX).await?;
+    let mut forgotten = Vec::new();
+    if let Some(first) = recent.last().filter(|_| recent.len() == KEYS_MAX) {
+        // Some may be dated in the future: the earliest time tells when the oldest was stored at the latest.
+        since = recent.iter().map(|key| key.ts).fold(first.ts, Ord::min).plus_ms(1);
+        // A new key from a clock that is behind can be told from old ones only if the window reaches back this far.
+        let needed = now.plus_ms(-2 * SKEW_MS);
+        if needed < since {
+            forgotten = env.store.latest_keys(room, needed, first.seq, AUTHORS_MAX).await?;
+            if forgotten.len() < AUTHORS_MAX {
+                since = needed;
+            }
+        }
+    }
+    let (mut keys, now) = (KeyWindow::new(since), env.now());
+    for (by, key) in forgotten {
+        keys.insert_forgotten(by, key, now);
+    }
+    for key in recent.iter().rev() {
+        keys.insert_at(key.by, key.key, key.seq, key.ts, now);
+    }
+    Ok(keys)
+}
+
+/// What a thread allows: it is archived with the room that it grew out of.
+async fn rules_of_thread(deps: &Dependencies, room: RoomId) -> Option<Rules> {
+    let thread = deps.directory.room(room).await.ok().flatten().filter(|room| room.parent.is_some())?;
+    let archived = deps.directory.is_archived(&thread).await.ok()?;
+    Some(Rules { archived, slow_mode_s: thread.slow_mode_s })
+}

@@ -1,0 +1,55 @@
+//! Recognises what people try to import that is no archive: exports of other chat servers, and tar files. Pure.
+//!
+//! Only a first line that was refused is looked at, so a wrong guess changes a sentence and nothing else.
+
+/// How much of the line is looked at.
+const BEGINNING: usize = 4_096;
+/// Where a tar file names its format.
+const TAR: std::ops::Range<usize> = 257..262;
+
+/// Products, each with texts of which one of its files has all.
+const EXPORTS: [(&str, &[&str]); 7] = [
+    // A day of a channel, `channels.json`, `users.json`.
+    ("Slack", &["\"type\":\"message\"", "\"ts\":"]),
+    ("Slack", &["\"creator\":", "\"is_archived\":"]),
+    ("Slack", &["\"team_id\":", "\"profile\":"]),
+    // A bulk export.
+    ("Mattermost", &["\"type\":\"version\""]),
+    // A channel as export tools write it, messages of the API, the personal data package.
+    ("Discord", &["\"guild\":{", "\"channel\":{"]),
+    ("Discord", &["\"channel_id\":", "\"author\":{"]),
+    ("Discord", &["\"Timestamp\":", "\"Contents\":"]),
+];
+
+/// The product whose export begins with `line`.
+pub(crate) fn product_of(line: &[u8]) -> Option<&'static str> {
+    let beginning = String::from_utf8_lossy(&line[..line.len().min(BEGINNING)]);
+    let dense: String = beginning.split_whitespace().collect();
+    let is_its = |texts: &[&str]| texts.iter().all(|text| dense.contains(text));
+    // A line with a room is ours, with a mistake in it.
+    EXPORTS.iter().find(|(_, texts)| is_its(texts) && !dense.contains("\"room\":\"")).map(|(product, _)| *product)
+}
+
+/// Whether a tar file begins with `line`.
+pub(crate) fn is_tar(line: &[u8]) -> bool {
+    line.get(TAR) == Some(b"ustar") && line.contains(&0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn exports_are_told_from_each_other_and_from_our_own_lines() {
+        for (line, product) in [
+            ("{\n  \"user\": \"U1\",\n  \"type\": \"message\",\n  \"ts\": \"1.2\"\n}", Some("Slack")),
+            (r#"{"type":"version","version":1}"#, Some("Mattermost")),
+            (r#"{"guild": {"id": "1"}, "channel": {"id": "2"}, "messages": ["#, Some("Discord")),
+            (r#"{"type":"message","ts":"1.2","room":"general"}"#, None),
+            ("{}", None),
+        ] {
+            assert_eq!(product_of(line.as_bytes()), product, "{line}");
+        }
+        assert!(is_tar(&[&[0; 257][..], b"ustar"].concat()) && !is_tar(b"{}"));
+    }
+}

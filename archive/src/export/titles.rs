@@ -1,0 +1,44 @@
+//! Titles of threads for an export.
+
+use hubbub_protocol::error::Refusal;
+use hubbub_storage::effect::ImportKind;
+
+use super::{
+    super::{line::Title, names},
+    exporter::{Exporter, or_unavailable},
+};
+
+/// Titles that threads started with, and titles that they got later: an import has to make the same logs again.
+#[derive(Debug, Default)]
+pub(super) struct Titles {
+    pub(super) before: Vec<Title>,
+    pub(super) after: Vec<Title>,
+}
+
+impl Exporter {
+    /// Titles by thread: those of archives, and those chosen here.
+    pub(super) async fn titles(&self) -> Result<Titles, Refusal> {
+        let threads = self.rooms.values().filter(|room| room.parent.is_some());
+        let raw: Vec<u64> = threads.clone().map(|room| room.id.raw()).collect();
+        let given = or_unavailable(self.store.imported_names(self.community, ImportKind::Title, &raw).await)?;
+        let mut titles = Titles::default();
+        for room in threads {
+            let Some(parent) = room.parent else { continue };
+            let first = or_unavailable(self.store.message(parent.room, parent.seq).await)?;
+            let is_its_own = |text: &str| !room.name.is_empty() && names::title_of(text) != room.name;
+            let chosen =
+                given.contains_key(&room.id.raw()) || first.as_ref().is_none_or(|first| is_its_own(&first.text));
+            let Some(home) = self.rooms.get(&parent.room).filter(|_| chosen) else { continue };
+            let begun_as = first.and_then(|first| first.thread).map(|(_, title)| title);
+            let place = match begun_as {
+                Some(begun_as) if begun_as != room.name => &mut titles.after,
+                _ => &mut titles.before,
+            };
+            place.push(Title { thread: self.thread(room.id), room: self.label(home.id), title: room.name.clone() });
+        }
+        for place in [&mut titles.before, &mut titles.after] {
+            place.sort_by(|one, other| (&one.thread, &one.room).cmp(&(&other.thread, &other.room)));
+        }
+        Ok(titles)
+    }
+}

@@ -1,0 +1,29 @@
+//! Imports entries straight into the logs, with the facts that there would be if it had all happened here.
+//!
+//! | step | pure | with the store |
+//! |---|---|---|
+//! | look names up, create what is missing | [`records`] | [`name_cache`], [`creating`], [`community`] |
+//! | tell stored messages from new ones | [`matching`] | [`finding`] |
+//! | store new messages | [`plan`], [`group`] | [`storing`] |
+//! | apply changes to stored ones | [`message_state`] | [`changes`], [`import_notes`] |
+//! | apply room settings and thread titles | | [`rooms`], [`titles`] |
+//!
+//! [`importer`] runs these steps for each batch. [`replay_lines`] answers the requests of a [`replay`](crate::replay).
+
+pub mod changes;
+pub mod community;
+mod creating;
+pub mod finding;
+pub mod group;
+pub mod import_notes;
+pub mod importer;
+pub mod matching;
+pub mod message_state;
+pub mod name_cache;
+pub mod plan;
+mod records;
+pub mod replay_lines;
+mod room_change;
+pub mod rooms;
+mod storing;
+pub mod titles;

@@ -1,0 +1,131 @@
+//! The community that an archive is imported into.
+
+use hubbub_actors::{Caller, Hub};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::{DeviceId, UserId},
+    names::{checked, folded},
+    rest::CreateCommunity,
+};
+use hubbub_storage::{Effect, Store, StoreError, facts, refusal::store_refusal};
+
+use crate::names;
+
+/// The name shown for the account that owns communities where nobody owns the installation yet.
+const OPERATOR: &str = "operator";
+/// Communities that are read at once.
+const READ_AT_ONCE: usize = 1_000;
+/// Where the store keeps the id of that account until somebody owns the installation.
+const PLACEHOLDER_OWNER: &str = "archive_owner";
+
+/// The community of that name, made when there is none; it belongs to the installation's first owner.
+///
+/// # Errors
+/// `bad_request` for a name no community may have, `unavailable`.
+pub async fn find_or_make(hub: &Hub, name: &str) -> Result<facts::Community, Refusal> {
+    if let Some(there) = find(&**hub.store(), name).await? {
+        return Ok(there);
+    }
+    let owner = owner(hub).await?;
+    let caller = Caller { user: owner, device: DeviceId::from_raw(0) };
+    let wanted = CreateCommunity { name: name.to_owned(), description: String::new(), public: false };
+    let made = hub.communities().create(caller, wanted).await?;
+    let read = hub.store().community(made.id).await.map_err(|error| store_refusal(&error))?;
+    read.ok_or_else(|| Refusal::not_found("community"))
+}
+
+/// Whether there can be a community of that name.
+///
+/// # Errors
+/// Those of [`find_or_make`].
+pub async fn check(store: &dyn Store, name: &str) -> Result<(), Refusal> {
+    if find(store, name).await?.is_none() {
+        checked("name", name.to_owned())?;
+    }
+    Ok(())
+}
+
+/// The community of exactly that name, the oldest where there are several, or else the one with that id.
+///
+/// # Errors
+/// `unavailable`.
+pub async fn find(store: &dyn Store, text: &str) -> Result<Option<facts::Community>, Refusal> {
+    let lost = |error| store_refusal(&error);
+    match (store.community_by_name(text).await.map_err(lost)?, text.parse()) {
+        (None, Ok(id)) => store.community(id).await.map_err(lost),
+        (found, _) => Ok(found),
+    }
+}
+
+/// The community that somebody names: as it is written, else by its id, else in whatever case.
+///
+/// # Errors
+/// `not_found`, `bad_request` for a name of several, `unavailable`.
+pub async fn named(store: &dyn Store, text: &str) -> Result<facts::Community, Refusal> {
+    let lost = |error| store_refusal(&error);
+    if let Some(found) = find(store, text).await? {
+        return Ok(found);
+    }
+    let (name, mut alike, mut after) = (folded(text), Vec::new(), None);
+    loop {
+        let read = store.list_communities(None, after, READ_AT_ONCE).await.map_err(lost)?;
+        after = read.last().map(|last| last.id);
+        alike.extend(read.into_iter().filter(|community| folded(&community.name) == name));
+        if after.is_none() {
+            break;
+        }
+    }
+    match alike.len() {
+        0 => Err(Refusal::new(ErrorCode::NotFound, format!("there is no community `{text}`"))),
+        1 => Ok(alike.remove(0)),
+        _ => {
+            let names = alike.iter().map(|one| format!("`{}` ({})", one.name, one.id)).collect::<Vec<_>>();
+            let several =
+                format!("several communities are called `{text}`: name one as it is written, or by its id");
+            Err(Refusal::field("community", format!("{several}: {}", names.join(", "))))
+        }
+    }
+}
+
+/// The first owner of the installation; when there is none, an account nobody can sign in to.
+async fn owner(hub: &Hub) -> Result<UserId, Refusal> {
+    let store = hub.store();
+    if let Some(owner) = store.owners(None, 1).await.map_err(|error| store_refusal(&error))?.first() {
+        return Ok(owner.id);
+    }
+    let fresh = hub.next_id();
+    // Imports on several nodes share one account.
+    let kept =
+        store.secret_or(PLACEHOLDER_OWNER, &fresh.to_be_bytes()).await.map_err(|error| store_refusal(&error))?;
+    let id = UserId::from_raw(kept.try_into().map_or(fresh, u64::from_be_bytes));
+    if store.user(id).await.map_err(|error| store_refusal(&error))?.is_some() {
+        return Ok(id);
+    }
+    let user = facts::User {
+        display: OPERATOR.to_owned(),
+        imported: true,
+        ..facts::User::new(id, names::account_name(OPERATOR, id), hub.now())
+    };
+    store.apply(&[Effect::PutUser(Box::new(user))]).await.map_err(|error| store_refusal(&error))?;
+    Ok(id)
+}
+
+/// The account that owns imported communities until the installation has an owner.
+///
+/// # Errors
+/// [`StoreError::Read`].
+pub async fn placeholder_owner(store: &dyn Store) -> Result<Option<UserId>, StoreError> {
+    let kept = store.secret(PLACEHOLDER_OWNER).await?;
+    let Some(id) = kept.and_then(|kept| Some(UserId::from_raw(u64::from_be_bytes(kept.try_into().ok()?)))) else {
+        return Ok(None);
+    };
+    Ok(store.user(id).await?.map(|user| user.id))
+}
+
+/// Forgets that account once the first owner has its communities.
+///
+/// # Errors
+/// [`StoreError::Write`].
+pub async fn forget_placeholder_owner(store: &dyn Store) -> Result<(), StoreError> {
+    store.forget_secret(PLACEHOLDER_OWNER).await.map(drop)
+}

@@ -1,0 +1,245 @@
+//! Imports an archive, a batch at a time: look names up, create what is missing, plan, commit, report.
+//!
+//! # Order of effects
+//!
+//! Of a batch: accounts and rooms → changes to stored messages, and threads started from them → new messages in
+//! rooms, each with its import record, and the threads they start → messages in threads → titles. Each arrow is an
+//! awaited commit, so whatever is recorded as stored has all that it needs, and a repeated import finds it.
+//!
+//! # Failure
+//!
+//! A refusal ends the import; what was committed stays. Importing the same archive again continues there, and leaves
+//! the same logs as an import that never failed.
+
+use std::collections::{HashMap, HashSet};
+
+use futures_util::future::BoxFuture;
+use hubbub_actors::Hub;
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::{CommunityId, RoomId, Seq, UserId},
+    names::shows_nothing,
+    room::{Parent, RoomKind},
+};
+use hubbub_storage::facts::Community;
+use tokio::sync::mpsc;
+
+use super::{
+    community, finding,
+    matching::{self, Incoming, Verdict},
+    name_cache::{self, NameCache, UnknownNames},
+    plan,
+    records::new_room,
+    room_change,
+    storing::store_groups,
+};
+use crate::{
+    left_out::{LeftOut, SkipReason, SkipReasons},
+    line::{Entry, Title},
+    progress::Progress,
+    source::{ArchiveLine, Batch, SourceError},
+};
+
+/// The lines of a batch that have no stored message yet.
+#[derive(Debug, Default)]
+pub(super) struct ClassifiedLines {
+    /// New messages, each with whether another message has its id.
+    pub(super) new: Vec<(Incoming, bool)>,
+    /// Later states of other lines in the batch.
+    pub(super) updates: Vec<Incoming>,
+    /// Positions of messages that lines answer.
+    pub(super) positions: HashMap<String, name_cache::LogPosition>,
+}
+
+/// An import into one community.
+#[derive(Debug)]
+pub struct Importer {
+    pub(super) hub: Hub,
+    pub(super) community: Community,
+    pub(super) known: NameCache,
+    pub(super) progress: Progress,
+    pub(super) left_out: SkipReasons,
+    pub(super) deferred_changes: Vec<room_change::Change>,
+}
+
+impl Importer {
+    /// Starts an import into the community of that name, which is created if there is none.
+    ///
+    /// # Errors
+    /// `bad_request` for a name no community may have, `unavailable`.
+    pub async fn begin(hub: Hub, community: &str) -> Result<Self, Refusal> {
+        let community = community::find_or_make(&hub, community).await?;
+        let known = NameCache::of(&**hub.store(), community.id).await?;
+        let (progress, left_out) = (Progress::default(), SkipReasons::default());
+        Ok(Self { hub, community, known, progress, left_out, deferred_changes: Vec::new() })
+    }
+
+    /// The community.
+    #[must_use]
+    pub const fn community(&self) -> CommunityId {
+        self.community.id
+    }
+
+    /// What was not taken over so far.
+    #[must_use]
+    pub fn left_out(&self) -> Vec<LeftOut> {
+        self.left_out.all()
+    }
+
+    /// The rooms and accounts of these names, in their order; missing ones are created.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn names(
+        &mut self,
+        rooms: &[String],
+        users: &[String],
+    ) -> Result<(Vec<RoomId>, Vec<UserId>), Refusal> {
+        let store = self.hub.store().clone();
+        let new_rooms = self.known.look_up_rooms(&*store, rooms.iter().map(String::as_str)).await?;
+        let once = name_cache::distinct(users.iter().map(String::as_str));
+        let new_users = self.known.look_up_users(&*store, once).await?;
+        self.make(UnknownNames { rooms: new_rooms, users: new_users }).await?;
+        self.change_rooms().await?;
+        let room = |name: &String| self.known.room(name).ok_or_else(|| Refusal::not_found("room"));
+        let user = |name: &String| self.known.user(name).ok_or_else(|| Refusal::not_found("user"));
+        Ok((rooms.iter().map(room).collect::<Result<_, _>>()?, users.iter().map(user).collect::<Result<_, _>>()?))
+    }
+
+    /// Imports an archive into the community of that name; `report` is called after each batch. The community is made
+    /// when there is none, unless the archive cannot be read from its beginning.
+    ///
+    /// # Errors
+    /// Those of [`Importer::begin`]; `bad_request` with the line for one that cannot be read, `busy`.
+    pub async fn import(
+        hub: Hub,
+        community: &str,
+        batches: mpsc::Receiver<Result<Batch, SourceError>>,
+        mut report: impl FnMut(Progress) + Send,
+    ) -> Result<Progress, Refusal> {
+        Self::import_batches(hub, community, batches, &mut report).await
+    }
+
+    fn import_batches<'a>(
+        hub: Hub,
+        community: &'a str,
+        mut batches: mpsc::Receiver<Result<Batch, SourceError>>,
+        report: &'a mut (dyn FnMut(Progress) + Send),
+    ) -> BoxFuture<'a, Result<Progress, Refusal>> {
+        // Boxed so that it is compiled, and optimised, in this crate.
+        Box::pin(async move {
+            let unread = |error: SourceError| Refusal::new(ErrorCode::BadRequest, error.to_string());
+            let mut next = batches.recv().await.transpose().map_err(unread)?;
+            let mut importer = Self::begin(hub, community).await?;
+            while let Some(batch) = next {
+                importer.import_batch(batch).await?;
+                report(importer.progress.clone());
+                next = batches.recv().await.transpose().map_err(unread)?;
+            }
+            importer.change_rooms().await?;
+            Ok(Progress { left_out: importer.left_out.all(), ..importer.progress })
+        })
+    }
+
+    async fn import_batch(&mut self, batch: Batch) -> Result<(), Refusal> {
+        self.progress.bytes = batch.bytes;
+        self.progress.lines += batch.entries.len() as u64;
+        // A private room has to be private before messages go into it.
+        let rooms = batch.entries.iter().filter_map(|entry| match &entry.content {
+            Entry::Room(room) => Some((entry.number, (**room).clone())),
+            _ => None,
+        });
+        self.describe_rooms(rooms.collect()).await?;
+        let (mut lines, mut titles) = (Vec::new(), Vec::new());
+        for ArchiveLine { number, id_seen, content } in batch.entries {
+            match content {
+                Entry::Message(line) => {
+                    // A thread may start with a title that comes before its first message, and is renamed by a later
+                    // one.
+                    if !titles.is_empty() {
+                        self.import_run(std::mem::take(&mut lines), std::mem::take(&mut titles)).await?;
+                    }
+                    lines.push(Incoming { number, id_seen, line: *line });
+                }
+                // Its thread is called by how it begins.
+                Entry::Title(title) if !title.title.is_empty() && shows_nothing(&title.title) => {
+                    self.left_out.add(SkipReason::Title, number);
+                }
+                Entry::Title(title) => titles.push(title),
+                Entry::Room(_) => {}
+            }
+        }
+        self.import_run(lines, titles).await
+    }
+
+    /// Imports messages, then the titles that follow them.
+    async fn import_run(&mut self, mut lines: Vec<Incoming>, titles: Vec<Title>) -> Result<(), Refusal> {
+        while !lines.is_empty() {
+            lines = self.import_messages(lines).await?;
+        }
+        if !titles.is_empty() {
+            self.make_names(std::iter::empty(), &titles).await?;
+            self.set_titles(titles).await?;
+        }
+        Ok(())
+    }
+
+    /// Imports each message once; returns lines that are later states of others among them.
+    async fn import_messages(&mut self, lines: Vec<Incoming>) -> Result<Vec<Incoming>, Refusal> {
+        let ClassifiedLines { new, updates, positions } = self.classify(lines).await?;
+        self.store_messages(new, positions).await?;
+        Ok(updates)
+    }
+
+    /// Separates new messages from stored ones, and applies changes to the latter.
+    pub(super) async fn classify(&mut self, lines: Vec<Incoming>) -> Result<ClassifiedLines, Refusal> {
+        let (store, id) = (self.hub.store().clone(), self.community.id);
+        let rooms = lines.iter().map(|incoming| incoming.line.room.as_str());
+        let unknown = self.known.look_up_rooms(&*store, rooms).await?;
+        let known = &self.known;
+        let mut messages = finding::find(&*store, id, &lines, |room| known.room(room)).await?;
+        if !unknown.is_empty() && !messages.known.messages.is_empty() {
+            self.match_rooms(unknown, &lines, &messages).await?;
+        }
+        self.known.note_used(lines.iter().map(|incoming| &incoming.line));
+        let verdicts = matching::match_lines(&lines, &messages.known, |room| self.known.room(room));
+        let mut sorted =
+            ClassifiedLines { positions: std::mem::take(&mut messages.positions), ..ClassifiedLines::default() };
+        let (mut existing, mut matched) = (Vec::new(), HashSet::new());
+        for (incoming, verdict) in lines.into_iter().zip(verdicts) {
+            match verdict {
+                Verdict::New => sorted.new.push((incoming, false)),
+                Verdict::NewUnderUsedId => sorted.new.push((incoming, true)),
+                Verdict::Existing(at) if matched.insert(at) => existing.push((incoming, at)),
+                Verdict::Repeated => self.progress.skipped += 1,
+                Verdict::Existing(_) | Verdict::LaterState => sorted.updates.push(incoming),
+            }
+        }
+        self.apply_changes(existing, &messages).await?;
+        Ok(sorted)
+    }
+
+    async fn store_messages(
+        &mut self,
+        lines: Vec<(Incoming, bool)>,
+        positions: HashMap<String, name_cache::LogPosition>,
+    ) -> Result<(), Refusal> {
+        if lines.is_empty() {
+            return Ok(());
+        }
+        let (hub, community) = (self.hub.clone(), self.community.clone());
+        let count = lines.len() as u64;
+        let new_lines = || lines.iter().map(|(incoming, _)| &incoming.line);
+        self.make_names(new_lines(), &[]).await?;
+        let positions = self.known.add_reply_targets(&**hub.store(), new_lines(), positions).await?;
+        let mut names = self.known.names(&**hub.store(), new_lines(), positions).await?;
+        let new_thread =
+            |room, title| new_room(&hub, &community, RoomKind::Thread, title, Some(Parent { room, seq: Seq(0) }));
+        let plan = plan::plan(community.id, lines, &mut names, community.owner, new_thread);
+        self.known.restore(names);
+        self.progress.threads += store_groups(&hub, plan.rooms).await?;
+        store_groups(&hub, plan.threads).await?;
+        self.progress.messages += count;
+        Ok(())
+    }
+}

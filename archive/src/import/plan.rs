@@ -1,0 +1,166 @@
+//! Plans what is stored of a batch of lines, with its names looked up. Pure.
+//!
+//! The first message of a thread stays in its room, and the thread starts from it; the others go to the thread's own
+//! room. So a batch becomes one group a room, those of threads after those of rooms: a thread must exist before its
+//! messages.
+
+use std::collections::HashMap;
+
+use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId, Seq, UserId};
+use hubbub_storage::facts::Room;
+
+use super::matching::{self, Incoming};
+use crate::{
+    line::Line,
+    names::{self, thread_name},
+};
+
+/// The message that is answered, if it comes earlier in the same room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReplyTarget {
+    /// A stored one.
+    Stored(Seq),
+    /// The item with this index in the same group.
+    Within(usize),
+}
+
+/// A thread that starts from a message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewThread {
+    /// Its external id.
+    pub ext: String,
+    /// Its room; the parent's seq is not known yet.
+    pub room: Room,
+}
+
+/// A message to store.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Item {
+    /// The line.
+    pub line: Line,
+    /// Its external ids.
+    pub external_ids: Vec<String>,
+    /// Its key.
+    pub key: MessageKey,
+    /// Its author.
+    pub by: UserId,
+    /// What it answers.
+    pub reply_to: Option<ReplyTarget>,
+    /// Who reacted, one for each of the line's reactions.
+    pub reactors: Vec<UserId>,
+    /// The thread that begins with it.
+    pub thread: Option<Box<NewThread>>,
+}
+
+/// The messages for one room.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Group {
+    /// The community.
+    pub community: CommunityId,
+    /// The room.
+    pub room: RoomId,
+    /// The messages, in order.
+    pub items: Vec<Item>,
+}
+
+/// The names of a batch, all of them looked up or created.
+#[derive(Debug, Clone, Default)]
+pub struct Names {
+    /// Rooms by name.
+    pub rooms: HashMap<String, RoomId>,
+    /// Users by name.
+    pub users: HashMap<String, UserId>,
+    /// Rooms of threads by external id.
+    pub threads: HashMap<String, RoomId>,
+    /// Rooms of threads that have a title and no message yet, by external id.
+    pub titled_threads: HashMap<String, Room>,
+    /// Positions of messages by external id.
+    pub messages: HashMap<String, (RoomId, Seq)>,
+}
+
+/// A batch, by room.
+#[derive(Debug, Default)]
+pub struct Plan {
+    /// For rooms.
+    pub rooms: Vec<Group>,
+    /// For threads' rooms; to be stored after those.
+    pub threads: Vec<Group>,
+}
+
+/// Sorts new lines into groups, each given with whether another message has its id. `new_room` creates a thread's
+/// room from its parent and its title.
+#[must_use]
+pub fn plan(
+    community: CommunityId,
+    lines: Vec<(Incoming, bool)>,
+    names: &mut Names,
+    unnamed_user: UserId,
+    mut new_room: impl FnMut(RoomId, String) -> Room,
+) -> Plan {
+    let mut groups = Groups { community, groups: Vec::new(), indexes: HashMap::new() };
+    let mut placed: HashMap<(RoomId, String), usize> = HashMap::new();
+    for (Incoming { line, .. }, is_apart) in lines {
+        let (Some(&home), Some(&by)) = (names.rooms.get(&line.room), names.users.get(&line.user)) else {
+            unreachable!("the names of a batch are looked up or made before it is planned");
+        };
+        let ext = line.thread.as_deref().map(|thread| thread_name(home, thread));
+        let existing = ext.as_ref().and_then(|ext| names.threads.get(ext).copied());
+        let thread = match ext {
+            Some(ext) if existing.is_none() => {
+                let prepared = names.titled_threads.remove(&ext);
+                let room = prepared.unwrap_or_else(|| new_room(home, names::title_of(&line.text)));
+                names.threads.insert(ext.clone(), room.id);
+                Some(Box::new(NewThread { ext, room }))
+            }
+            _ => None,
+        };
+        let room = existing.unwrap_or(home);
+        let reply_to = line.reply_to.as_ref().and_then(|target| {
+            let stored = |name: &str| names.messages.get(name).filter(|(at, _)| *at == room);
+            let stored = stored(target).or_else(|| stored(&matching::in_room(target, home)));
+            let within = || placed.get(&(room, target.clone())).map(|place| ReplyTarget::Within(*place));
+            stored.map(|(_, seq)| ReplyTarget::Stored(*seq)).or_else(within)
+        });
+        let who = |reaction: &crate::line::Reaction| {
+            reaction.user.as_ref().and_then(|user| names.users.get(user)).copied().unwrap_or(unnamed_user)
+        };
+        let reactors = line.reactions.iter().map(who).collect();
+        let external_ids =
+            if is_apart { matching::distinct_names(&line, Some(home)) } else { vec![line.id.clone()] };
+        // An id belongs to the first message that has it.
+        let external_ids: Vec<String> =
+            external_ids.into_iter().filter(|name| !names.messages.contains_key(name)).collect();
+        names.messages.extend(external_ids.iter().map(|name| (name.clone(), (RoomId::from_raw(0), Seq(0)))));
+        let id = line.id.clone();
+        let key = names::key(community, &matching::name(&line, is_apart));
+        let item = Item { line, external_ids, key, by, reply_to, reactors, thread };
+        let place = groups.add(room, existing.is_some(), item);
+        placed.entry((room, id)).or_insert(place);
+    }
+    groups.finish()
+}
+
+#[derive(Debug)]
+struct Groups {
+    community: CommunityId,
+    groups: Vec<(bool, Group)>,
+    indexes: HashMap<RoomId, usize>,
+}
+
+impl Groups {
+    fn add(&mut self, room: RoomId, thread: bool, item: Item) -> usize {
+        let at = *self.indexes.entry(room).or_insert_with(|| {
+            self.groups.push((thread, Group { community: self.community, room, items: Vec::new() }));
+            self.groups.len() - 1
+        });
+        let items = &mut self.groups[at].1.items;
+        items.push(item);
+        items.len() - 1
+    }
+
+    fn finish(self) -> Plan {
+        let (threads, rooms): (Vec<_>, Vec<_>) = self.groups.into_iter().partition(|(thread, _)| *thread);
+        let only = |groups: Vec<(bool, Group)>| groups.into_iter().map(|(_, group)| group).collect();
+        Plan { rooms: only(rooms), threads: only(threads) }
+    }
+}

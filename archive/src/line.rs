@@ -1,0 +1,385 @@
+//! The form of an archive's lines.
+//!
+//! # Invariants
+//!
+//! * A line that was written by [`Entry::write`] reads back as itself, and the other way round: keys in
+//!   the order of the fields below, nothing between them, no character escaped that need not be.
+//! * What other programs write for the same is read too ([`lenient`], [`timestamps`]).
+
+mod lenient;
+mod timestamps;
+
+use std::borrow::Cow;
+
+use hubbub_protocol::{names, room::RoomKind};
+use serde::{Deserialize, Serialize};
+
+/// Longest line, in bytes; the longest of any archive we know has 11 KB.
+pub const LINE_BYTES_MAX: usize = 4 * 1024 * 1024;
+/// Most reactions on one message of an archive, so that a message and all about it is one commit.
+pub const REACTIONS_MAX: usize = 10_000;
+/// Characters quoted of a line that cannot be read.
+const SHOWN_CHARS_MAX: usize = 40;
+
+/// A message.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Line {
+    /// Its id, unique in the community.
+    #[serde(deserialize_with = "lenient::text")]
+    pub id: String,
+    /// Name of its room.
+    #[serde(deserialize_with = "lenient::text")]
+    pub room: String,
+    /// Name of its author.
+    #[serde(deserialize_with = "lenient::text")]
+    pub user: String,
+    /// When, RFC 3339 in UTC, with as many digits as are known.
+    #[serde(deserialize_with = "lenient::text")]
+    pub ts: String,
+    /// The text, Markdown-ish.
+    #[serde(deserialize_with = "lenient::text")]
+    pub text: String,
+    /// Id of the message it answers.
+    #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
+    pub reply_to: Option<String>,
+    /// Id of its thread.
+    #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
+    pub thread: Option<String>,
+    /// Reactions in order.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
+    pub reactions: Vec<Reaction>,
+    /// `join`, `system`, `action` or `deleted`; none for a plain message.
+    #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
+    pub kind: Option<String>,
+    /// Whether a bot wrote it.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
+    pub bot: bool,
+    /// Whether it was edited.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
+    pub edited: bool,
+    /// Whether it is pinned.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
+    pub pinned: bool,
+}
+
+/// A reaction: of somebody, or of so many who are not named.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Reaction {
+    /// A shortcode without colons, or the emoji itself.
+    pub emoji: String,
+    /// Who.
+    #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
+    /// How many.
+    #[serde(default, deserialize_with = "lenient::count", skip_serializing_if = "Option::is_none")]
+    pub count: Option<u32>,
+}
+
+/// The title of a thread.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Title {
+    /// Id of the thread.
+    #[serde(deserialize_with = "lenient::text")]
+    pub thread: String,
+    /// Name of its room.
+    #[serde(deserialize_with = "lenient::text")]
+    pub room: String,
+    /// The title.
+    #[serde(deserialize_with = "lenient::text")]
+    pub title: String,
+}
+
+/// What a room is set to, where that is not what every room begins with.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RoomLine {
+    /// Its name.
+    #[serde(deserialize_with = "lenient::text")]
+    pub room: String,
+    /// `announcement` or `forum`; none for a room to talk in.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kind: Option<RoomKind>,
+    /// A line about it.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "String::is_empty")]
+    pub topic: String,
+    /// The category it is listed under.
+    #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
+    pub category: Option<String>,
+    /// Its place in the list.
+    #[serde(default, deserialize_with = "lenient::number", skip_serializing_if = "is_zero")]
+    pub position: u32,
+    /// Seconds between two sends of one member.
+    #[serde(default, deserialize_with = "lenient::number", skip_serializing_if = "is_zero")]
+    pub slow_mode_s: u32,
+    /// Whether it takes no more messages.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
+    pub archived: bool,
+    /// Whether only its own members see it.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
+    pub private: bool,
+    /// Names of the members of a private room.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
+    pub members: Vec<String>,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks with a reference")]
+const fn is_zero(number: &u32) -> bool {
+    *number == 0
+}
+
+/// A line, whichever it is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Entry {
+    /// A message.
+    Message(Box<Line>),
+    /// A thread's title.
+    Title(Title),
+    /// A room's settings.
+    Room(Box<RoomLine>),
+}
+
+/// Why a line was refused.
+#[derive(Debug, thiserror::Error)]
+pub enum LineError {
+    /// JSON, but not these fields.
+    #[error("not a line of an archive: {0}")]
+    Json(String),
+    /// Something else.
+    #[error("not a line of an archive: it begins with `{0}`, and each line is an object of JSON such as {EXAMPLE}")]
+    Other(String),
+    /// A time that cannot be read.
+    #[error("`ts` is `{0}`: write it as 2015-06-06T10:00:00Z")]
+    Time(String),
+    /// A field that must say something says nothing.
+    #[error("`{0}` is empty")]
+    Empty(&'static str),
+    /// A room's name of characters that nobody sees.
+    #[error("`room` has only characters that nobody can see: give it a name")]
+    Unseen,
+    /// A reaction that names nobody and counts nobody, or does both.
+    #[error("a reaction has either `user` or `count`")]
+    Reaction,
+    /// Too many reactions.
+    #[error("more than {REACTIONS_MAX} reactions on one message")]
+    Reactions,
+    /// Not a kind of room that a community has.
+    #[error("`kind` of a room is `announcement` or `forum`, or left out")]
+    RoomKind,
+    /// Too long.
+    #[error("longer than {LINE_BYTES_MAX} bytes")]
+    Long,
+}
+
+/// A line as we write it.
+const EXAMPLE: &str = r#"{"id":"1","room":"general","user":"ada","ts":"2015-06-06T10:00:00Z","text":"hi"}"#;
+
+impl From<serde_json::Error> for LineError {
+    fn from(error: serde_json::Error) -> Self {
+        // The caller adds the number of the line, and nearly every object is on one.
+        let text = error.to_string();
+        let at = format!(" at line {} column {}", error.line(), error.column());
+        Self::Json(match text.strip_suffix(&at) {
+            Some(text) if error.line() == 1 => format!("{text}, at column {}", error.column()),
+            _ => text,
+        })
+    }
+}
+
+/// Fields that tell which kind of line an object was meant to be.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Fields {
+    title: Option<serde::de::IgnoredAny>,
+    id: Option<serde::de::IgnoredAny>,
+    text: Option<serde::de::IgnoredAny>,
+    room: Option<serde::de::IgnoredAny>,
+}
+
+impl Line {
+    /// Names of its author and of who reacted to it; one may come twice.
+    pub fn people(&self) -> impl Iterator<Item = &str> {
+        let reacted = self.reactions.iter().filter_map(|reaction| reaction.user.as_deref());
+        std::iter::once(self.user.as_str()).chain(reacted)
+    }
+
+    /// Whether it stands for a message that was deleted.
+    #[must_use]
+    pub fn is_deleted(&self) -> bool {
+        self.kind.as_deref() == Some("deleted")
+    }
+}
+
+impl Entry {
+    /// Reads a line, without its end.
+    ///
+    /// # Errors
+    /// What is wrong with it.
+    pub fn read(bytes: &[u8]) -> Result<Self, LineError> {
+        let mut entry = match serde_json::from_slice::<Line>(bytes) {
+            Ok(line) => Self::Message(Box::new(line)),
+            Err(error) => match lenient::without_trailing_commas(bytes) {
+                Some(bytes) => return Self::read(&bytes),
+                None => Self::read_other(bytes, error)?,
+            },
+        };
+        entry.normalize()?;
+        Ok(entry)
+    }
+
+    /// Reads a line that is no message; `error` says why not.
+    fn read_other(bytes: &[u8], error: serde_json::Error) -> Result<Self, LineError> {
+        if !bytes.starts_with(b"{") {
+            let begins: String = String::from_utf8_lossy(bytes).chars().take(SHOWN_CHARS_MAX).collect();
+            return Err(LineError::Other(begins.trim_end().to_owned()));
+        }
+        // What is no JSON explains the other errors.
+        let fields: Fields = serde_json::from_slice(bytes)?;
+        if fields.title.is_some() && fields.text.is_none() {
+            return Ok(Self::Title(serde_json::from_slice(bytes)?));
+        }
+        if fields.room.is_some() && fields.id.is_none() && fields.text.is_none() {
+            return Ok(Self::Room(serde_json::from_slice(bytes)?));
+        }
+        Err(error.into())
+    }
+
+    /// Converts the line to the form that is written, and validates it.
+    fn normalize(&mut self) -> Result<(), LineError> {
+        let line = match self {
+            Self::Message(line) => line,
+            Self::Title(title) => {
+                require_text("thread", &title.thread)?;
+                return normalize_room(&mut title.room);
+            }
+            Self::Room(room) => {
+                if !matches!(room.kind, None | Some(RoomKind::Text | RoomKind::Announcement | RoomKind::Forum)) {
+                    return Err(LineError::RoomKind);
+                }
+                return normalize_room(&mut room.room);
+            }
+        };
+        require_text("id", &line.id)?;
+        normalize_room(&mut line.room)?;
+        line.ts = timestamps::canonical(&line.ts).ok_or_else(|| LineError::Time(std::mem::take(&mut line.ts)))?;
+        // Some programs leave the text of what was deleted. Blanks stay, and with them the bytes of the line.
+        if line.is_deleted() && !line.text.trim().is_empty() {
+            line.text.clear();
+        }
+        if line.reactions.iter().any(|reaction| reaction.user.is_some() == reaction.count.is_some()) {
+            return Err(LineError::Reaction);
+        }
+        if line.reactions.len() > REACTIONS_MAX {
+            return Err(LineError::Reactions);
+        }
+        line.thread.as_deref().map_or(Ok(()), |thread| require_text("thread", thread))
+    }
+
+    /// Appends the line and its end to `out`.
+    pub fn write(&self, out: &mut Vec<u8>) {
+        let written = match self {
+            Self::Message(line) => serde_json::to_writer(&mut *out, line),
+            Self::Title(title) => serde_json::to_writer(&mut *out, title),
+            Self::Room(room) => serde_json::to_writer(&mut *out, room),
+        };
+        written.expect("strings and numbers can always be written to memory");
+        out.push(b'\n');
+    }
+}
+
+fn require_text(field: &'static str, value: &str) -> Result<(), LineError> {
+    if value.is_empty() { Err(LineError::Empty(field)) } else { Ok(()) }
+}
+
+/// A room's name on one line: names of older releases may have several.
+#[must_use]
+pub fn one_line(room: &str) -> Cow<'_, str> {
+    if room.contains(['\n', '\r']) { room.replace(['\n', '\r'], " ").into() } else { room.into() }
+}
+
+fn normalize_room(room: &mut String) -> Result<(), LineError> {
+    if let Cow::Owned(name) = one_line(room) {
+        *room = name;
+    }
+    require_text("room", room)?;
+    if names::shows_nothing(room) { Err(LineError::Unseen) } else { Ok(()) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn rewritten(text: &str) -> String {
+        let mut out = Vec::new();
+        Entry::read(text.as_bytes()).expect(text).write(&mut out);
+        String::from_utf8(out).expect("JSON is UTF-8")
+    }
+
+    #[test]
+    fn a_line_is_written_as_it_was_read() {
+        for line in [
+            r#"{"id":"a:1","room":"開発/#1","user":"ア ダ","ts":"2015-06-06T10:00Z","text":""}"#.replace("00Z", "00:00Z"),
+            r#"{"id":"a:2","room":"r","user":"u","ts":"2015-06-06T10:00:00.000001Z","text":"a\n\"\u0001é/","reply_to":"a:1","thread":"t","reactions":[{"emoji":"+1","user":"u"},{"emoji":"x","count":3}],"kind":"action","bot":true,"edited":true,"pinned":true}"#.to_owned(),
+            r#"{"thread":"t","room":"r","title":"T"}"#.to_owned(),
+            r#"{"room":"r"}"#.to_owned(),
+            r#"{"room":"r","kind":"forum","topic":"x","category":"c","position":3,"slow_mode_s":5,"archived":true,"private":true,"members":["u"]}"#.to_owned(),
+        ] {
+            assert_eq!(rewritten(&line), format!("{line}\n"));
+        }
+    }
+
+    #[test]
+    fn a_malformed_line_is_refused_with_what_is_wrong() {
+        let with = |field: &str, value: &str| {
+            let whole =
+                serde_json::json!({"id": "a", "room": "r", "user": "u", "ts": "2015-06-06T10:00:00Z", "text": ""});
+            let serde_json::Value::Object(mut whole) = whole else { unreachable!("an object was written above") };
+            whole.insert(field.to_owned(), serde_json::from_str(value).expect("JSON"));
+            Entry::read(serde_json::Value::Object(whole).to_string().as_bytes()).map_err(|error| error.to_string())
+        };
+        assert!(with("text", "\"ok\"").is_ok());
+        for (field, value, wrong) in [
+            ("ts", "\"yesterday\"", "`ts` is `yesterday`"),
+            ("id", "\"\"", "`id` is empty"),
+            ("room", "null", "`room` is empty"),
+            ("room", "\"\u{200b}\"", "nobody can see"),
+            ("colour", "1", "unknown field `colour`"),
+            ("reactions", r#"[{"emoji":"x"}]"#, "either `user` or `count`"),
+            ("reactions", r#"[{"emoji":"x","user":"u","count":1}]"#, "either `user` or `count`"),
+            ("text", "[]", "invalid type"),
+        ] {
+            let refused = with(field, value).expect_err(value);
+            assert!(refused.contains(wrong), "{refused}");
+        }
+        for (line, wrong) in [
+            ("{\"id\":", "EOF while parsing a value, at column 6"),
+            ("{}", "missing field `id`"),
+            ("{\"room\":\"r\",\"title\":\"t\"}", "missing field `thread`"),
+            ("{\"room\":\"r\",\"colour\":1}", "unknown field `colour`"),
+            ("{\"room\":\"r\",\"topic\":\"t\",\"position\":NaN}", "expected value, at column 36"),
+            ("{\"room\":\"r\",\"kind\":\"dm\"}", "`announcement` or `forum`"),
+            ("id,room,user,ts,text", "begins with `id,room,user,ts,text`, and each line is an object"),
+        ] {
+            let refused = Entry::read(line.as_bytes()).expect_err(line).to_string();
+            assert!(refused.contains(wrong), "{refused}");
+        }
+        assert!(Entry::read(b"\xff").is_err());
+    }
+
+    #[test]
+    fn what_other_programs_write_is_the_same_line() {
+        let plain = r#"{"id":"7","room":"a b","user":"","ts":"2015-06-06T10:00:00Z","text":""}"#;
+        let commas = r#"{"id":"7","room":"a b","user":"","ts":"2015-06-06T10:00:00Z","text":"",}"#;
+        assert_eq!(rewritten(commas), format!("{plain}\n"));
+        let counts = r#"{"id":"7","room":"a b","user":"","ts":"2015-06-06T10:00:00Z","text":",}","reactions":[{"emoji":"x","count":"3"},{"emoji":"x","count":3.0,}, ]}"#;
+        let same = r#"{"id":"7","room":"a b","user":"","ts":"2015-06-06T10:00:00Z","text":",}","reactions":[{"emoji":"x","count":3},{"emoji":"x","count":3}]}"#;
+        assert_eq!(rewritten(counts), format!("{same}\n"));
+        let room = r#"{"room":"r","position":"3","slow_mode_s":5.0}"#;
+        assert_eq!(rewritten(room), "{\"room\":\"r\",\"position\":3,\"slow_mode_s\":5}\n");
+        let other = r#" {"text": null, "id": 7, "user": null, "room": "a\nb", "ts": 1433584800, "reactions": null,
+            "reply_to": null, "thread": null, "kind": null, "bot": null, "edited": false, "pinned": null} "#;
+        assert_eq!(rewritten(other), format!("{plain}\n"));
+    }
+}

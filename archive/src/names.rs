@@ -1,0 +1,88 @@
+//! Generates names: of accounts, of keys, of threads without a title.
+
+use hubbub_protocol::{
+    ids::{CommunityId, MessageKey, UserId},
+    thread_title,
+};
+use sha2::{Digest, Sha256};
+
+/// Longest readable part of an account's name: with `-` and the 13 characters of the id, 32.
+const SLUG_CHARS_MAX: usize = 18;
+
+/// The name of an imported author's account: the readable part of theirs, and the account's id, which makes it
+/// unique.
+#[must_use]
+pub fn account_name(name: &str, id: UserId) -> String {
+    let mut slug = String::with_capacity(SLUG_CHARS_MAX);
+    for char in name.chars().flat_map(char::to_lowercase) {
+        match char {
+            'a'..='z' | '0'..='9' | '.' | '_' => slug.push(char),
+            _ if slug.is_empty() || slug.ends_with('-') => {}
+            _ => slug.push('-'),
+        }
+        if slug.len() == SLUG_CHARS_MAX {
+            break;
+        }
+    }
+    let slug = slug.trim_end_matches('-');
+    let slug = if slug.is_empty() { "user" } else { slug };
+    format!("{slug}-{}", id.to_string().to_ascii_lowercase())
+}
+
+/// The key of an imported message: the same whenever and wherever it is imported into `community`.
+#[must_use]
+pub fn key(community: CommunityId, ext: &str) -> MessageKey {
+    let hash = Sha256::new().chain_update(community.raw().to_be_bytes()).chain_update(ext).finalize();
+    let mut bytes = [0; 16];
+    bytes.copy_from_slice(&hash[..16]);
+    MessageKey(uuid::Builder::from_custom_bytes(bytes).into_uuid())
+}
+
+/// The title of a thread without one: how its first message begins.
+#[must_use]
+pub fn title_of(text: &str) -> String {
+    thread_title::title_of(text, |_| None)
+}
+
+/// The external id of a thread: threads are named per room.
+#[must_use]
+pub fn thread_name(room: impl std::fmt::Display, thread: &str) -> String {
+    format!("{room}\n{thread}")
+}
+
+/// The external id of a room: that of a thread without a name, which no thread has.
+#[must_use]
+pub fn room_name(room: &str) -> String {
+    thread_name(room, "")
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn whatever_a_name_holds_the_account_has_one_that_is_allowed() {
+        let id = UserId::from_raw(u64::MAX);
+        for (name, wanted) in [
+            ("Ada Lovelace", "ada-lovelace-7zzzzzzzzzzzz"),
+            ("[bot] ~~x~~", "bot-x-7zzzzzzzzzzzz"),
+            ("日本", "user-7zzzzzzzzzzzz"),
+            ("", "user-7zzzzzzzzzzzz"),
+            ("a very long name that goes on", "a-very-long-name-t-7zzzzzzzzzzzz"),
+        ] {
+            let made = account_name(name, id);
+            assert_eq!(made, wanted);
+            assert!((3..=32).contains(&made.len()), "{made}");
+        }
+    }
+
+    #[test]
+    fn a_key_names_a_message_of_one_community() {
+        let (one, other) = (CommunityId::from_raw(1), CommunityId::from_raw(2));
+        assert_eq!(key(one, "a:1"), key(one, "a:1"));
+        assert_ne!(key(one, "a:1"), key(other, "a:1"));
+        assert_ne!(key(one, "a:1"), key(one, "a:2"));
+        assert_eq!(key(one, "a:1").0.get_version_num(), 8);
+    }
+}

@@ -1,0 +1,88 @@
+//! Counts of a replay, and what it had to leave out.
+
+use serde::Serialize;
+
+use crate::{import::replay_lines::ReplayAnswer, left_out::LeftOut};
+
+/// Counts of a replay.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
+pub struct Tally {
+    /// Lines dealt with, titles among them.
+    pub lines: u64,
+    /// Messages sent; a text in parts counts once.
+    pub messages: u64,
+    /// Messages that had been sent before.
+    pub repeated: u64,
+    /// Messages and rooms that were there in an earlier state, and are as the archive has them now.
+    pub changed: u64,
+    /// Reactions made.
+    pub reactions: u64,
+    /// Threads begun.
+    pub threads: u64,
+    /// Messages longer than a client may send, sent in parts.
+    pub split: u64,
+    /// Messages without text, such as deleted ones: left out.
+    pub empty: u64,
+    /// Messages the node refused: left out.
+    pub refused: u64,
+    /// Reactions of people who are not named, or that the node refused: left out.
+    pub reactions_left_out: u64,
+    /// Messages sent without what they answer: it is in another room, or was left out.
+    pub answers_left_out: u64,
+    /// Titles left out; there are none any more.
+    pub titles_left_out: u64,
+    /// What else was not taken over, by reason.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub left_out: Vec<LeftOut>,
+    /// Why the first refused one was refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub first_refusal: Option<String>,
+}
+
+impl Tally {
+    /// Keeps the reason of the first refusal.
+    pub fn note_refusal(&mut self, why: impl FnOnce() -> String) {
+        self.first_refusal.get_or_insert_with(why);
+    }
+
+    /// Counts what the node knew.
+    pub fn add_lookup(&mut self, answer: &ReplayAnswer) {
+        self.repeated += answer.skipped;
+        self.changed += answer.changed;
+        for reason in &answer.left_out {
+            match self.left_out.iter_mut().find(|lookup| lookup.why == reason.why) {
+                Some(lookup) => lookup.add(reason),
+                None => self.left_out.push(reason.clone()),
+            }
+        }
+    }
+
+    /// What was left out or changed, in words; nothing when all was played as it was.
+    #[must_use]
+    pub fn in_words(&self) -> Vec<String> {
+        let counts = [
+            (self.split, "long texts sent in parts"),
+            (self.empty, "messages without text left out"),
+            (self.refused, "messages refused"),
+            (self.reactions_left_out, "reactions left out"),
+            (self.answers_left_out, "messages sent without what they answer"),
+        ];
+        let told = counts.into_iter().filter(|(count, _)| *count > 0);
+        let told = told.map(|(count, what)| format!("{count} {what}"));
+        told.chain(self.left_out.iter().map(ToString::to_string)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_was_left_out_is_told_and_the_first_reason_stands() {
+        let mut tally = Tally { messages: 7, empty: 2, ..Tally::default() };
+        assert_eq!(tally.in_words(), ["2 messages without text left out"]);
+        tally.note_refusal(|| "no room".to_owned());
+        tally.note_refusal(|| unreachable!("the first stands"));
+        assert_eq!(tally.first_refusal.as_deref(), Some("no room"));
+    }
+}

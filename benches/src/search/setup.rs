@@ -1,0 +1,105 @@
+//! The options of the search benchmark, and the index and requests that it measures.
+
+use std::{path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use hubbub_protocol::{shard::ShardId, time::Timestamp};
+use hubbub_search::{
+    Request, Scope, Searcher,
+    query::{self, Names, Zone},
+};
+use tokio::time::{Instant, sleep};
+
+use super::store::{BITS, EndlessStore};
+use crate::{output, procfs};
+
+pub(super) const MESSAGES: u64 = 10_000_000;
+
+/// Hits of one answer, as a client asks for them.
+pub(super) const HITS: usize = 25;
+
+/// How often progress is told.
+const TELL_EVERY: Duration = Duration::from_secs(5);
+
+/// Longest wait until what was indexed is merged.
+const MERGED_WITHIN: Duration = Duration::from_secs(300);
+
+pub(super) const MIB: f64 = 1_048_576.0;
+
+#[derive(Debug, Args)]
+pub(crate) struct SearchArgs {
+    /// Messages that are indexed [default: 10,000,000, and 1,000,000 beside PostgreSQL]
+    #[arg(long)]
+    pub(super) messages: Option<u64>,
+    /// Seconds for which is searched
+    #[arg(long, default_value_t = 30)]
+    pub(super) queries_for: u32,
+    /// Searches a second
+    #[arg(long, default_value_t = 50)]
+    pub(super) rate: u32,
+    /// Messages a second that come in meanwhile
+    #[arg(long, default_value_t = 1_000)]
+    pub(super) incoming: u32,
+    /// Archives whose lines are the messages, as JSON lines in *.jsonl.gz [default: $HUBBUB_CORPORA, or made-up ones]
+    #[arg(long, value_name = "FOLDER")]
+    pub(super) archives: Option<PathBuf>,
+    /// Keep the index in this folder, and go on with the one that is there
+    #[arg(long, value_name = "FOLDER")]
+    pub(super) index: Option<PathBuf>,
+    /// Compare with the full text search of PostgreSQL, over the same messages and in turns
+    #[arg(long, conflicts_with_all = ["index", "rate", "incoming"])]
+    pub(super) beside_postgres: bool,
+    /// Print JSON lines instead of a table
+    #[arg(long)]
+    pub(super) json: bool,
+}
+
+/// Follows all of `store` until everything can be found; returns how long that took.
+pub(super) async fn index(searcher: &Searcher, store: &EndlessStore) -> Result<Duration> {
+    let (begun, mut told) = (Instant::now(), Instant::now());
+    searcher.follow((0..BITS.count()).map(ShardId));
+    loop {
+        // Looking costs the index some work.
+        sleep(Duration::from_millis(200)).await;
+        let status = searcher.status();
+        if let Some(failure) = status.failure {
+            bail!("{failure}");
+        }
+        if status.documents > 0 && status.behind == 0 {
+            output::note(&format!("{} messages are indexed after {:.1?}", status.documents, begun.elapsed()));
+            return Ok(begun.elapsed());
+        }
+        if told.elapsed() >= TELL_EVERY {
+            told = Instant::now();
+            let per_s = status.documents as f64 / begun.elapsed().as_secs_f64();
+            let (documents, mib) = (status.documents, status.bytes as f64 / MIB);
+            output::note(&format!("{documents} of {} messages, {per_s:.0} a second, {mib:.0} MiB", store.count()));
+        }
+    }
+}
+
+/// Waits until this program has nothing more to do: after many commits, parts of the index are still put together.
+pub(super) async fn merged(searcher: &Searcher) -> Result<()> {
+    let begun = Instant::now();
+    output::note(&format!("waiting until the index is at rest, {MERGED_WITHIN:?} at most"));
+    // After a search the last messages are committed within this time.
+    searcher.search(request_for("rest", &EndlessStore::rooms_of_reader().collect())?).await?;
+    sleep(Duration::from_secs(3)).await;
+    while begun.elapsed() < MERGED_WITHIN {
+        let before = procfs::own_cpu()?;
+        sleep(Duration::from_secs(1)).await;
+        if procfs::own_cpu()?.saturating_sub(before) < Duration::from_millis(100) {
+            output::note(&format!("at rest after {:.0?}", begun.elapsed()));
+            return Ok(());
+        }
+    }
+    output::note("parts of the index are still put together: searching all the same");
+    Ok(())
+}
+
+pub(super) fn request_for(text: &str, scope: &Scope) -> Result<Request> {
+    let parsed = query::parse(text, &Zone::utc(Timestamp(1_800_000_000_000)));
+    let query = parsed.and_then(|parsed| parsed.resolve(&Names::default()));
+    Ok(Request::new(query.with_context(|| format!("searching for `{text}`"))?, scope.clone(), HITS))
+}

@@ -1,0 +1,68 @@
+//! Time limits for the answers of a node, and the notice that a command waits.
+
+use std::{fmt, pin::pin, time::Duration};
+
+use hubbub::{failure::Failure, output};
+use ratatui::crossterm::terminal::is_raw_mode_enabled;
+use tokio::time::timeout;
+
+/// After this time the user learns what the command waits for.
+const NOTICE_AFTER: Duration = Duration::from_secs(5);
+/// Longest wait for an answer: `doctor` takes 20 s where a store hangs, and 7 s while shards move.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
+
+/// Waits for an answer of `node`, up to [`ANSWERS_WITHIN`].
+///
+/// # Errors
+/// [`Failure::NotRunning`] when none came, and those of the answer.
+pub(super) async fn answer<T>(
+    node: impl fmt::Display,
+    answer: impl Future<Output = Result<T, Failure>>,
+) -> Result<T, Failure> {
+    let answered = timeout(ANSWERS_WITHIN, with_notice(&node, answer)).await;
+    answered.unwrap_or_else(|_| {
+        Err(Failure::NotRunning(format!(
+            "{node} takes connections and has not answered for {} s: see whether its process is stopped or its machine \
+             overloaded, and what its log says",
+            ANSWERS_WITHIN.as_secs()
+        )))
+    })
+}
+
+/// Waits without a limit, and says so after [`NOTICE_AFTER`].
+pub(crate) async fn with_notice<T>(node: impl fmt::Display, answer: impl Future<Output = T>) -> T {
+    let mut answer = pin!(answer);
+    if let Ok(answered) = timeout(NOTICE_AFTER, &mut answer).await {
+        return answered;
+    }
+    // `top` draws on the whole screen, and says itself that it waits.
+    if !is_raw_mode_enabled().unwrap_or(false) {
+        output::to_stderr(&format!("({node} has not answered yet: still waiting)"));
+    }
+    answer.await
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::{Instant, sleep};
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_node_that_never_answers_is_given_up() {
+        let begun = Instant::now();
+        let failure = answer("the node of ./data", std::future::pending::<Result<(), Failure>>()).await;
+        let failure = failure.expect_err("it never answers");
+        assert_eq!((failure.exit_code(), begun.elapsed()), (3, ANSWERS_WITHIN));
+        assert!(failure.to_string().starts_with("the node of ./data takes connections"), "{failure}");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn one_that_takes_its_time_is_waited_for() {
+        let late = async {
+            sleep(ANSWERS_WITHIN - Duration::from_secs(1)).await;
+            Ok("well")
+        };
+        assert!(matches!(answer("it", late).await, Ok("well")));
+    }
+}

@@ -1,0 +1,48 @@
+//! `hubbub health`: whether the node of the data directory serves, for whatever watches over it, such as the health
+//! check of a container, which has neither a shell nor another program.
+
+use std::path::Path;
+
+use hubbub::{failure::Failure, output};
+use serde::{Deserialize, Serialize};
+
+use super::{form::Form, target::NodeTarget};
+
+/// What `/readyz` answers.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Health {
+    ready: bool,
+    reasons: Vec<String>,
+    warnings: Vec<String>,
+}
+
+/// Asks, and prints what the node serves in spite of.
+///
+/// # Errors
+/// [`Failure::NotRunning`] without a node, [`Failure::Failed`] with the reasons of one that does not serve.
+pub async fn run(data_dir: &Path, form: Form) -> Result<(), Failure> {
+    let (link, _) = NodeTarget::local().running(data_dir, "start it with `hubbub serve`").await?;
+    let health: Health = link.get_any_status("/readyz").await?;
+    if form.json {
+        output::json(&health)?;
+    } else if health.ready {
+        output::line(&render(&health));
+    }
+    if health.ready { Ok(()) } else { Err(Failure::Failed(health.reasons.join("; "))) }
+}
+
+fn render(health: &Health) -> String {
+    let warnings = health.warnings.iter().map(|warning| format!("\nwarning: {warning}"));
+    format!("the node serves{}", warnings.collect::<String>())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_serves_tells_in_spite_of_what() {
+        let health = Health { ready: true, reasons: Vec::new(), warnings: vec!["little room".to_owned()] };
+        assert_eq!(render(&health), "the node serves\nwarning: little room");
+    }
+}

@@ -1,0 +1,20 @@
+//! Reads every page of a list.
+
+use hubbub::failure::Failure;
+use hubbub_protocol::rest::Page;
+use serde::de::DeserializeOwned;
+
+use crate::admin_link::AdminLink;
+
+/// All items of a paged list.
+pub(super) async fn all<T: DeserializeOwned>(link: &AdminLink, path: &str) -> Result<Vec<T>, Failure> {
+    let (mut items, mut next) = (Vec::new(), format!("{path}?limit=100"));
+    loop {
+        let page: Page<T> = link.get(&next).await?;
+        items.extend(page.items);
+        match page.next {
+            Some(cursor) => next = format!("{path}?limit=100&cursor={cursor}"),
+            None => return Ok(items),
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! `hubbub search`: how the search index of a running node is, and making it anew.
+
+use std::path::Path;
+
+use clap::{Args, Subcommand};
+use hubbub::{failure::Failure, output, search::SearchStatus};
+
+use super::{form::Form, target::NodeTarget};
+
+const PATH: &str = "/v1/admin/search";
+
+/// The search index of a node.
+#[derive(Debug, Args)]
+pub struct Search {
+    /// Which node.
+    #[command(flatten)]
+    pub reach: NodeTarget,
+    /// What to do.
+    #[command(subcommand)]
+    pub command: SearchCommand,
+}
+
+/// What to do with the index.
+#[derive(Debug, Subcommand)]
+pub enum SearchCommand {
+    /// Say how many messages can be found, and how much is still to be indexed.
+    Status(Form),
+    /// Forget the index and make it again, while the node serves.
+    Rebuild(Form),
+}
+
+impl Search {
+    /// Carries it out.
+    ///
+    /// # Errors
+    /// No node runs there, or the caller may not.
+    pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
+        let (link, _) = self.reach.running(data_dir, "start it with `hubbub serve`").await?;
+        let (status, form): (SearchStatus, Form) = match self.command {
+            SearchCommand::Status(form) => (link.get(PATH).await?, form),
+            SearchCommand::Rebuild(form) => {
+                let status = link.post(&format!("{PATH}/rebuild"), &serde_json::json!({})).await?;
+                if !form.json {
+                    output::line("the index is made again; `hubbub search status` says how far it is");
+                    return Ok(());
+                }
+                (status, form)
+            }
+        };
+        if form.json {
+            return output::json(&status);
+        }
+        output::line(&status.described());
+        Ok(())
+    }
+}

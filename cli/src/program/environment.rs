@@ -1,0 +1,55 @@
+//! The variables that stand for flags: an empty one stands for none, and a flag goes ahead of the variable that would
+//! choose something else.
+
+use std::{
+    env,
+    ffi::{OsStr, OsString},
+};
+
+use clap::{Command, CommandFactory, FromArgMatches};
+
+use crate::commands::Cli;
+
+/// Flags, and the variables that give way to them.
+const GIVING_WAY: [(&str, &str); 2] = [("--data-dir", "HUBBUB_URL"), ("--token-file", "HUBBUB_TOKEN")];
+
+/// The command line of this process; ends it when that is wrong or asks for help.
+#[must_use]
+pub(super) fn command_line() -> Cli {
+    let typed: Vec<OsString> = env::args_os().collect();
+    let is_empty = |name: &OsStr| env::var_os(name).is_some_and(|value| value.is_empty());
+    let command = without_variables(Cli::command(), &|name| is_empty(name) || gives_way(name, &typed));
+    let read = Cli::from_arg_matches_mut(&mut command.get_matches_from(typed));
+    read.unwrap_or_else(|error| error.format(&mut Cli::command()).exit())
+}
+
+/// The same command that does not look at the variables for which `ignored` holds.
+fn without_variables(command: Command, ignored: &dyn Fn(&OsStr) -> bool) -> Command {
+    let command = command.mut_args(|argument| match argument.get_env().is_some_and(ignored) {
+        true => argument.env(None::<&'static str>),
+        false => argument,
+    });
+    command.mut_subcommands(|command| without_variables(command, ignored))
+}
+
+fn gives_way(variable: &OsStr, typed: &[OsString]) -> bool {
+    let is_typed = |flag: &str| {
+        let mut options = typed.iter().map(|word| word.to_string_lossy()).take_while(|word| word != "--");
+        options.any(|word| word.strip_prefix(flag).is_some_and(|rest| rest.is_empty() || rest.starts_with('=')))
+    };
+    GIVING_WAY.iter().any(|(flag, name)| variable == *name && is_typed(flag))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_flag_goes_ahead_of_the_variable_that_would_choose_another_node() {
+        let url =
+            |line: &str| gives_way("HUBBUB_URL".as_ref(), &line.split(' ').map(OsString::from).collect::<Vec<_>>());
+        assert!(url("hubbub user list --data-dir b") && url("hubbub --data-dir=b status"));
+        assert!(!url("hubbub user list") && !url("hubbub chat send general -- --data-dir"));
+        assert!(!gives_way("HUBBUB_TOKEN".as_ref(), &["--data-dir".into()]));
+    }
+}

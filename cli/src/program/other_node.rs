@@ -1,0 +1,57 @@
+//! Says which node was chosen where two are meant: `--config` describes one by where it listens, and another one runs
+//! over the usual data directory.
+
+use std::path::Path;
+
+use hubbub::{config::PartialConfig, datadir::admin_socket, output};
+use tokio::time::timeout;
+
+use crate::{
+    admin_link::AdminLink,
+    commands::{
+        Cli, Command,
+        export::ExportCommand,
+        import::ImportCommand,
+        target::{DATA_DIR, WITHIN, clients_url, described_elsewhere},
+    },
+};
+
+/// Whether an operator's command is for the node of the data directory.
+fn is_for_data_dir(command: &Command) -> bool {
+    let reach = match command {
+        Command::Doctor(_) | Command::Health(_) | Command::Backup(_) => return true,
+        Command::Status(command) => &command.reach,
+        Command::Top(command) => &command.reach,
+        Command::Node(command) => &command.reach,
+        Command::Shard(command) => &command.reach,
+        Command::Room(command) => &command.reach,
+        Command::Upgrade(command) => &command.reach,
+        Command::User(command) => &command.reach,
+        Command::Community(command) => &command.reach,
+        Command::Token(command) => &command.reach,
+        Command::Search(command) => &command.reach,
+        Command::LogLevel(command) => &command.reach,
+        Command::Import(ImportCommand::Jsonl(command)) => &command.reach,
+        Command::Export(ExportCommand::Jsonl(command)) => &command.reach,
+        // The others are for no node that runs, or choose one themselves.
+        _ => return false,
+    };
+    reach.url.is_none()
+}
+
+/// Says so when `cli` is for another node than the one that its configuration describes.
+pub(super) async fn tell(cli: &Cli) {
+    let Some(file) = cli.config.as_deref().filter(|_| cli.data_dir == Path::new(DATA_DIR)) else { return };
+    if !is_for_data_dir(&cli.command) {
+        return;
+    }
+    let Ok(Some(link)) = AdminLink::to_running(&admin_socket(&cli.data_dir)).await else { return };
+    let Ok(Ok(here)) = timeout(WITHIN, clients_url(&link)).await else { return };
+    if let Some(other) = described_elsewhere(&here, &PartialConfig::read(Some(file))).await {
+        output::to_stderr(&format!(
+            "(this is about the node of {DATA_DIR}, at {here}; {} describes the one at {other}: name the directory of that \
+             with --data-dir)",
+            file.display()
+        ));
+    }
+}

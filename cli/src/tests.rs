@@ -1,0 +1,4 @@
+//! Tests that run commands together with the parts of a node.
+
+mod clusters;
+mod members;

@@ -1,0 +1,36 @@
+//! Admits a new user: creates the account, and joins the community of the invite.
+//!
+//! It is apart from any route, so that every way of signing up can share it.
+
+use hubbub_actors::{Caller, answer::unavailable, communities::Communities};
+use hubbub_protocol::{error::Refusal, ids::DeviceId};
+use hubbub_storage::facts::User;
+
+use super::{Auth, accounts::NewAccount};
+
+impl Auth {
+    /// Creates `account` and makes it a member of the community that `invite` leads to. `is_local` says whether the request
+    /// comes from the node's own machine. No session is started.
+    ///
+    /// # Errors
+    /// Those of [`Auth::register`], and of joining.
+    pub async fn admit(
+        &self,
+        communities: Communities,
+        account: NewAccount,
+        invite: Option<String>,
+        is_local: bool,
+    ) -> Result<User, Refusal> {
+        let auth = self.clone();
+        // In a task of its own: a client that disconnects must not leave an account without its community, or a used invite
+        // without an account.
+        let admission = tokio::spawn(async move {
+            let (user, invite) = auth.register(account, invite.as_deref(), is_local).await?;
+            if let Some(invite) = invite {
+                communities.admit_by(Caller { user: user.id, device: DeviceId::from_raw(0) }, &invite).await?;
+            }
+            Ok(user)
+        });
+        admission.await.unwrap_or_else(|_| Err(unavailable()))
+    }
+}

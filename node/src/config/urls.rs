@@ -1,0 +1,26 @@
+//! The addresses of the store and the cache.
+
+use std::str::FromStr;
+
+use hubbub_storage::{PostgresUrl, RedisUrl};
+
+/// The name of the embedded store.
+pub const EMBEDDED: &str = "sqlite";
+
+/// Whether `url` names a store that there is.
+#[must_use]
+pub fn is_store_url(url: &str) -> bool {
+    url == EMBEDDED || PostgresUrl::from_str(url).is_ok()
+}
+
+/// The store as an operator may see it: without a password.
+#[must_use]
+pub fn display_url(url: &str) -> String {
+    PostgresUrl::from_str(url).map_or_else(|_| EMBEDDED.to_owned(), |url| url.to_string())
+}
+
+/// Whether `url` names a cache that there is, or none.
+#[must_use]
+pub fn is_cache_url(url: &str) -> bool {
+    url.is_empty() || RedisUrl::from_str(url).is_ok()
+}

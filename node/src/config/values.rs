@@ -1,0 +1,81 @@
+//! The types of settings that have their own small vocabulary. The components that use them are in higher layers.
+
+use std::fmt::Debug;
+
+use clap::ValueEnum;
+use serde::{Deserialize, Serialize};
+
+/// Who may make an account.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Serialize, Deserialize, clap::ValueEnum, utoipa::ToSchema,
+)]
+#[serde(rename_all = "lowercase")]
+pub enum Registration {
+    /// Anyone.
+    Open,
+    /// Whoever has an invite.
+    Invite,
+    /// Operators alone.
+    Closed,
+}
+
+/// How lines look.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub enum LogFormat {
+    /// For people.
+    Human,
+    /// One JSON object a line, for programs.
+    Json,
+}
+
+/// Open files that a node keeps for its own: 15 of the store, 64 of operators' connections, 64 of
+/// refusals, and the rest for an import or export beside.
+const FILES_OF_OUR_OWN: u64 = 256;
+
+/// Most connections that can be asked for: at 20 KiB each, 200 GB of memory.
+pub(crate) const CONNECTIONS_MAX: u64 = 10_000_000;
+
+/// How many connections an operator allows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd)]
+pub enum Connections {
+    /// What the open files leave.
+    Auto,
+    /// This many.
+    AtMost(u64),
+}
+
+impl Connections {
+    /// Whether it is a number that a node can have.
+    #[must_use]
+    pub fn is_sensible(&self) -> bool {
+        match self {
+            Self::Auto => true,
+            Self::AtMost(connections) => (1..=CONNECTIONS_MAX).contains(connections),
+        }
+    }
+
+    /// How many they are for a process that may open `files`, or any number of files.
+    #[must_use]
+    pub fn of(self, files: Option<u64>) -> u64 {
+        // A process that may open very little gives half of it to clients.
+        let left =
+            files.map_or(CONNECTIONS_MAX, |files| files.saturating_sub(FILES_OF_OUR_OWN).max(files / 2).max(1));
+        match self {
+            Self::Auto => left.min(CONNECTIONS_MAX),
+            Self::AtMost(connections) => connections.min(left),
+        }
+    }
+}
+
+pub(crate) const MINUTE_MS: i64 = 60 * 1_000;
+
+/// A time of day as `03:00`, in milliseconds after midnight.
+#[must_use]
+pub fn time_of_day(text: &str) -> Option<i64> {
+    let (hour, minute) = text.split_once(':')?;
+    let number = |text: &str, below: i64| {
+        let digits = text.len() == 2 && text.bytes().all(|byte| byte.is_ascii_digit());
+        text.parse::<i64>().ok().filter(|number| digits && *number < below)
+    };
+    Some((number(hour, 24)? * 60 + number(minute, 60)?) * MINUTE_MS)
+}

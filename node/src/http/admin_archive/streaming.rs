@@ -1,0 +1,31 @@
+//! What the routes for archives and backups share: their query, and streamed responses.
+
+use axum::{
+    body::{Body, Bytes},
+    http::header,
+    response::{IntoResponse, Response},
+};
+use hubbub_archive::progress::Report;
+use serde::Deserialize;
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+
+const LINES: &str = "application/x-ndjson";
+
+/// Which community.
+#[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct ImportQuery {
+    /// Its name; made when there is none.
+    pub community: String,
+}
+
+pub(super) fn line(report: &Report) -> Bytes {
+    let mut line = serde_json::to_vec(report).unwrap_or_default();
+    line.push(b'\n');
+    line.into()
+}
+
+pub(super) fn stream(chunks: mpsc::Receiver<Result<Bytes, std::io::Error>>) -> Response {
+    ([(header::CONTENT_TYPE, LINES)], Body::from_stream(ReceiverStream::new(chunks))).into_response()
+}

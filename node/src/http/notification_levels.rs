@@ -1,0 +1,82 @@
+//! The caller's notification levels.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_protocol::{
+    ids::RoomId,
+    rest::{self, Page},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::{
+    body::ApiJson,
+    error::{ApiResult, ErrorBody},
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, page},
+    signed_in::SignedIn,
+};
+use crate::state::App;
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(notification_levels))
+        .routes(routes!(set_notification_level, reset_notification_level))
+}
+
+/// The notification levels that the caller has chosen, by room. All other rooms have the level `mentions`.
+#[utoipa::path(
+    get, path = "/v1/users/@me/notification-levels", tag = "users", params(PageQuery),
+    responses(
+        (status = 200, description = "The chosen levels", body = Page<rest::RoomNotificationLevel>),
+        (status = 400, description = "`bad_request`", body = ErrorBody),
+        (status = 401, description = "`unauthorized`", body = ErrorBody),
+    )
+)]
+async fn notification_levels(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::RoomNotificationLevel>>> {
+    let limit = query.limit()?;
+    let levels = app.hub.notification_levels().list(caller.user, query.after()?, limit + 1).await?;
+    Ok(Json(page(levels, limit, |level| level.room)))
+}
+
+/// Sets the caller's notification level for a room or thread, on all devices.
+#[utoipa::path(
+    put, path = "/v1/rooms/{r}/notification-level", tag = "rooms", params(("r" = RoomId, Path)),
+    request_body = rest::SetNotificationLevel,
+    responses(
+        (status = 204, description = "The level is stored"),
+        (status = 400, description = "`bad_request`", body = ErrorBody),
+        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 403, description = "`not_member`, `forbidden`", body = ErrorBody),
+        (status = 404, description = "`not_found`", body = ErrorBody),
+    )
+)]
+async fn set_notification_level(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiJson(body): ApiJson<rest::SetNotificationLevel>,
+) -> ApiResult<StatusCode> {
+    app.hub.notification_levels().set(caller.user, room, body.level).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Returns a room to the default notification level. It succeeds whether or not a level was set.
+#[utoipa::path(
+    delete, path = "/v1/rooms/{r}/notification-level", tag = "rooms", params(("r" = RoomId, Path)),
+    responses(
+        (status = 204, description = "The room has the default level"),
+        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 404, description = "`not_found`: not an id", body = ErrorBody),
+    )
+)]
+async fn reset_notification_level(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+) -> ApiResult<StatusCode> {
+    app.hub.notification_levels().reset(caller.user, room).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,108 @@
+//! Prepares messages for display: their threads, what they reply to, and the names in them.
+
+use std::collections::HashMap;
+
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{RoomId, Seq, UserId},
+    markdown::{Inline, visit},
+    message::MessageState,
+};
+
+use super::{
+    facts::read,
+    markup::Names,
+    message::{Said, is_shown},
+    people::named,
+    source::{Place, Source},
+};
+
+/// People and rooms that one page names.
+const NAMES_MAX: usize = 200;
+
+impl Source<'_> {
+    /// Messages as they are shown, of a log whose page is at `path`.
+    pub(super) async fn said(
+        &mut self,
+        states: Vec<MessageState>,
+        length_max: usize,
+        path: &str,
+    ) -> Result<Vec<Said>, Refusal> {
+        let states: Vec<MessageState> = states.into_iter().filter(is_shown).collect();
+        let gone = self.answered_and_gone(&states).await?;
+        let threads: Vec<RoomId> = states.iter().filter_map(|state| Some(state.thread.as_ref()?.0)).collect();
+        let mut replies = self.replies(&threads).await?.into_iter();
+        let mut said = Vec::with_capacity(states.len());
+        for state in states {
+            let mut thread = None;
+            if let Some((id, _)) = &state.thread
+                && let Some(replies) = replies.next().filter(|replies| *replies > 0)
+                && let Some(room) = self.facts.room(self.directory(), *id).await?
+            {
+                thread = Some((self.thread_link(path, &room, Some(&state)).await?, replies));
+            }
+            said.push(Said::new(state, length_max, path, thread, &gone));
+        }
+        Ok(said)
+    }
+
+    /// The messages that `states` answer and that have no page.
+    async fn answered_and_gone(&mut self, states: &[MessageState]) -> Result<Vec<Seq>, Refusal> {
+        let answered = states.iter().filter_map(|state| state.reply_to);
+        let elsewhere = distinct(answered.filter(|seq| states.iter().all(|state| state.seq != *seq)).collect());
+        let Some(log) = states.first().map(|state| state.room).filter(|_| !elsewhere.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        let seen = self.head(log).await?;
+        self.depends_on(log, seen, &elsewhere);
+        let mut gone = Vec::new();
+        for seq in elsewhere {
+            if !read(self.app.store().message(log, seq).await)?.as_ref().is_some_and(is_shown) {
+                gone.push(seq);
+            }
+        }
+        Ok(gone)
+    }
+
+    /// How many replies threads have.
+    pub(super) async fn replies(&self, threads: &[RoomId]) -> Result<Vec<u64>, Refusal> {
+        if threads.is_empty() {
+            return Ok(Vec::new());
+        }
+        let counts = read(self.app.store().counts(threads).await)?;
+        Ok(counts.into_iter().map(|(replies, _)| replies).collect())
+    }
+
+    /// Who and what is named in messages, authors first.
+    pub(super) async fn names(&mut self, place: &Place, said: &[Said]) -> Result<Names, Refusal> {
+        let (mut people, mut rooms): (Vec<UserId>, Vec<RoomId>) =
+            (said.iter().map(|one| one.by).collect(), Vec::new());
+        for one in said {
+            visit(&one.blocks, &mut |node: &Inline| match node {
+                Inline::User(id) => people.push(*id),
+                Inline::Room(id) => rooms.push(*id),
+                _ => {}
+            });
+        }
+        let people = distinct(people);
+        let accounts = self.facts.users(self.directory(), &people).await?;
+        let shared = self.shared_names(place.community.id).await?;
+        let mut names = Names { people: named(&people, &accounts, &shared), rooms: HashMap::new() };
+        for id in distinct(rooms) {
+            if let Some(Place { room, path, .. }) = self.published(id).await? {
+                names.rooms.insert(id, (room.name.clone(), path));
+            }
+        }
+        Ok(names)
+    }
+}
+
+fn distinct<T: PartialEq + Copy>(all: Vec<T>) -> Vec<T> {
+    let mut found = Vec::new();
+    for one in all {
+        if found.len() < NAMES_MAX && !found.contains(&one) {
+            found.push(one);
+        }
+    }
+    found
+}

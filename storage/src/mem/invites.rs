@@ -1,0 +1,59 @@
+//! [`InviteStore`] in memory.
+
+use std::cmp::Reverse;
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    ids::{CommunityId, UserId},
+    time::Timestamp,
+};
+
+use super::MemStore;
+use crate::{error::StoreError, facts::Invite, invites::InviteStore};
+
+#[async_trait]
+impl InviteStore for MemStore {
+    async fn invite(&self, code: &str) -> Result<Option<Invite>, StoreError> {
+        Ok(self.read("an invite").await?.facts.invites.get(code).cloned())
+    }
+
+    async fn invites(
+        &self,
+        community: CommunityId,
+        by: Option<UserId>,
+        after: Option<(Timestamp, &str)>,
+        limit: usize,
+    ) -> Result<Vec<Invite>, StoreError> {
+        let place = |invite: &Invite| (Reverse(invite.created_at), invite.code.clone());
+        let after = after.map(|(made_at, code)| (Reverse(made_at), code.to_owned()));
+        let facts = &self.read("invites").await?.facts;
+        let here = facts.invites.values().filter(|invite| invite.community == community);
+        let here = here.filter(|invite| by.is_none_or(|by| invite.by == by));
+        let mut here: Vec<Invite> =
+            here.filter(|invite| after.as_ref().is_none_or(|after| place(invite) > *after)).cloned().collect();
+        here.sort_by_key(place);
+        here.truncate(limit);
+        Ok(here)
+    }
+
+    async fn use_invite(&self, code: &str, now: Timestamp) -> Result<Option<Invite>, StoreError> {
+        let invites = &mut self.write("an invite").await?.facts.invites;
+        let Some(invite) = invites.get_mut(code) else {
+            return Ok(None);
+        };
+        let expired = invite.expires_at.is_some_and(|end| end <= now);
+        let used_up = invite.max_uses.is_some_and(|max| invite.uses >= max);
+        if expired || used_up {
+            return Ok(None);
+        }
+        invite.uses = invite.uses.saturating_add(1);
+        Ok(Some(invite.clone()))
+    }
+
+    async fn give_back_invite(&self, code: &str) -> Result<(), StoreError> {
+        if let Some(invite) = self.write("an invite").await?.facts.invites.get_mut(code) {
+            invite.uses = invite.uses.saturating_sub(1);
+        }
+        Ok(())
+    }
+}

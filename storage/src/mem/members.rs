@@ -1,0 +1,122 @@
+//! [`MemberStore`] in memory.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound::{Excluded, Included},
+};
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    ids::{CommunityId, RoomId, UserId},
+    room::RoomKind,
+};
+
+use super::{
+    MemStore,
+    facts::{USER_MAX, USER_MIN},
+};
+use crate::{
+    error::StoreError,
+    facts::{Member, Room, User},
+    members::MemberStore,
+};
+
+fn begins_with(text: &str, prefix: &str) -> bool {
+    let head = text.as_bytes().get(..prefix.len());
+    head.is_some_and(|head| head.eq_ignore_ascii_case(prefix.as_bytes()))
+}
+
+fn matches(user: &User, prefix: Option<&str>) -> bool {
+    prefix.is_none_or(|prefix| begins_with(&user.name, prefix) || begins_with(&user.display, prefix))
+}
+
+#[async_trait]
+impl MemberStore for MemStore {
+    async fn memberships(&self, users: &[UserId]) -> Result<Vec<Member>, StoreError> {
+        let facts = &self.read("memberships").await?.facts;
+        let users: BTreeSet<&UserId> = users.iter().collect();
+        let theirs = facts.members.values().filter(|member| users.contains(&member.user));
+        Ok(theirs.cloned().collect())
+    }
+
+    async fn member(&self, community: CommunityId, user: UserId) -> Result<Option<Member>, StoreError> {
+        let facts = &self.read("a membership").await?.facts;
+        Ok(facts.members.get(&(community, user)).cloned())
+    }
+
+    async fn members(
+        &self,
+        community: CommunityId,
+        after: Option<UserId>,
+        limit: usize,
+        prefix: Option<&str>,
+    ) -> Result<Vec<(Member, User)>, StoreError> {
+        let facts = &self.read("members").await?.facts;
+        let first = Included((community, USER_MIN));
+        let from = after.map_or(first, |user| Excluded((community, user)));
+        let rows = facts.members.range((from, Included((community, USER_MAX))));
+        let named = rows.filter_map(|((_, user), member)| Some((member, facts.users.get(user)?)));
+        let wanted = named.filter(|(_, user)| matches(user, prefix)).take(limit);
+        Ok(wanted.map(|(member, user)| (member.clone(), user.clone())).collect())
+    }
+
+    async fn member_count(&self, community: CommunityId) -> Result<u64, StoreError> {
+        let facts = &self.read("members").await?.facts;
+        let range = (community, USER_MIN)..=(community, USER_MAX);
+        Ok(facts.members.range(range).count() as u64)
+    }
+
+    async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError> {
+        let facts = &self.read("members").await?.facts;
+        let count = |&id: &CommunityId| (id, facts.members.range((id, USER_MIN)..=(id, USER_MAX)).count() as u64);
+        Ok(ids.iter().map(count).filter(|(_, count)| *count > 0).collect())
+    }
+
+    async fn acquainted(&self, one: UserId, other: UserId) -> Result<bool, StoreError> {
+        let facts = &self.read("members").await?.facts;
+        let share = |&id: &CommunityId| facts.is_member(id, one) && facts.is_member(id, other);
+        let talk = |room: &Room| {
+            matches!(room.kind, RoomKind::Dm | RoomKind::Group)
+                && facts.is_room_member(room.id, one)
+                && facts.is_room_member(room.id, other)
+        };
+        Ok(facts.communities.keys().any(share) || facts.rooms.values().any(talk))
+    }
+
+    async fn own_rooms(&self, user: UserId) -> Result<Vec<Room>, StoreError> {
+        let facts = &self.read("rooms").await?.facts;
+        let rooms = facts.rooms.values();
+        let own = rooms.filter(|room| facts.is_room_member(room.id, user));
+        Ok(own.cloned().collect())
+    }
+
+    async fn own_rooms_of(&self, users: &[UserId]) -> Result<Vec<(UserId, RoomId)>, StoreError> {
+        let facts = &self.read("rooms").await?.facts;
+        let users: BTreeSet<&UserId> = users.iter().collect();
+        let theirs = facts.room_members.iter().filter(|(_, user)| users.contains(user));
+        Ok(theirs.map(|&(room, user)| (user, room)).collect())
+    }
+
+    async fn is_room_member(&self, room: RoomId, user: UserId) -> Result<bool, StoreError> {
+        Ok(self.read("members").await?.facts.is_room_member(room, user))
+    }
+
+    async fn room_members(
+        &self,
+        room: RoomId,
+        after: Option<UserId>,
+        limit: usize,
+        prefix: Option<&str>,
+    ) -> Result<Vec<User>, StoreError> {
+        let facts = &self.read("members").await?.facts;
+        let users = facts.room_users(room, after);
+        let wanted = users.filter(|user| matches(user, prefix)).take(limit);
+        Ok(wanted.cloned().collect())
+    }
+
+    async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError> {
+        let facts = &self.read("members").await?.facts;
+        let range = (room, USER_MIN)..=(room, USER_MAX);
+        Ok(facts.room_members.range(range).count() as u64)
+    }
+}

@@ -1,0 +1,28 @@
+//! [`ResumeStore`] in memory.
+
+use async_trait::async_trait;
+use hubbub_protocol::{ids::SessionId, time::Timestamp};
+
+use super::{MemStore, facts::distinct};
+use crate::{error::StoreError, facts::ResumeState, resume::ResumeStore};
+
+#[async_trait]
+impl ResumeStore for MemStore {
+    async fn put_resume_states(&self, states: &[ResumeState]) -> Result<(), StoreError> {
+        let kept = &mut self.write("resume states").await?.facts.resume_states;
+        kept.extend(states.iter().map(|state| (state.session, state.clone())));
+        Ok(())
+    }
+
+    async fn resume_states(&self, sessions: &[SessionId]) -> Result<Vec<ResumeState>, StoreError> {
+        let facts = &self.read("resume states").await?.facts;
+        Ok(distinct(sessions).filter_map(|session| facts.resume_states.get(session)).cloned().collect())
+    }
+
+    async fn forget_resume_states(&self, before: Timestamp) -> Result<u64, StoreError> {
+        let kept = &mut self.write("resume states").await?.facts.resume_states;
+        let known = kept.len();
+        kept.retain(|_, state| state.saved_at >= before);
+        Ok((known - kept.len()) as u64)
+    }
+}

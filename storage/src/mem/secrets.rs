@@ -1,0 +1,24 @@
+//! [`SecretStore`] in memory.
+
+use async_trait::async_trait;
+
+use super::MemStore;
+use crate::{error::StoreError, secrets::SecretStore};
+
+#[async_trait]
+impl SecretStore for MemStore {
+    async fn secret_or(&self, name: &str, fresh: &[u8]) -> Result<Vec<u8>, StoreError> {
+        let secrets = &mut self.write("a secret").await?.facts.secrets;
+        let kept = secrets.entry(name.to_owned()).or_insert_with(|| fresh.to_vec());
+        Ok(kept.clone())
+    }
+
+    async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
+        Ok(self.read("a secret").await?.facts.secrets.get(name).cloned())
+    }
+
+    async fn forget_secret(&self, name: &str) -> Result<bool, StoreError> {
+        let secrets = &mut self.write("a secret").await?.facts.secrets;
+        Ok(secrets.remove(name).is_some())
+    }
+}

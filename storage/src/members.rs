@@ -1,0 +1,53 @@
+//! Members of communities, private rooms and conversations.
+//!
+//! They are written by [`Effect`](crate::Effect)s, together with the events that report the change.
+
+use std::{collections::BTreeMap, fmt::Debug};
+
+use async_trait::async_trait;
+use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
+
+use crate::{
+    error::StoreError,
+    facts::{Member, Room, User},
+};
+
+/// Members of communities, private rooms and conversations.
+#[async_trait]
+pub trait MemberStore: Send + Sync + Debug {
+    /// All memberships of these users, ordered by community.
+    async fn memberships(&self, users: &[UserId]) -> Result<Vec<Member>, StoreError>;
+    /// A membership.
+    async fn member(&self, community: CommunityId, user: UserId) -> Result<Option<Member>, StoreError>;
+    /// Members by user id after `after`, at most `limit`; with `prefix`, only those whose name or display name starts
+    /// with it, ignoring ASCII case.
+    async fn members(
+        &self,
+        community: CommunityId,
+        after: Option<UserId>,
+        limit: usize,
+        prefix: Option<&str>,
+    ) -> Result<Vec<(Member, User)>, StoreError>;
+    /// The number of members of a community.
+    async fn member_count(&self, community: CommunityId) -> Result<u64, StoreError>;
+    /// The number of members of each community. Communities without members are left out.
+    async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError>;
+    /// Whether two users share a community or a conversation.
+    async fn acquainted(&self, one: UserId, other: UserId) -> Result<bool, StoreError>;
+    /// The private rooms and conversations that a user is a member of, by id.
+    async fn own_rooms(&self, user: UserId) -> Result<Vec<Room>, StoreError>;
+    /// The same for several users, as ids, ordered by room.
+    async fn own_rooms_of(&self, users: &[UserId]) -> Result<Vec<(UserId, RoomId)>, StoreError>;
+    /// Whether a user is a member of a private room or conversation.
+    async fn is_room_member(&self, room: RoomId, user: UserId) -> Result<bool, StoreError>;
+    /// Members of a private room or conversation, paged and filtered like [`MemberStore::members`].
+    async fn room_members(
+        &self,
+        room: RoomId,
+        after: Option<UserId>,
+        limit: usize,
+        prefix: Option<&str>,
+    ) -> Result<Vec<User>, StoreError>;
+    /// The number of members of a private room or conversation.
+    async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError>;
+}

@@ -1,0 +1,220 @@
+//! Executes the statements of [`sql`](crate::sql) on PostgreSQL.
+
+use std::time::Instant;
+
+use async_trait::async_trait;
+use sqlx::{
+    AssertSqlSafe, Either, Executor as _, PgConnection, Postgres,
+    postgres::{PgArguments, PgRow},
+    query::Query,
+};
+
+use super::{
+    PostgresStore,
+    effects::batched,
+    failure::WorkError,
+    pool::{Permit, Pool, RETRY_CONNECT, Work},
+    read_failed,
+    rows::stored_text,
+    write_failed,
+};
+use crate::{
+    effect::Effect,
+    error::StoreError,
+    sql::{
+        Database, ListOf, WriteResult,
+        statement::{Statement, Value},
+    },
+};
+
+/// Attempts of a write that ends in a deadlock or serialisation failure.
+pub(super) const TRIES_MAX: u32 = 4;
+/// Attempts of a read whose connection fails: after a restart of the server all idle ones do.
+const READS_MAX: u32 = 12;
+
+type Bound = Query<'static, Postgres, PgArguments>;
+
+fn bound(statement: &Statement) -> Bound {
+    let query = sqlx::query(AssertSqlSafe(statement.sql.clone().into_owned()));
+    statement.values.iter().cloned().fold(query, bind)
+}
+
+fn bind(query: Bound, value: Value) -> Bound {
+    match value {
+        Value::Number(number) => query.bind(number),
+        Value::Text(text) => query.bind(text.map(|text| stored_text(&text).into_owned())),
+        Value::Bytes(bytes) => query.bind(bytes),
+        Value::Flag(flag) => query.bind(flag),
+        Value::Numbers(numbers) => query.bind(numbers),
+        Value::Texts(texts) => {
+            query.bind(texts.iter().map(|text| stored_text(text).into_owned()).collect::<Vec<_>>())
+        }
+    }
+}
+
+/// Carries statements out in order; more than one only inside the caller's transaction.
+pub(super) async fn run(
+    connection: &mut PgConnection,
+    statements: &[Statement],
+) -> Result<WriteResult<PgRow>, WorkError> {
+    let mut last = WriteResult { rows: Vec::new(), affected: 0 };
+    for statement in statements {
+        last = one(connection, statement).await.map_err(|error| work_error(error, statement.taken))?;
+    }
+    Ok(last)
+}
+
+async fn one(connection: &mut PgConnection, statement: &Statement) -> Result<WriteResult<PgRow>, sqlx::Error> {
+    use futures_util::TryStreamExt as _;
+    let mut written = WriteResult { rows: Vec::new(), affected: 0 };
+    let mut steps = connection.fetch_many(bound(statement));
+    while let Some(step) = steps.try_next().await? {
+        match step {
+            Either::Left(done) => written.affected += done.rows_affected(),
+            Either::Right(row) => written.rows.push(row),
+        }
+    }
+    drop(steps);
+    Ok(written)
+}
+
+fn work_error(error: sqlx::Error, taken: Option<&'static str>) -> WorkError {
+    let violates = error.as_database_error().is_some_and(sqlx::error::DatabaseError::is_unique_violation);
+    match taken {
+        Some(what) if violates => WorkError::Refused(StoreError::Taken { what }),
+        _ => error.into(),
+    }
+}
+
+/// Work inside a transaction.
+pub(super) trait TransactionWork<T>: Send + Sync + 'static {
+    /// Runs it; on failure the transaction is rolled back.
+    fn run(&self, connection: &mut PgConnection) -> impl Future<Output = Result<T, WorkError>> + Send;
+}
+
+/// Runs work in a transaction, and again after a deadlock or serialisation failure.
+pub(super) struct Transaction<W>(pub(super) W);
+
+impl<T: Send, W: TransactionWork<T>> Work<T> for Transaction<W> {
+    async fn run(self, connection: &mut PgConnection) -> Result<T, WorkError> {
+        for _ in 1..TRIES_MAX {
+            match transaction(connection, &self.0).await {
+                Err(failure) if failure.wants_retry() => {}
+                done => return done,
+            }
+        }
+        transaction(connection, &self.0).await
+    }
+}
+
+async fn transaction<T>(connection: &mut PgConnection, work: &impl TransactionWork<T>) -> Result<T, WorkError> {
+    connection.execute("BEGIN").await?;
+    let end = match work.run(connection).await {
+        Ok(done) => connection.execute("COMMIT").await.map(|_| done).map_err(WorkError::from),
+        Err(failure) => Err(failure),
+    };
+    if end.as_ref().is_err_and(|failure| !failure.breaks_connection()) {
+        connection.execute("ROLLBACK").await?;
+    }
+    end
+}
+
+struct Statements(Vec<Statement>);
+
+impl TransactionWork<WriteResult<PgRow>> for Statements {
+    async fn run(&self, connection: &mut PgConnection) -> Result<WriteResult<PgRow>, WorkError> {
+        run(connection, &self.0).await
+    }
+}
+
+/// A single statement needs no transaction of its own.
+impl Work<WriteResult<PgRow>> for Statements {
+    async fn run(self, connection: &mut PgConnection) -> Result<WriteResult<PgRow>, WorkError> {
+        for _ in 1..TRIES_MAX {
+            match run(connection, &self.0).await {
+                Err(failure) if failure.wants_retry() => {}
+                done => return done,
+            }
+        }
+        run(connection, &self.0).await
+    }
+}
+
+/// Reads, again when the connection fails: reading twice changes nothing.
+pub(super) async fn read_with<T, W>(pool: &Pool, work: impl Fn() -> W) -> Result<T, WorkError>
+where
+    T: Send + 'static,
+    W: Work<T>,
+{
+    let (mut tries, begun) = (1, Instant::now());
+    loop {
+        match pool.run(work()).await {
+            // Connecting was retried already.
+            Err(failure) if failure.is_transient() && tries < READS_MAX && begun.elapsed() < RETRY_CONNECT => {
+                tries += 1
+            }
+            done => return done,
+        }
+    }
+}
+
+/// Reads one statement, first with a permit that the caller has acquired.
+pub(super) async fn read_with_permit(
+    pool: &Pool,
+    permit: Permit,
+    statement: Statement,
+) -> Result<Vec<PgRow>, WorkError> {
+    let work = || Statements(vec![statement.clone()]);
+    let read = match permit.run(work()).await {
+        Err(failure) if failure.is_transient() => read_with(pool, work).await,
+        done => done,
+    };
+    Ok(read?.rows)
+}
+
+#[async_trait]
+impl Database for PostgresStore {
+    type Row = PgRow;
+
+    fn list(parameter: usize, of: ListOf) -> String {
+        let kind = match of {
+            ListOf::Numbers => "bigint",
+            ListOf::Texts => "text",
+        };
+        format!("unnest(${parameter}::{kind}[]) AS wanted(value)")
+    }
+
+    fn pairs(parameter: usize) -> String {
+        format!("unnest(${parameter}::bigint[], ${}::bigint[]) AS wanted(value, other)", parameter + 1)
+    }
+
+    fn bind_pairs(statement: Statement, pairs: impl Iterator<Item = (i64, i64)>) -> Statement {
+        let (values, others): (Vec<i64>, Vec<i64>) = pairs.unzip();
+        statement.bind(values).bind(others)
+    }
+
+    fn body_contains(row: &str, bytes: &str) -> String {
+        format!("position('{bytes}'::bytea IN {row}.body) > 0")
+    }
+
+    fn effects(effects: &[Effect]) -> Vec<Statement> {
+        batched(effects)
+    }
+
+    async fn read(&self, what: &'static str, statement: Statement) -> Result<Vec<PgRow>, StoreError> {
+        let read = read_with(&self.readers, || Statements(vec![statement.clone()])).await;
+        Ok(read.map_err(read_failed(what))?.rows)
+    }
+
+    async fn write(
+        &self,
+        what: &'static str,
+        statements: Vec<Statement>,
+    ) -> Result<WriteResult<PgRow>, StoreError> {
+        let written = match statements.len() {
+            1 => self.writers.run(Statements(statements)).await,
+            _ => self.writers.run(Transaction(Statements(statements))).await,
+        };
+        written.map_err(write_failed(what))
+    }
+}

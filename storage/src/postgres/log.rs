@@ -1,0 +1,166 @@
+//! [`LogStore`] for PostgreSQL, built from the statements of `activate`, `append` and `history`.
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    ids::{Epoch, MessageKey, NodeId, RoomId, Seq, ShardSeq, UserId},
+    message::MessageState,
+    shard::ShardId,
+    time::Timestamp,
+};
+
+use super::{
+    PostgresStore,
+    activate::Activate,
+    append::{Append, Fences, SETTLED_FENCES},
+    database::{Transaction, read_with, read_with_permit},
+    diagnosis::with_diagnosis,
+    failure::WorkError,
+    history,
+    info::ReadInfo,
+    pool::Pool,
+    read_failed, write_failed,
+};
+use crate::{
+    append::{AppendBatch, AppendOutcome},
+    error::{Cause, StoreError},
+    info::StoreInfo,
+    log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, StoredEvent, Window},
+    pool::PoolStatus,
+    sql::{Database, events::resolved, newest, statement::Statement, tally},
+};
+
+fn append_failed(failure: WorkError) -> StoreError {
+    let cause: Cause = match failure {
+        WorkError::Failed(cause) => with_diagnosis(cause),
+        WorkError::Refused(error) => error.into(),
+    };
+    StoreError::Append(cause)
+}
+
+#[async_trait]
+impl LogStore for PostgresStore {
+    async fn fences(&self, shards: &[ShardId]) -> Result<Vec<(Epoch, ShardSeq)>, StoreError> {
+        read_with(&self.readers, || Fences::of(shards.to_vec())).await.map_err(read_failed("fences"))
+    }
+
+    async fn check_writes(&self) -> Result<(), StoreError> {
+        let nothing = Statement::of("UPDATE shard_fence SET head = head WHERE shard_id = -1");
+        self.write("anything", vec![nothing]).await?;
+        self.check_space().await
+    }
+
+    async fn info(&self) -> Result<StoreInfo, StoreError> {
+        read_with(&self.readers, || ReadInfo).await.map_err(read_failed("settings"))
+    }
+
+    async fn probe_write(&self) -> Result<(), StoreError> {
+        // A commit waits for the disk only when it has something in the journal; this is in the journal alone.
+        let mark = Statement::of("SELECT pg_logical_emit_message(true, 'hubbub', 'probe'::text)");
+        self.write("a probe", vec![mark]).await.map(drop)
+    }
+
+    fn pools(&self) -> Vec<PoolStatus> {
+        let lanes = self.lanes.iter().map(Pool::status).reduce(PoolStatus::and);
+        lanes.into_iter().chain([self.readers.status(), self.writers.status()]).collect()
+    }
+
+    async fn close(&self) {
+        for pool in self.lanes.iter().chain([&self.readers, &self.writers]) {
+            pool.close().await;
+        }
+    }
+
+    async fn activate(&self, shards: &[(ShardId, Epoch)], owner: NodeId) -> Result<Vec<Activation>, StoreError> {
+        self.writers.run(Activate(shards.to_vec(), owner)).await.map_err(write_failed("fences"))
+    }
+
+    async fn append(&self, batch: &AppendBatch) -> Result<Vec<AppendOutcome>, StoreError> {
+        if batch.shards.is_empty() {
+            return Ok(Vec::new());
+        }
+        let append = Append::of(batch);
+        let lane = self.lane(batch);
+        let appended = if append.is_plain() { lane.run(append).await } else { lane.run(Transaction(append)).await };
+        self.record_outcome(appended).map_err(append_failed)
+    }
+
+    async fn resolve(&self, batch: &AppendBatch) -> Result<Vec<AppendOutcome>, StoreError> {
+        // By the batch's own lane: its turn comes after that of the append, and what a connection that
+        // failed left at work is ended before another is made.
+        let shards: Vec<ShardId> = batch.shards.iter().map(|part| part.shard).collect();
+        let settled = Fences { sql: SETTLED_FENCES, shards };
+        let fences = self.lane(batch).run(settled).await.map_err(read_failed("fences"))?;
+        Ok(batch.shards.iter().zip(fences).map(|(part, fence)| resolved(part, fence)).collect())
+    }
+
+    async fn heads(&self, rooms: &[RoomId]) -> Result<Vec<Seq>, StoreError> {
+        self.read_heads(rooms).await
+    }
+
+    async fn newest(&self, rooms: &[RoomId]) -> Result<Vec<NewestMessage>, StoreError> {
+        newest::read(self, rooms).await
+    }
+
+    async fn events(&self, room: RoomId, after: Seq, limit: usize) -> Result<Vec<StoredEvent>, StoreError> {
+        self.read_events(room, after, limit).await
+    }
+
+    async fn feed(&self, shard: ShardId, after: ShardSeq, limit: usize) -> Result<Vec<StoredEvent>, StoreError> {
+        self.read_feed(shard, after, limit).await
+    }
+
+    async fn messages(&self, room: RoomId, window: Window, limit: usize) -> Result<MessagePage, StoreError> {
+        let read = |permit: Result<_, WorkError>| async move {
+            let failed = read_failed("messages");
+            let statement = history::page(room, window, limit);
+            let rows = read_with_permit(&self.readers, permit.map_err(&failed)?, statement).await;
+            history::page_of(&rows.map_err(&failed)?)
+        };
+        self.pages.page((room, window, limit), self.readers.acquire(), read).await
+    }
+
+    async fn message(&self, room: RoomId, seq: Seq) -> Result<Option<MessageState>, StoreError> {
+        Ok(self.read_messages_at(room, &[seq]).await?.pop())
+    }
+
+    async fn edits(&self, room: RoomId, seq: Seq, limit: usize) -> Result<Vec<StoredEvent>, StoreError> {
+        self.read_edits(room, seq, limit).await
+    }
+
+    async fn pins(&self, room: RoomId) -> Result<Vec<Seq>, StoreError> {
+        self.read_pins(room).await
+    }
+
+    async fn recent_keys(
+        &self,
+        room: RoomId,
+        since: Timestamp,
+        limit: usize,
+    ) -> Result<Vec<RecentKey>, StoreError> {
+        self.read_recent_keys(room, since, limit).await
+    }
+
+    async fn latest_keys(
+        &self,
+        room: RoomId,
+        since: Timestamp,
+        before: Seq,
+        limit: usize,
+    ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
+        self.read_latest_keys(room, since, before, limit).await
+    }
+
+    async fn find_key(
+        &self,
+        room: RoomId,
+        by: UserId,
+        key: MessageKey,
+        since: Timestamp,
+    ) -> Result<Option<RecentKey>, StoreError> {
+        self.search_key(room, by, key, since).await
+    }
+
+    async fn counts(&self, rooms: &[RoomId]) -> Result<Vec<(u64, Option<Timestamp>)>, StoreError> {
+        tally::counts(self, rooms).await
+    }
+}

@@ -1,0 +1,40 @@
+//! The migrations of the schema, and the version that a database is at.
+
+use sqlx::{Executor as _, PgConnection, Row};
+
+use super::{PostgresUrl, failure::open_failed};
+use crate::error::StoreError;
+
+/// Each step of the schema, oldest first; a step that was released never changes.
+pub(super) const MIGRATIONS: &[&str] = &[
+    include_str!("schema/0001_first.sql"),
+    include_str!("schema/0002_deleted.sql"),
+    include_str!("schema/0003_accounts.sql"),
+    include_str!("schema/0004_published.sql"),
+    include_str!("schema/0005_levels.sql"),
+];
+
+/// The schema this program writes.
+pub const SCHEMA_VERSION: usize = MIGRATIONS.len();
+
+/// The version of the schema, unless it is newer than what is `known`.
+pub(super) async fn version(
+    connection: &mut PgConnection,
+    url: &PostgresUrl,
+    known: usize,
+) -> Result<usize, StoreError> {
+    let fail = |error: sqlx::Error| open_failed(url, &error);
+    let row = sqlx::query("SELECT to_regclass('schema_version') IS NOT NULL").fetch_one(&mut *connection).await;
+    if !row.map_err(fail)?.get::<bool, _>(0) {
+        return Ok(0);
+    }
+    let row = sqlx::query("SELECT coalesce(max(version), 0) FROM schema_version").fetch_one(connection).await;
+    let version = usize::try_from(row.map_err(fail)?.get::<i64, _>(0)).unwrap_or(usize::MAX);
+    if version > known {
+        return Err(StoreError::Damaged(format!(
+            "{url} was written by a newer version of Hubbub (schema {version}, this program knows {known}): \
+             start that version, or restore a backup made by this one"
+        )));
+    }
+    Ok(version)
+}

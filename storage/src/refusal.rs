@@ -1,0 +1,71 @@
+//! Turns failures of the store into refusals for clients, and logs them at a limited rate.
+
+use std::time::{Duration, Instant};
+
+use hubbub_protocol::error::{ErrorCode, Refusal};
+use parking_lot::Mutex;
+
+use crate::{Aftermath, ErrorChain, StoreError};
+
+/// What a client is told to wait when the store does not answer.
+const UNAVAILABLE_RETRY_MS: u64 = 1_000;
+
+/// How often failures are logged while one follows the other: a store that is away fails every request.
+const LOGGED_EVERY: Duration = Duration::from_secs(10);
+
+/// Which failures are logged.
+#[derive(Debug)]
+struct FailureLog {
+    last: Option<Instant>,
+    left_out: u64,
+}
+
+impl FailureLog {
+    /// Counts a failure; returns how many were left out since the last one in the log, if this one is to be logged.
+    pub(crate) fn count(&mut self, now: Instant) -> Option<u64> {
+        if self.last.is_some_and(|last| now.duration_since(last) < LOGGED_EVERY) {
+            self.left_out += 1;
+            return None;
+        }
+        self.last = Some(now);
+        Some(std::mem::take(&mut self.left_out))
+    }
+}
+
+static FAILURES: Mutex<FailureLog> = Mutex::new(FailureLog { last: None, left_out: 0 });
+
+/// A failure of the store as clients are told of it; logs it, since it is handled here.
+#[must_use]
+pub fn store_refusal(error: &StoreError) -> Refusal {
+    if let StoreError::Taken { what } = error {
+        return Refusal::new(ErrorCode::Conflict, format!("{what} is taken"));
+    }
+    let aftermath = error.aftermath();
+    // What a person has to repair is logged each time.
+    let due = if aftermath == Aftermath::NeedsRepair { Some(0) } else { FAILURES.lock().count(Instant::now()) };
+    if let Some(left_out) = due {
+        tracing::warn!(error = %ErrorChain(error), left_out, "a request failed at the store");
+    }
+    match aftermath {
+        Aftermath::NeedsRepair => Refusal::new(ErrorCode::Internal, "stored data cannot be read"),
+        Aftermath::Unchanged | Aftermath::Unknown => store_unavailable(),
+    }
+}
+
+/// What a client is told when the store cannot be asked.
+#[must_use]
+pub fn store_unavailable() -> Refusal {
+    Refusal::new(ErrorCode::Unavailable, "the store does not answer").after_ms(UNAVAILABLE_RETRY_MS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_store_that_fails_every_request_does_not_fill_the_log() {
+        let (mut log, begun) = (FailureLog { last: None, left_out: 0 }, Instant::now());
+        let logged = (0..25_000).filter_map(|ms| log.count(begun + Duration::from_millis(ms)));
+        assert_eq!(logged.collect::<Vec<_>>(), [0, 9_999, 9_999]);
+    }
+}

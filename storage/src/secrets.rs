@@ -1,0 +1,19 @@
+//! Named secrets that all nodes share, such as signing keys.
+
+use std::fmt::Debug;
+
+use async_trait::async_trait;
+
+use crate::error::StoreError;
+
+/// Named secrets that all nodes share, such as signing keys.
+#[async_trait]
+pub trait SecretStore: Send + Sync + Debug {
+    /// The secret `name`, which is set to `fresh` if it does not exist. Atomic, so two nodes that start together get the
+    /// same secret.
+    async fn secret_or(&self, name: &str, fresh: &[u8]) -> Result<Vec<u8>, StoreError>;
+    /// The secret `name`, if it exists.
+    async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError>;
+    /// Deletes the secret `name`. Returns whether it existed.
+    async fn forget_secret(&self, name: &str) -> Result<bool, StoreError>;
+}

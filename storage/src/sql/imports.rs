@@ -1,0 +1,46 @@
+//! [`ImportStore`] for the SQL databases.
+
+use std::collections::HashMap;
+
+use async_trait::async_trait;
+use hubbub_protocol::ids::{CommunityId, Seq};
+
+use super::{Database, ListOf, columns::Columns as _, select::numbers, statement::Statement};
+use crate::{effect::ImportKind, error::StoreError, imports::ImportStore};
+
+#[async_trait]
+impl<D: Database> ImportStore for D {
+    async fn imported(
+        &self,
+        community: CommunityId,
+        kind: ImportKind,
+        exts: &[String],
+    ) -> Result<HashMap<String, (u64, Seq)>, StoreError> {
+        let sql = format!(
+            "SELECT ext, id, seq FROM imported WHERE community_id = $1 AND kind = $2 \
+             AND ext IN (SELECT wanted.value FROM {})",
+            D::list(3, ListOf::Texts)
+        );
+        let names = Statement::of(sql).bind(community.to_sql()).bind(i64::from(kind as u8)).bind(exts);
+        let found = self.read("names of an archive", names).await?;
+        let name = |row: &D::Row| (row.text(0), (row.number(1).cast_unsigned(), Seq::from_sql(row.number(2))));
+        Ok(found.iter().map(name).collect())
+    }
+
+    async fn imported_names(
+        &self,
+        community: CommunityId,
+        kind: ImportKind,
+        ids: &[u64],
+    ) -> Result<HashMap<u64, String>, StoreError> {
+        let sql = format!(
+            "SELECT id, ext FROM imported WHERE community_id = $1 AND kind = $2 AND kind <> 1 \
+             AND id IN (SELECT wanted.value FROM {})",
+            D::list(3, ListOf::Numbers)
+        );
+        let names = Statement::of(sql).bind(community.to_sql()).bind(i64::from(kind as u8));
+        let ids = numbers(ids.iter().map(|id| id.cast_signed()));
+        let found = self.read("names of an archive", names.bind(ids)).await?;
+        Ok(found.iter().map(|row| (row.number(0).cast_unsigned(), row.text(1))).collect())
+    }
+}

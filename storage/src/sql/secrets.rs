@@ -1,0 +1,30 @@
+//! [`SecretStore`] for the SQL databases.
+
+use async_trait::async_trait;
+
+use super::{Database, columns::Columns as _, select::from, statement::Statement};
+use crate::{error::StoreError, secrets::SecretStore};
+
+fn secret_or(name: &str, fresh: &[u8]) -> Vec<Statement> {
+    let keep = "INSERT INTO secret (name, bytes) VALUES ($1, $2) ON CONFLICT (name) DO NOTHING";
+    let find = Statement::of("SELECT bytes FROM secret WHERE name = $1").bind(name);
+    vec![Statement::of(keep).bind(name).bind(fresh), find]
+}
+
+#[async_trait]
+impl<D: Database> SecretStore for D {
+    async fn secret_or(&self, name: &str, fresh: &[u8]) -> Result<Vec<u8>, StoreError> {
+        let written = self.write("a secret", secret_or(name, fresh)).await?;
+        Ok(written.rows.first().map(|row| row.bytes(0).to_vec()).unwrap_or_default())
+    }
+
+    async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
+        let found = self.read("a secret", from("SELECT bytes FROM secret WHERE name = $1").bind(name)).await?;
+        Ok(found.first().map(|row| row.bytes(0).to_vec()))
+    }
+
+    async fn forget_secret(&self, name: &str) -> Result<bool, StoreError> {
+        let forget = from("DELETE FROM secret WHERE name = $1").bind(name);
+        Ok(self.write("a secret", vec![forget]).await?.affected > 0)
+    }
+}

@@ -1,0 +1,15 @@
+//! The migrations of the embedded store's schema.
+
+/// Each step of the schema, oldest first; a step that was released never changes.
+pub(super) const MIGRATIONS: &[&str] = &[
+    include_str!("schema/0001_first.sql"),
+    include_str!("schema/0002_tally.sql"),
+    include_str!("schema/0003_append.sql"),
+    include_str!("schema/0004_deleted.sql"),
+    include_str!("schema/0005_accounts.sql"),
+    include_str!("schema/0006_published.sql"),
+    include_str!("schema/0007_levels.sql"),
+];
+
+/// The schema this program writes.
+pub const SCHEMA_VERSION: usize = MIGRATIONS.len();

@@ -1,0 +1,49 @@
+//! The sum of all subjects: what a node needs from its database.
+
+use crate::{
+    accounts::AccountStore, communities::CommunityStore, effect::EffectStore, imports::ImportStore,
+    invites::InviteStore, log::LogStore, members::MemberStore, notifications::NotificationStore,
+    read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore, secrets::SecretStore,
+    sessions::SessionStore, transfer::backup::BackupSource,
+};
+
+/// A store that keeps both the log and the facts, in one database.
+///
+/// Reads fail with [`StoreError::Read`](crate::StoreError::Read) and writes with
+/// [`StoreError::Write`](crate::StoreError::Write), unless a method says otherwise. Code that needs only some subjects
+/// names their traits instead.
+pub trait Store:
+    AccountStore
+    + BackupSource
+    + CommunityStore
+    + EffectStore
+    + ImportStore
+    + InviteStore
+    + LogStore
+    + MemberStore
+    + NotificationStore
+    + ReadStateStore
+    + ResumeStore
+    + RoomStore
+    + SecretStore
+    + SessionStore
+{
+}
+
+impl<T> Store for T where
+    T: AccountStore
+        + BackupSource
+        + CommunityStore
+        + EffectStore
+        + ImportStore
+        + InviteStore
+        + LogStore
+        + MemberStore
+        + NotificationStore
+        + ReadStateStore
+        + ResumeStore
+        + RoomStore
+        + SecretStore
+        + SessionStore
+{
+}

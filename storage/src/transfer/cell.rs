@@ -1,0 +1,41 @@
+//! One value of a row, in either kind of store.
+
+use sha2::{Digest as _, Sha256};
+use uuid::Uuid;
+
+/// One value of a row.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Cell {
+    Number(Option<i64>),
+    Text(Option<String>),
+    Bytes(Option<Vec<u8>>),
+    Key(Option<Uuid>),
+    Flag(bool),
+}
+
+impl Cell {
+    pub(crate) fn bytes(&self) -> usize {
+        match self {
+            Self::Text(Some(text)) => text.len(),
+            Self::Bytes(Some(bytes)) => bytes.len(),
+            _ => 8,
+        }
+    }
+
+    /// Feeds a form of the value to `hash` that no other value has.
+    pub(super) fn feed(&self, hash: &mut Sha256) {
+        let mut feed = |kind: u8, bytes: Option<&[u8]>| {
+            let length = bytes.map_or(u64::MAX, |bytes| bytes.len() as u64);
+            hash.update([kind]);
+            hash.update(length.to_le_bytes());
+            hash.update(bytes.unwrap_or_default());
+        };
+        match self {
+            Self::Number(number) => feed(1, number.map(i64::to_le_bytes).as_ref().map(<[u8; 8]>::as_slice)),
+            Self::Text(text) => feed(2, text.as_deref().map(str::as_bytes)),
+            Self::Bytes(bytes) => feed(3, bytes.as_deref()),
+            Self::Key(key) => feed(4, key.as_ref().map(|key| key.as_bytes().as_slice())),
+            Self::Flag(flag) => feed(5, Some(&[u8::from(*flag)])),
+        }
+    }
+}
