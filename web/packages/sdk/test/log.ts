@@ -92,6 +92,6 @@ export class Log {
             to = Math.min(all.length, from + limit);
         }
         const messages = all.slice(from, to);
-        return { messages, more_before: from > 0, more_after: to < all.length, head: this.events.length };
+        return { users: [], messages, more_before: from > 0, more_after: to < all.length, head: this.events.length };
     }
 }
