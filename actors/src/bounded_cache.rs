@@ -51,7 +51,7 @@ impl<K: Hash + Eq + Clone, V: Clone> BoundedCache<K, V> {
         Self::with(OptionsBuilder::new().estimated_items_capacity(expected).weight_capacity(entries), |_| 1)
     }
 
-    /// A cache whose entries weigh at most `weight` together.
+    /// A cache whose entries have a total weight of at most `weight`.
     #[must_use]
     pub fn weighted(weight: u64, weigh: fn(&V) -> u64) -> Self {
         // One shard, because an entry that is heavier than its shard is never stored.

@@ -33,7 +33,7 @@ pub struct CommunityBrief<'a> {
     permissions: Permissions,
 }
 
-/// A community as a member with these rights sees it.
+/// A community as seen by a member with these permissions.
 #[must_use]
 pub fn community_brief(community: &Community, permissions: Permissions) -> CommunityBrief<'_> {
     let Community { id, name, description, owner, public, created_at, .. } = community;

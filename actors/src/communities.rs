@@ -1,18 +1,19 @@
-//! Communities and their members. A change is checked against the caller's rights, and stored as an event of the
-//! community's log together with the facts that it changes.
+//! Communities and their members. A change is checked against the caller's permissions, and stored as an event in
+//! the community's log together with the facts that it changes.
 //!
-//! * here: communities and who is a member; `discovery`; `joining`; `owner`; `notifying`; [`rooms`]; [`room_members`]; [`invites`]; [`conversations`].
+//! * here: communities and membership; `discovery`; `joining`; `owner`; `notifying`; [`rooms`]; [`room_members`];
+//!   [`invites`]; [`conversations`].
 //!
 //! # Order of effects
 //!
-//! check rights → commit event and facts together → forget cached facts on all nodes → revoke lost rights → push to the
-//! people concerned → answer. So what is committed after the answer is checked against the new facts, and sent to the new
-//! members only.
+//! check permissions → commit event and facts together → invalidate cached facts on all nodes → revoke lost
+//! permissions → push to the affected users → respond. Anything committed after the response is therefore checked
+//! against the new facts, and sent only to those who are members after the change.
 //!
 //! # Failure
 //!
-//! What must be read to revoke a right is read before the commit: once the facts are changed, no
-//! failure keeps the rest from happening.
+//! Everything needed to revoke a permission is read before the commit, so once the facts have changed, no failure
+//! can prevent the remaining steps.
 
 mod changing;
 pub mod conversations;
@@ -54,20 +55,20 @@ use crate::{
     user_locks::UserLocks,
 };
 
-/// What [`Communities`] use.
+/// The dependencies of [`Communities`].
 #[derive(Debug)]
 pub struct Dependencies {
     /// The store, the clock and the ids.
     pub(crate) env: Arc<Env>,
     /// Facts and rights.
     pub(crate) directory: Arc<Directory>,
-    /// One thing at a time per user.
+    /// Serialises each user's operations.
     pub(crate) user_locks: Arc<UserLocks>,
-    /// Tell when a log is settled.
+    /// Used to wait for a log's pending appends.
     pub(crate) appenders: Arc<Appenders>,
-    /// Tells people of what concerns them.
+    /// Notifies the affected users.
     pub(crate) notifier: Arc<Notifier>,
-    /// Makes every node act on changed facts.
+    /// Propagates changed facts to every node.
     pub(crate) invalidator: Arc<Invalidator>,
     /// The logs of communities and rooms.
     pub(crate) rooms: Rooms,
@@ -119,14 +120,15 @@ impl Communities {
         rest::Community { permissions, ..community }
     }
 
-    /// Records what has been done already. A failure is logged, not answered: a caller who gets an error would do it again.
+    /// Records a change that has already happened. A failure is logged, not returned, because the caller would
+    /// repeat the change.
     async fn record_or_warn(&self, log: RoomId, by: UserId, body: EventBody) {
         if let Err(refusal) = self.deps.rooms.record(log, by, body, Vec::new()).await {
             tracing::warn!(room.id = %log, %refusal, "a log does not tell of something that was done");
         }
     }
 
-    /// Makes a community, with a text room `general`; the caller owns it.
+    /// Creates a community owned by the caller, with a text room `general`.
     ///
     /// # Errors
     /// `bad_request`, `unavailable`.
@@ -234,7 +236,7 @@ impl Communities {
         Ok(self.with_rights(caller, rest_community_with(&community, members)).await)
     }
 
-    /// Deletes a community; only its owner may. Its logs stay in the store, out of reach.
+    /// Deletes a community; only its owner may. Its logs stay in the store but become inaccessible.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
@@ -258,7 +260,7 @@ impl Communities {
         Ok(())
     }
 
-    /// Members by user id after `after`, at most `limit`, whose names begin with `prefix`.
+    /// Up to `limit` members whose names begin with `prefix`, ordered by user id and starting after `after`.
     ///
     /// # Errors
     /// `not_found`, `forbidden`, `unavailable`.
@@ -287,7 +289,7 @@ impl Communities {
         Ok(rest_member(&member, &user))
     }
 
-    /// Ends a membership: one's own, or that of somebody with fewer rights.
+    /// Removes a member: either the caller or someone with fewer permissions.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.

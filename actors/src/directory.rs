@@ -1,12 +1,12 @@
-//! Facts and rights, cached, so that a message costs no query.
+//! Caches facts and permissions, so that a message needs no query.
 //!
 //! # Invariants
 //!
-//! * After `forget_…` has returned, no call that begins later sees the fact as it was before: what
-//!   was read from the store before the change is not put into the cache after it.
-//! * [`Directory::current_permissions`] gives the rights as of now, never those of a membership that was ended
-//!   before: whoever removes a right raises the version first.
-//! * Rights that end at a known time carry it, so a cached [`Access`] expires without any event.
+//! * A call that starts after `forget_…` has returned never sees the old fact: a value read from the store before
+//!   the change is not cached after it.
+//! * [`Directory::current_permissions`] returns the current permissions, never those from a membership that has
+//!   ended: the version is incremented before a permission is removed.
+//! * Permissions that end at a known time carry that time, so a cached [`Access`] expires without any event.
 
 mod batch_reads;
 mod counted_cache;
@@ -57,7 +57,7 @@ pub use self::{
     rights::{community_rights, is_listed, is_published, room_rights},
 };
 
-/// Rooms, communities and users kept: about 500 bytes each, 50 MB in all.
+/// Limit on cached rooms, communities and users: about 500 bytes each, 50 MB in total.
 const FACTS_MAX: u64 = 100_000;
 /// How old a member count may be.
 const COUNT_AGE_MAX: Duration = Duration::from_secs(2);
@@ -70,17 +70,17 @@ pub struct Access {
     /// The rights.
     pub permissions: Permissions,
     version: u64,
-    /// When the rights change without a change of facts.
+    /// When the permissions change even if no fact does.
     expires_at: Option<Timestamp>,
 }
 
-/// See the module.
+/// The cache of facts and permissions.
 pub struct Directory {
     store: Arc<dyn Store>,
     reads: BatchReads,
     placement: Arc<dyn Placement>,
     clock: Arc<dyn Clock>,
-    /// Raised whenever a fact changes that may take a right away.
+    /// Incremented on every change of facts that may remove a permission.
     version: AtomicU64,
     rooms: CountedCache<RoomId, Option<Arc<Room>>>,
     communities: CountedCache<CommunityId, Option<Arc<Community>>>,
@@ -149,12 +149,12 @@ impl Directory {
     /// A room.
     ///
     /// # Errors
-    /// `unavailable`, as every method here.
+    /// `unavailable`, like every method here.
     pub async fn room(&self, id: RoomId) -> Result<Option<Arc<Room>>, Refusal> {
         self.cached(&self.rooms, id, || self.reads.rooms.get(id)).await
     }
 
-    /// Whether a room takes no more messages: it is archived, or the room that it grew out of is.
+    /// Whether a room accepts no more messages because it or its parent is archived.
     ///
     /// # Errors
     /// `unavailable`.
@@ -188,7 +188,7 @@ impl Directory {
         self.cached(&self.users, id, || self.reads.users.get(id)).await
     }
 
-    /// The rooms of a community, threads aside.
+    /// The rooms of a community, excluding threads.
     ///
     /// # Errors
     /// `unavailable`.
@@ -205,7 +205,7 @@ impl Directory {
         Ok(self.memberships(user).await?.of(community))
     }
 
-    /// Whether a user is a member of a room of own membership.
+    /// Whether a user is a member of a room that has its own member list.
     ///
     /// # Errors
     /// `unavailable`.
@@ -242,37 +242,37 @@ impl Directory {
         let read: Vec<Seq> = read.into_iter().map(Option::unwrap_or_default).collect();
         let ordered_here = |(room, _): &(RoomId, Seq)| self.is_ordered_here(*room);
         self.heads.note_read(missing.iter().copied().zip(read.iter().copied()).filter(ordered_here));
-        // A commit that came meanwhile is newer than what was read.
+        // A commit during the read is newer than the value read.
         let noted = self.heads.of(&missing, |room| self.is_ordered_here(room));
         let mut read = noted.into_iter().zip(read).map(|(noted, read)| noted.unwrap_or(read));
         Ok(known.into_iter().map(|known| known.or_else(|| read.next()).unwrap_or_default()).collect())
     }
 
-    /// The newest seq of a room, read now, together with those of others that are read at the same time.
+    /// Reads a room's newest seq from the store, batched with concurrent reads for other rooms.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// When the read fails.
     pub(crate) async fn stored_head(&self, room: RoomId) -> Result<Seq, BatchLoadError> {
         Ok(self.reads.heads.get(room).await?.unwrap_or_default())
     }
 
-    /// Whether this node orders a room, so that no head of it is stored without being noted here.
+    /// Whether this node orders a room, in which case every stored head is also recorded here.
     fn is_ordered_here(&self, room: RoomId) -> bool {
         let placement = &self.placement;
         placement.ownership(placement.shard_bits().shard_of(room)).owner == placement.this_node()
     }
 
-    /// Forgets the heads: rooms are ordered here that were not before.
+    /// Clears the cached heads, because this node now orders rooms that it did not before.
     pub(crate) fn forget_heads(&self) {
         self.heads.forget();
     }
 
-    /// Learns that `head` is on disk.
+    /// Records that `head` is on disk.
     pub fn note_head(&self, room: RoomId, head: Seq) {
         self.heads.note(room, head);
     }
 
-    /// What a user may do in a community as a whole; none for one who is no member.
+    /// A user's community-wide permissions; none for a non-member.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.
@@ -285,8 +285,8 @@ impl Directory {
     /// What a user may do in a room.
     ///
     /// # Errors
-    /// `not_found` when the user may not know of the room, `not_member` when the user may but is no
-    /// member, `forbidden` for the log of a community to its members without the right, `unavailable`.
+    /// `not_found` if the room is hidden from the user, `not_member` if it is not hidden but the user is not a
+    /// member, `forbidden` if a member lacks permission to read the community's log, `unavailable`.
     pub async fn access(&self, user: UserId, room: RoomId) -> Result<Access, Refusal> {
         let version = self.version.load(Ordering::Acquire);
         let facts = self.room(room).await?.ok_or_else(|| Refusal::not_found("room"))?;
@@ -318,8 +318,8 @@ impl Directory {
         granted(Access { room: facts, permissions, version, expires_at }, is_public)
     }
 
-    /// The rights of `access` as of now, without waiting: `None` when they must be asked for anew,
-    /// because somebody's rights changed meanwhile and these are no longer in memory.
+    /// The current permissions for `access`, without waiting. Returns `None` if they must be reloaded because
+    /// someone's permissions have changed and these are no longer cached.
     #[must_use]
     pub fn current_permissions(&self, access: &Access, user: UserId) -> Option<Permissions> {
         let has_expired = access.expires_at.is_some_and(|end| end <= self.clock.now());
@@ -340,8 +340,8 @@ impl Directory {
         permissions.has(Permissions::VIEW).then_some(permissions)
     }
 
-    /// Whether a user administers the community of a room and so sees it without being its member, as
-    /// far as memory tells.
+    /// Whether, according to the cache, a user administers a room's community and so sees the room without being a
+    /// member.
     #[must_use]
     pub fn is_known_admin(&self, user: UserId, room: RoomId) -> bool {
         let community = self.cached_room(room).and_then(|room| room.community);
@@ -349,14 +349,14 @@ impl Directory {
         rights.is_some_and(|rights| rights.has(Permissions::ADMINISTRATOR))
     }
 
-    /// What a user may do in a community, as far as memory tells.
+    /// What a user may do in a community, according to the cache.
     fn cached_rights(&self, user: UserId, community: CommunityId) -> Option<Permissions> {
         let member = self.memberships.get(&user)?.of(community);
         let community = self.communities.get(&community)??;
         Some(community_rights(&community, user, member.as_deref(), self.clock.now()))
     }
 
-    /// How the caches have done.
+    /// Statistics for each cache.
     #[must_use]
     pub fn caches(&self) -> [CacheStatus; CACHES.len()] {
         let [rooms, communities, users, room_lists, memberships, member_counts] = CACHES;
@@ -373,7 +373,7 @@ impl Directory {
     fn changed(&self, forget: impl FnOnce()) {
         self.version.fetch_add(1, Ordering::AcqRel);
         forget();
-        // Whoever has found the old fact in between learns that it is old.
+        // Increment again, so that a reader who got the old fact in between detects that it is stale.
         self.version.fetch_add(1, Ordering::AcqRel);
     }
 }

@@ -1,4 +1,4 @@
-//! The actor system of one node, as the rest of the node holds it.
+//! The handle through which the rest of a node uses its actor system.
 
 mod all_nodes;
 mod observing;
@@ -37,7 +37,7 @@ use crate::{
 
 pub use self::observing::{RoomObserved, SupervisorsObserved, UserObserved};
 
-/// How long a drain waits for what is in flight.
+/// How long a drain waits for in-flight work.
 const DRAIN_WAIT: Duration = Duration::from_secs(10);
 
 /// The actor system of one node. Clones share it.
@@ -46,24 +46,24 @@ pub struct Hub {
     parts: Arc<Parts>,
     sessions: Sessions,
     communities: Communities,
-    /// The writer behind, and the keeper of the budget.
+    /// Background tasks, including write-behind and budget enforcement.
     keepers: Arc<Mutex<Vec<JoinHandle<()>>>>,
 }
 
-/// How a node's actors stand.
+/// Statistics about a node's actors.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct HubStatus {
     /// Sessions in memory, connected or not.
     pub sessions: usize,
-    /// Users with a device here or somebody watching.
+    /// Users who have a device on this node or are being watched.
     pub users: usize,
     /// Rooms in memory.
     pub rooms_active: usize,
     /// Relays in memory.
     pub relays: usize,
-    /// Rooms that sessions follow here, each session's counted.
+    /// Room subscriptions, summed over this node's sessions.
     pub subscriptions: u64,
-    /// Requests that wait for rooms, or are at work there.
+    /// Requests that are queued for rooms or being processed by them.
     pub rooms_queued: usize,
     /// Appends that wait for appenders.
     pub lanes_queued: usize,
@@ -77,21 +77,21 @@ pub struct HubStatus {
     pub batches: u64,
     /// Events handed to connections since the start.
     pub delivered: u64,
-    /// Sessions begun since the start.
+    /// Sessions started since startup.
     pub sessions_begun: u64,
-    /// Sessions taken up again since the start.
+    /// Sessions resumed since startup.
     pub sessions_resumed: u64,
     /// Actors that failed since the start.
     pub actors_failed: u64,
-    /// Sessions and rooms that left memory to make place since the start.
+    /// Sessions and rooms evicted to free memory since startup.
     pub passivated: u64,
 }
 
 impl Hub {
-    /// Starts the supervisors, the appenders and the writer behind.
+    /// Starts the supervisors, the appenders and the write-behind task.
     ///
     /// # Errors
-    /// [`StoreError`] when old resume states cannot be swept, which shows that the store is unfit.
+    /// [`StoreError`] when old resume states cannot be swept, which indicates that the store is unusable.
     pub fn start(
         store: Arc<dyn Store>,
         ports: Ports,
@@ -156,14 +156,13 @@ impl Hub {
         self.parts.rooms.clone()
     }
 
-    /// Whether a room is left alone, as it failed again and again.
+    /// Whether a room is quarantined after repeated failures.
     #[must_use]
     pub fn is_quarantined(&self, room: RoomId) -> bool {
         self.parts.supervisors.is_quarantined(room, || self.now())
     }
 
-    /// Ends actors that nobody needs, if there are more than the budget allows; gives how many, and `None` if there was
-    /// place for all.
+    /// Stops idle actors if the budget is exceeded. Returns how many were stopped, or `None` if all fit the budget.
     pub fn sweep(&self) -> Option<usize> {
         parts::budget(&self.parts).sweep()
     }
@@ -202,51 +201,54 @@ impl Hub {
         self.parts.notifier.push(users, push, None);
     }
 
-    /// Sends `push` to every device of a user but one session's.
+    /// Sends `push` to every device of a user, except for one session.
     pub fn push_except(&self, user: UserId, push: &Push, except: SessionId) {
         self.parts.notifier.push(&[user], push, Some(except));
     }
 
-    /// To be called by who has changed facts in the store: forgets them, here and on every other node, and tells people of
-    /// rooms that are new to them. Returns once nobody acts on the old ones.
+    /// Call after changing facts in the store. Invalidates them on every node and notifies users of rooms that are
+    /// new to them. Returns once the old facts are no longer in use.
     pub async fn changed(&self, facts: Vec<Fact>) {
         self.parts.invalidator.facts_changed(facts.clone()).await;
         self.communities().push_rooms_of(&facts).await;
     }
 
-    /// Tells `hear` of devices that are signed out through other nodes from now on. The first call counts.
+    /// Registers `hear` to be called when a device is signed out through another node. Only the first registration
+    /// takes effect.
     pub fn on_sign_out(&self, hear: SignedOut) {
         self.parts.callbacks.set_signed_out(hear);
     }
 
-    /// Lets `search` answer clients that search over their WebSocket. The first call counts.
+    /// Sets the handler for searches over a WebSocket. Only the first call takes effect.
     pub fn set_search(&self, search: SearchSource) {
         self.parts.callbacks.set_search(search);
     }
 
-    /// Tells `hear` of rooms whose settings change from now on, through whichever node. The first call counts.
+    /// Registers `hear` to be called when a room's settings change through any node. Only the first registration
+    /// takes effect.
     pub fn on_room_changed(&self, hear: RoomChanged) {
         self.parts.callbacks.set_room_changed(hear);
     }
 
-    /// Tells `hear` of accounts that change from now on, through whichever node. The first call counts.
+    /// Registers `hear` to be called when an account changes through any node. Only the first registration takes
+    /// effect.
     pub fn on_user_changed(&self, hear: UserChanged) {
         self.parts.callbacks.set_user_changed(hear);
     }
 
-    /// What is measured of the actors.
+    /// The actors' metrics.
     #[must_use]
     pub fn meters(&self) -> &Arc<Meters> {
         &self.parts.env.meters
     }
 
-    /// What takes the messages of other nodes' actors.
+    /// The receiver for messages from actors on other nodes.
     #[must_use]
     pub fn inbox(&self) -> HubInbox {
         parts::inbox(&self.parts)
     }
 
-    /// How the actors stand.
+    /// Current statistics about the actors.
     #[must_use]
     pub fn observe(&self) -> HubStatus {
         let parts = &self.parts;
@@ -273,8 +275,7 @@ impl Hub {
         }
     }
 
-    /// Tells clients to come back later, lets what is in flight be settled, writes what was kept
-    /// behind, and ends the actors.
+    /// Tells clients to reconnect later, waits for in-flight work, flushes deferred writes and stops the actors.
     pub async fn drain(&self, reconnect_after_ms: u64) {
         self.sessions().drain(reconnect_after_ms);
         if tokio::time::timeout(DRAIN_WAIT, self.parts.appenders.barrier()).await.is_err() {
@@ -283,11 +284,11 @@ impl Hub {
         let keepers = std::mem::take(&mut *self.keepers.lock());
         for keeper in keepers {
             keeper.abort();
-            // Wait until it is gone, so that two writers never take turns.
+            // Wait for the task to end, so that two writers never interleave.
             let _ = keeper.await;
         }
         flush(&self.parts).await;
-        // Who orders these rooms next begins with them.
+        // The next owner of these rooms starts from these tails.
         self.parts.tails.put(&**self.cache()).await;
         for supervisor in self.parts.supervisors.all() {
             supervisor.stop(Some("the node is going away".into()));
@@ -306,7 +307,7 @@ async fn write_behind(parts: Arc<Parts>) {
     }
 }
 
-/// Puts into the cache what has changed, again and again.
+/// Periodically writes changed hints to the cache.
 async fn put_hints(parts: Arc<Parts>) {
     if !parts.env.ports.cache.status().configured {
         return;

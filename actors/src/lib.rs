@@ -38,7 +38,7 @@ pub use connection::Connection;
 pub use env::{HubConfig, Ports};
 pub use hub::{Hub, HubStatus};
 
-/// What the tests in `tests/` stand on, for those in here.
+/// The support code from `tests/`, shared with the unit tests.
 #[cfg(test)]
 #[path = "../tests/support/mod.rs"]
 mod support;

@@ -26,7 +26,7 @@ pub struct NotificationLevels {
 }
 
 impl NotificationLevels {
-    /// The levels that `user` has chosen, by room after `after`, at most `limit`.
+    /// Up to `limit` levels that `user` has chosen, ordered by room and starting after `after`.
     ///
     /// # Errors
     /// `unavailable`.

@@ -1,12 +1,12 @@
-//! A room: an ordered log of events, one owner that numbers them, and everyone who follows it.
+//! A room: an ordered log of events, one owner that numbers them, and its followers.
 //!
-//! * [`handle`] [`Rooms`], which checks rights, and finds the room's actor or its owner on another node.
-//! * [`request`] what is asked of a room and what it replies; [`message`] the mailbox of its actor.
+//! * [`handle`] [`Rooms`], which checks permissions and finds the room's actor or its owner on another node.
+//! * [`request`] a room's requests and replies; [`message`] its actor's mailbox.
 //! * [`actor`] the shell: mailbox → rules → appender → relay.
-//! * [`core`] the rules: pure, no async, no clock, no randomness; [`change`] those for changing a
-//!   message, [`keys`] what is remembered of keys.
-//! * [`mentions`] whom messages mention, as events change it; [`side_effects`] what else follows from events.
-//! * [`reads`] history and its kin, which ask the store and not the actor.
+//! * [`core`] the rules: pure, no async, no clock, no randomness; [`change`] the rules for changing a message;
+//!   [`keys`] the remembered message keys.
+//! * [`mentions`] how events change who is mentioned; [`side_effects`] the other effects of events.
+//! * [`reads`] history and similar reads, which query the store instead of the actor.
 
 pub mod actor;
 pub mod change;

@@ -74,7 +74,7 @@ impl Placement for SingleNode {
     }
 }
 
-/// Sessions are not resumed where requests come without a socket.
+/// Sessions are never resumed, because requests arrive without a socket.
 #[derive(Debug)]
 struct NoResume;
 
@@ -87,7 +87,7 @@ impl SessionTokens for NoResume {
     }
 }
 
-/// The ports of a node that is on its own.
+/// The ports of a standalone node.
 #[must_use]
 pub fn ports(clock: Arc<ManualClock>) -> Ports {
     Ports {

@@ -1,15 +1,15 @@
-//! Writes a community as an archive: settings of rooms, then messages of rooms and threads by time and id, with the
-//! titles that threads started with before them and later titles after them.
+//! Writes a community as an archive: room settings, then the messages of rooms and threads ordered by time and id.
+//! Initial thread titles precede the messages, and later titles follow them.
 //!
-//! Logs are read room by room and sorted on the way out ([`sort`]), so memory stays the same
-//! however large the community is, and however its rooms were imported.
+//! Logs are read room by room and sorted on output ([`sort`]), so memory use does not depend on the community's
+//! size or on how its rooms were imported.
 //!
 //! # Invariants
 //!
-//! * An imported message that nobody changed is written as the line it came from, byte for byte.
-//! * A message that was changed is written in its current state: text, `edited`, `deleted`, `pinned`.
-//! * Private rooms are left out unless asked for, and conversations always.
-//! * Each room has a name of its own in the archive, also where two have the same here.
+//! * An unchanged imported message is written as its original line, byte for byte.
+//! * A changed message is written in its current state: text, `edited`, `deleted`, `pinned`.
+//! * Private rooms are omitted unless requested; conversations are always omitted.
+//! * Each room has a unique name in the archive, even if two rooms share a name here.
 
 mod exporter;
 pub mod reactions;
@@ -87,10 +87,10 @@ impl Exporter {
         Ok(Self { store, community, rooms, labels, threads, users, rooms_with_messages })
     }
 
-    /// Writes the archive to `out`, ending early when nobody reads it.
+    /// Writes the archive to `out`, stopping early if the reader is gone.
     ///
     /// # Errors
-    /// `unavailable`: the store cannot be read, or `folder` not be written.
+    /// `unavailable`: the store cannot be read, or `folder` cannot be written.
     pub fn run(mut self, folder: PathBuf, out: mpsc::Sender<Bytes>) -> BoxFuture<'static, Result<(), Refusal>> {
         // Boxed so that it is compiled, and optimised, in this crate.
         Box::pin(async move {
@@ -124,8 +124,8 @@ impl Exporter {
                 let key = [line.ts.as_bytes(), b"\0", line.id.as_bytes()].concat();
                 let mut text = Vec::with_capacity(line.text.len() + 128);
                 Entry::Message(Box::new(line)).write(&mut text);
-                // Short of a full run this only keeps the line; a full one is written in a tenth of a
-                // second, now and then.
+                // This only buffers the line until a run is full; writing the occasional full run takes a tenth of
+                // a second.
                 sorter.put(key, text).map_err(|error| disk_refusal(&error))?;
             }
             match page.messages.last() {
@@ -160,11 +160,11 @@ impl Exporter {
     }
 
     fn user(&self, id: UserId) -> String {
-        // The id stands in for the name of a deleted account, so that its messages stay together.
+        // A deleted account's id is used as its name, so that its messages keep a common author.
         self.users.get(&id).cloned().unwrap_or_else(|| id.to_string())
     }
 
-    /// The room that a thread belongs to; other rooms are their own.
+    /// The parent room of a thread, or the room itself if it is not a thread.
     fn parent_room(&self, room: RoomId) -> RoomId {
         self.rooms.get(&room).and_then(|facts| facts.parent).map_or(room, |parent| parent.room)
     }
@@ -230,8 +230,8 @@ impl Exporter {
     /// The reactions that came with an imported message: the events right after it.
     async fn first_reactions(&self, message: &MessageState) -> Result<Vec<ImportedReaction>, Refusal> {
         let known: usize = message.reactions.iter().map(|reacted| reacted.users.len() + 1).sum();
-        // Twice the current number allows for reactions that were removed since; the rest is written with the later
-        // ones.
+        // Reading twice the current count allows for reactions that have since been removed; any beyond that are
+        // written with the later reactions.
         let limit = (2 * known).min(REACTIONS_MAX);
         let events = or_unavailable(self.store.events(message.room, message.seq, limit).await)?;
         let names = message.imported.as_ref().map_or(&[][..], |from| &from.emoji);

@@ -1,7 +1,7 @@
-//! Ids in archives for messages and threads that were written here and never imported.
+//! Archive ids for messages and threads that were written here rather than imported.
 //!
-//! A message is `hub:ROOM:SEQ`, its seq in ten digits so that names of one room sort as its messages
-//! do; a thread is `hub:ROOM`.
+//! A message is `hub:ROOM:SEQ`, with the seq padded to ten digits so that a room's ids sort in message order; a
+//! thread is `hub:ROOM`.
 
 use hubbub_protocol::{
     error::Refusal,

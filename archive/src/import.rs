@@ -1,4 +1,4 @@
-//! Imports entries straight into the logs, with the facts that there would be if it had all happened here.
+//! Imports entries directly into the logs, with the same facts as if everything had happened here.
 //!
 //! | step | pure | with the store |
 //! |---|---|---|
@@ -8,7 +8,8 @@
 //! | apply changes to stored ones | [`message_state`] | [`changes`], [`import_notes`] |
 //! | apply room settings and thread titles | | [`rooms`], [`titles`] |
 //!
-//! [`importer`] runs these steps for each batch. [`replay_lines`] answers the requests of a [`replay`](crate::replay).
+//! [`importer`] runs these steps for each batch. [`replay_lines`] handles the requests of a
+//! [`replay`](crate::replay).
 
 pub mod changes;
 pub mod community;

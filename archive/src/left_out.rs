@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// Lines named for one reason; the others are counted.
+/// Lines listed per reason; the rest are only counted.
 const LINES_MAX: usize = 20;
-/// Rooms whose new names are told one by one; the others are counted.
+/// Renamed rooms that are reported individually; the rest are only counted.
 const RENAMED_MAX: usize = 100;
 
 /// Why part of a line was left out.
@@ -14,7 +14,7 @@ const RENAMED_MAX: usize = 100;
 pub enum SkipReason {
     /// The message was deleted here.
     Deleted,
-    /// Its room was.
+    /// Its room was deleted here.
     RoomDeleted,
     /// It was written here.
     WrittenHere,
@@ -26,17 +26,17 @@ pub enum SkipReason {
     Moved,
     /// Other marks changed.
     Marks,
-    /// People without names took reactions back.
+    /// Anonymous reactions were removed.
     FewerUnnamed,
     /// It was replayed in parts, and its text changed.
     InParts,
-    /// A room has a name here that was chosen here.
+    /// The room was renamed here.
     RoomName,
-    /// The settings of a room would not be taken.
+    /// The room's settings are invalid.
     RoomSettings,
     /// A room is private here and open in the archive.
     RoomPrivate,
-    /// Nobody can see the title of a thread.
+    /// The thread's title has only invisible characters.
     Title,
 }
 
@@ -69,7 +69,7 @@ pub struct LeftOut {
     pub why: String,
     /// How many lines.
     pub count: u64,
-    /// The numbers of the first of them; none where it is about the name of a room.
+    /// The first few line numbers; empty if the reason concerns a room's name.
     pub lines: Vec<u64>,
 }
 
@@ -86,7 +86,7 @@ impl LeftOut {
 #[derive(Debug, Clone, Default)]
 pub struct SkipReasons {
     lines: BTreeMap<SkipReason, LeftOut>,
-    /// What became of rooms whose names read like those of others.
+    /// What happened to rooms whose names look like those of other rooms.
     renamed: Vec<LeftOut>,
     more_renamed: u64,
 }
@@ -101,7 +101,7 @@ impl SkipReasons {
         }
     }
 
-    /// Adds what became of a room whose name reads like that of another.
+    /// Records what happened to a room whose name looks like another room's.
     pub fn add_renamed(&mut self, why: String) {
         if self.renamed.len() < RENAMED_MAX {
             self.renamed.push(LeftOut { why, count: 1, lines: Vec::new() });

@@ -1,10 +1,10 @@
-//! The form of an archive's lines.
+//! The format of an archive's lines.
 //!
 //! # Invariants
 //!
-//! * A line that was written by [`Entry::write`] reads back as itself, and the other way round: keys in
-//!   the order of the fields below, nothing between them, no character escaped that need not be.
-//! * What other programs write for the same is read too ([`lenient`], [`timestamps`]).
+//! * Lines written by [`Entry::write`] round-trip in both directions: keys are in the order of the fields below,
+//!   with no whitespace between them and no unnecessary escapes.
+//! * Equivalent forms written by other programs are accepted too ([`lenient`], [`timestamps`]).
 
 mod lenient;
 mod timestamps;
@@ -14,11 +14,11 @@ use std::borrow::Cow;
 use hubbub_protocol::{names, room::RoomKind};
 use serde::{Deserialize, Serialize};
 
-/// Longest line, in bytes; the longest of any archive we know has 11 KB.
+/// Maximum line length in bytes; the longest line in any known archive is 11 KB.
 pub const LINE_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Most reactions on one message of an archive, so that a message and all about it is one commit.
+/// Maximum reactions per archived message, so that a message and its related events fit in one commit.
 pub const REACTIONS_MAX: usize = 10_000;
-/// Characters quoted of a line that cannot be read.
+/// How many characters of an unreadable line are quoted.
 const SHOWN_CHARS_MAX: usize = 40;
 
 /// A message.
@@ -40,7 +40,7 @@ pub struct Line {
     /// The text, Markdown-ish.
     #[serde(deserialize_with = "lenient::text")]
     pub text: String,
-    /// Id of the message it answers.
+    /// Id of the message it replies to.
     #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
     pub reply_to: Option<String>,
     /// Id of its thread.
@@ -63,7 +63,7 @@ pub struct Line {
     pub pinned: bool,
 }
 
-/// A reaction: of somebody, or of so many who are not named.
+/// A reaction by one user, or by a number of anonymous users.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Reaction {
@@ -92,17 +92,17 @@ pub struct Title {
     pub title: String,
 }
 
-/// What a room is set to, where that is not what every room begins with.
+/// A room's settings, if they differ from the defaults.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RoomLine {
     /// Its name.
     #[serde(deserialize_with = "lenient::text")]
     pub room: String,
-    /// `announcement` or `forum`; none for a room to talk in.
+    /// `announcement` or `forum`; none for an ordinary text room.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<RoomKind>,
-    /// A line about it.
+    /// Its topic.
     #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "String::is_empty")]
     pub topic: String,
     /// The category it is listed under.
@@ -111,7 +111,7 @@ pub struct RoomLine {
     /// Its place in the list.
     #[serde(default, deserialize_with = "lenient::number", skip_serializing_if = "is_zero")]
     pub position: u32,
-    /// Seconds between two sends of one member.
+    /// Minimum seconds between two messages from one member.
     #[serde(default, deserialize_with = "lenient::number", skip_serializing_if = "is_zero")]
     pub slow_mode_s: u32,
     /// Whether it takes no more messages.
@@ -130,7 +130,7 @@ const fn is_zero(number: &u32) -> bool {
     *number == 0
 }
 
-/// A line, whichever it is.
+/// Any kind of line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Entry {
     /// A message.
@@ -144,7 +144,7 @@ pub enum Entry {
 /// Why a line was refused.
 #[derive(Debug, thiserror::Error)]
 pub enum LineError {
-    /// JSON, but not these fields.
+    /// JSON, but without the expected fields.
     #[error("not a line of an archive: {0}")]
     Json(String),
     /// Something else.
@@ -153,19 +153,19 @@ pub enum LineError {
     /// A time that cannot be read.
     #[error("`ts` is `{0}`: write it as 2015-06-06T10:00:00Z")]
     Time(String),
-    /// A field that must say something says nothing.
+    /// A required field is empty.
     #[error("`{0}` is empty")]
     Empty(&'static str),
-    /// A room's name of characters that nobody sees.
+    /// A room name that has only invisible characters.
     #[error("`room` has only characters that nobody can see: give it a name")]
     Unseen,
-    /// A reaction that names nobody and counts nobody, or does both.
+    /// A reaction with neither a user nor a count, or with both.
     #[error("a reaction has either `user` or `count`")]
     Reaction,
     /// Too many reactions.
     #[error("more than {REACTIONS_MAX} reactions on one message")]
     Reactions,
-    /// Not a kind of room that a community has.
+    /// A room kind that is not valid in a community.
     #[error("`kind` of a room is `announcement` or `forum`, or left out")]
     RoomKind,
     /// Too long.
@@ -178,7 +178,7 @@ const EXAMPLE: &str = r#"{"id":"1","room":"general","user":"ada","ts":"2015-06-0
 
 impl From<serde_json::Error> for LineError {
     fn from(error: serde_json::Error) -> Self {
-        // The caller adds the number of the line, and nearly every object is on one.
+        // The caller adds the line number, and nearly every object is on a single line.
         let text = error.to_string();
         let at = format!(" at line {} column {}", error.line(), error.column());
         Self::Json(match text.strip_suffix(&at) {
@@ -199,13 +199,13 @@ struct Fields {
 }
 
 impl Line {
-    /// Names of its author and of who reacted to it; one may come twice.
+    /// Names of its author and the users who reacted; may contain duplicates.
     pub fn people(&self) -> impl Iterator<Item = &str> {
         let reacted = self.reactions.iter().filter_map(|reaction| reaction.user.as_deref());
         std::iter::once(self.user.as_str()).chain(reacted)
     }
 
-    /// Whether it stands for a message that was deleted.
+    /// Whether it represents a deleted message.
     #[must_use]
     pub fn is_deleted(&self) -> bool {
         self.kind.as_deref() == Some("deleted")
@@ -213,10 +213,10 @@ impl Line {
 }
 
 impl Entry {
-    /// Reads a line, without its end.
+    /// Parses a line without its terminator.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// The reason why the line is invalid.
     pub fn read(bytes: &[u8]) -> Result<Self, LineError> {
         let mut entry = match serde_json::from_slice::<Line>(bytes) {
             Ok(line) => Self::Message(Box::new(line)),
@@ -229,13 +229,13 @@ impl Entry {
         Ok(entry)
     }
 
-    /// Reads a line that is no message; `error` says why not.
+    /// Parses a line that is not a message; `error` is why it failed to parse as one.
     fn read_other(bytes: &[u8], error: serde_json::Error) -> Result<Self, LineError> {
         if !bytes.starts_with(b"{") {
             let begins: String = String::from_utf8_lossy(bytes).chars().take(SHOWN_CHARS_MAX).collect();
             return Err(LineError::Other(begins.trim_end().to_owned()));
         }
-        // What is no JSON explains the other errors.
+        // Report invalid JSON first, since it explains any other error.
         let fields: Fields = serde_json::from_slice(bytes)?;
         if fields.title.is_some() && fields.text.is_none() {
             return Ok(Self::Title(serde_json::from_slice(bytes)?));
@@ -264,7 +264,8 @@ impl Entry {
         require_text("id", &line.id)?;
         normalize_room(&mut line.room)?;
         line.ts = timestamps::canonical(&line.ts).ok_or_else(|| LineError::Time(std::mem::take(&mut line.ts)))?;
-        // Some programs leave the text of what was deleted. Blanks stay, and with them the bytes of the line.
+        // Some programs keep the text of deleted messages. Whitespace-only text is kept, so that the line's bytes
+        // are preserved.
         if line.is_deleted() && !line.text.trim().is_empty() {
             line.text.clear();
         }
@@ -277,7 +278,7 @@ impl Entry {
         line.thread.as_deref().map_or(Ok(()), |thread| require_text("thread", thread))
     }
 
-    /// Appends the line and its end to `out`.
+    /// Appends the line and its terminator to `out`.
     pub fn write(&self, out: &mut Vec<u8>) {
         let written = match self {
             Self::Message(line) => serde_json::to_writer(&mut *out, line),
@@ -293,7 +294,7 @@ fn require_text(field: &'static str, value: &str) -> Result<(), LineError> {
     if value.is_empty() { Err(LineError::Empty(field)) } else { Ok(()) }
 }
 
-/// A room's name on one line: names of older releases may have several.
+/// A room's name on one line: older releases allowed multi-line names.
 #[must_use]
 pub fn one_line(room: &str) -> Cow<'_, str> {
     if room.contains(['\n', '\r']) { room.replace(['\n', '\r'], " ").into() } else { room.into() }

@@ -1,4 +1,4 @@
-//! Generates names: of accounts, of keys, of threads without a title.
+//! Generates names for accounts, keys and untitled threads.
 
 use hubbub_protocol::{
     ids::{CommunityId, MessageKey, UserId},
@@ -6,11 +6,11 @@ use hubbub_protocol::{
 };
 use sha2::{Digest, Sha256};
 
-/// Longest readable part of an account's name: with `-` and the 13 characters of the id, 32.
+/// Maximum length of the readable part of an account name. With `-` and the 13-character id, that makes 32.
 const SLUG_CHARS_MAX: usize = 18;
 
-/// The name of an imported author's account: the readable part of theirs, and the account's id, which makes it
-/// unique.
+/// The account name for an imported author: the readable part of the original name, plus the account id for
+/// uniqueness.
 #[must_use]
 pub fn account_name(name: &str, id: UserId) -> String {
     let mut slug = String::with_capacity(SLUG_CHARS_MAX);
@@ -38,7 +38,7 @@ pub fn key(community: CommunityId, ext: &str) -> MessageKey {
     MessageKey(uuid::Builder::from_custom_bytes(bytes).into_uuid())
 }
 
-/// The title of a thread without one: how its first message begins.
+/// The title for an untitled thread: the start of its first message.
 #[must_use]
 pub fn title_of(text: &str) -> String {
     thread_title::title_of(text, |_| None)
@@ -50,7 +50,7 @@ pub fn thread_name(room: impl std::fmt::Display, thread: &str) -> String {
     format!("{room}\n{thread}")
 }
 
-/// The external id of a room: that of a thread without a name, which no thread has.
+/// The external id of a room: that of a thread with an empty name, which no real thread has.
 #[must_use]
 pub fn room_name(room: &str) -> String {
     thread_name(room, "")

@@ -1,4 +1,4 @@
-//! How far an import has got, as it is reported line by line.
+//! Import progress, reported line by line.
 
 use hubbub_protocol::error::Refusal;
 use serde::{Deserialize, Serialize};
@@ -8,26 +8,26 @@ use super::left_out::LeftOut;
 /// Counts of an import.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Progress {
-    /// Bytes of the archive read, as they came.
+    /// Raw bytes read from the archive.
     pub bytes: u64,
-    /// Lines dealt with.
+    /// Lines processed.
     pub lines: u64,
     /// Messages stored.
     pub messages: u64,
-    /// Messages that were there already.
+    /// Messages that were already stored.
     pub skipped: u64,
-    /// Messages and rooms that were there in an earlier state, and are as the archive has them now.
+    /// Existing messages and rooms that were updated to match the archive.
     #[serde(default)]
     pub changed: u64,
-    /// Titles of threads set.
+    /// Thread titles set.
     pub titles: u64,
-    /// Accounts made.
+    /// Accounts created.
     pub users: u64,
-    /// Rooms made.
+    /// Rooms created.
     pub rooms: u64,
-    /// Threads begun.
+    /// Threads started.
     pub threads: u64,
-    /// What was not taken over; told at the end.
+    /// What was not imported; reported at the end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<LeftOut>,
 }
@@ -36,10 +36,10 @@ pub struct Progress {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Report {
-    /// On the way.
+    /// Still running.
     Progress(Progress),
-    /// All is stored.
+    /// Everything is stored.
     Done(Progress),
-    /// It ended; what was stored stays.
+    /// The import failed; what it stored is kept.
     Error(Refusal),
 }

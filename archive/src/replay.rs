@@ -1,27 +1,27 @@
-//! Replays an archive into a running node as its people would have written it: through WebSocket
-//! clients, at the speed it was written at or at full speed.
+//! Replays an archive into a running node as its authors would have written it: through WebSocket clients, at the
+//! original speed or at full speed.
 //!
-//! It is a client like any other, except for three requests to the operators' interface: to create the authors'
-//! accounts, to sign them in, and to apply changes to stored messages.
+//! It is an ordinary client, except for three requests to the operator interface: to create the authors' accounts,
+//! to sign them in, and to apply changes to stored messages.
 //!
-//! * [`requests`]: a line, into what a client may send (pure). [`pace`]: when (pure).
-//! * [`author_clients`](mod@author_clients): the authors' connections, a bounded number at once.
+//! * [`requests`]: converts a line to what a client may send (pure). [`pace`]: when to send it (pure).
+//! * [`author_clients`](mod@author_clients): a bounded pool of the authors' connections.
 //! * [`line_sender`]: sends a line. [`run`]: reads the archive and distributes its lines to workers.
-//! * [`node`]: the port to the operators' interface. [`recent`]: positions of sent messages. [`tally`]: counts.
+//! * [`node`]: the port to the operator interface. [`recent`]: positions of sent messages. [`tally`]: counts.
 //!
 //! # Invariants
 //!
-//! * Lines of one room are sent one after another, each once the one before is answered, so that a room has them in
-//!   the archive's order. Rooms are independent.
-//! * The node records where each line went, and does not have it sent again. A line that was not recorded is
-//!   recognised by its key, which comes from the community and the line's id ([`crate::names::key`]).
-//!   Starting a thread and reacting can be repeated too. So an interrupted replay is simply repeated.
-//! * At most as many connections are open as were asked for.
+//! * A room's lines are sent one at a time, each after the previous one is answered, so the room keeps the
+//!   archive's order. Rooms are independent.
+//! * The node records where each line went, so it is not sent again. An unrecorded line is recognised by its key,
+//!   which is derived from the community and the line's id ([`crate::names::key`]). Starting a thread and reacting
+//!   are idempotent too, so an interrupted replay can simply be run again.
+//! * Open connections never exceed the requested number.
 //!
 //! # Failure
 //!
-//! A permanent refusal is counted, with the first reason, and the rest is sent. The replay ends when the node is gone
-//! for longer than a send is repeated.
+//! A permanent refusal is counted, the first reason is kept, and the replay continues. It ends when the node is
+//! unreachable for longer than a send is retried.
 
 pub mod author_clients;
 pub mod line_sender;

@@ -1,7 +1,8 @@
-//! Names for the rooms that an import creates, so that no two rooms of a community read the same.
+//! Names the rooms that an import creates, so that no two room names in a community look the same.
 //!
-//! A room whose name is taken gets a number. It is never joined with the other room: either may be private, or have other
-//! members. The one exception is the empty `general` that a community starts with, which becomes an archive's `General`.
+//! A room whose name is taken gets a number. It is never merged with the other room: either may be private, or have
+//! different members. The one exception is the empty `general` that a community starts with, which becomes an
+//! archive's `General`.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,7 +11,7 @@ use hubbub_protocol::{limits::NAME_CHARS_MAX, names::folded};
 /// The room that every community starts with.
 pub(super) const FIRST: &str = "general";
 
-/// The names that are taken, as they are compared.
+/// The names in use, normalised for comparison.
 #[derive(Debug, Default)]
 pub(super) struct RoomNames {
     taken: HashSet<String>,

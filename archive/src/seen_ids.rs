@@ -1,5 +1,5 @@
-//! Ids of earlier lines in an archive: a second message with an id is a later state of the first, or another message
-//! where ids count anew.
+//! Tracks the ids seen so far in an archive. A repeated id is either a later state of the same message or, if ids
+//! restart, a different message.
 
 use std::{
     collections::HashSet,
@@ -8,11 +8,11 @@ use std::{
 
 use super::line::Line;
 
-/// Remembered ids, of some 40 bytes each. Older ones are forgotten, and a message with one of them is treated as if
-/// it came with a later archive.
+/// Ids remembered, at about 40 bytes each. Older ones are forgotten, and a message that repeats one is treated as
+/// if it came from a later archive.
 const REMEMBERED_MAX: usize = 1_000_000;
 
-/// Where an id has been met in the same archive.
+/// Where an id has already appeared in the same archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = Met)]
@@ -26,7 +26,7 @@ pub enum SeenBefore {
     Here,
 }
 
-/// The ids of an archive, by themselves and with their rooms.
+/// The ids of an archive, both alone and paired with their rooms.
 #[derive(Debug, Default)]
 pub struct SeenIds {
     recent: HashSet<u64>,

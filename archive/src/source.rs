@@ -26,16 +26,16 @@ use crate::{
     textfile::{Decoder, NotText},
 };
 
-/// Lines of one batch: some 2,300 events, 1 MB, a tenth of a second to commit.
+/// Lines per batch: about 2,300 events or 1 MB, which take a tenth of a second to commit.
 pub const BATCH_LINES: usize = 2_000;
-/// Bytes of lines in one batch, for archives of long lines; one line may go beyond.
+/// Byte limit of a batch, for archives with long lines; one line may exceed it.
 const BATCH_BYTES: usize = 8 * 1024 * 1024;
 /// Batches read ahead of the one that is being committed.
 const BATCHES_AHEAD: usize = 2;
 /// Chunks of bytes read ahead: 64 of at most 64 KiB are 4 MiB.
 pub const CHUNKS_AHEAD: usize = 64;
 const GZIP: &[u8] = &[0x1f, 0x8b];
-/// How other packed files begin, and what they are called.
+/// Magic bytes and names of other compressed formats.
 const PACKED: [(&[u8], &str); 6] = [
     (b"PK\x03\x04", "zip"),
     (b"PK\x05\x06", "zip"),
@@ -44,17 +44,17 @@ const PACKED: [(&[u8], &str); 6] = [
     (b"\x28\xb5\x2f\xfd", "zstd"),
     (b"7z\xbc\xaf", "7z"),
 ];
-/// Length of the longest of these beginnings.
+/// Length of the longest magic byte sequence.
 const BEGINNING: usize = 5;
-/// What to do with an export of another product.
+/// Advice for an export from another product.
 const CONVERT: &str = "has to be converted to an archive first; `hubbub import jsonl --help` shows the format";
 
 /// A line with its place in the archive.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ArchiveLine<T> {
-    /// The line's number, from 1: that on which it begins.
+    /// The number of the line on which it starts, counted from 1.
     pub number: u64,
-    /// Whether its id came before.
+    /// Whether its id appeared earlier.
     pub id_seen: SeenBefore,
     /// Its content.
     pub content: T,
@@ -65,14 +65,14 @@ pub struct ArchiveLine<T> {
 pub struct Batch {
     /// The lines.
     pub entries: Vec<ArchiveLine<Entry>>,
-    /// Bytes of the archive read so far, as they came.
+    /// Raw bytes read from the archive so far.
     pub bytes: u64,
 }
 
-/// Why an archive could not be read on.
+/// Why reading an archive failed.
 #[derive(Debug, thiserror::Error)]
 pub enum SourceError {
-    /// A line.
+    /// An invalid line.
     #[error(
         "line {line}: {source}: correct or remove that line, then import again; lines already taken in are skipped"
     )]
@@ -82,19 +82,19 @@ pub enum SourceError {
         /// What is wrong.
         source: LineError,
     },
-    /// The text.
+    /// The text cannot be decoded.
     #[error("{0}")]
     Text(#[from] NotText),
-    /// Packed in a way that is not read.
+    /// An unsupported compression format.
     #[error(
         "this is a {0} file: unpack it if it holds a Hubbub archive, which is lines of JSON. An export of Slack, \
          Mattermost or Discord holds none, and {CONVERT}"
     )]
     Packed(&'static str),
-    /// Of another product.
+    /// An export from another product.
     #[error("this looks like an export of {0}, which Hubbub cannot read: it {CONVERT}")]
     Foreign(&'static str),
-    /// The bytes.
+    /// An I/O error.
     #[error("after line {line}: {source}: the file is cut off or damaged; import it again when it is whole")]
     Read {
         /// The last whole line.
@@ -112,7 +112,7 @@ pub struct Chunks {
 }
 
 impl Chunks {
-    /// Reads what is sent to the sender.
+    /// Creates a reader and the sender that feeds it.
     #[must_use]
     pub fn channel() -> (mpsc::Sender<io::Result<Bytes>>, Self) {
         let (sender, chunks) = mpsc::channel(CHUNKS_AHEAD);
@@ -134,7 +134,7 @@ impl Read for Chunks {
     }
 }
 
-/// Reads `archive` on a thread of its own, at most `lines` to a batch; the batches end with the archive or with an error.
+/// Reads `archive` on its own thread, in batches of at most `lines`, until it ends or an error occurs.
 pub fn batches(archive: Chunks, lines: usize) -> mpsc::Receiver<Result<Batch, SourceError>> {
     let (sender, batches) = mpsc::channel(BATCHES_AHEAD);
     tokio::task::spawn_blocking(move || {

@@ -1,4 +1,4 @@
-//! What imports and exports promise, over the store in memory.
+//! Tests the guarantees of import and export against the in-memory store.
 
 mod again;
 mod round_trip;
@@ -84,7 +84,7 @@ async fn digests(world: &World) -> BTreeMap<(String, String), String> {
             let by = by.values().next().cloned().unwrap_or_default();
             hash.update(format!("{} {} {by} {body:?}\n", event.seq, event.ts));
         }
-        // A thread is noted behind the id of its room.
+        // A thread's external id starts with its room's id.
         let thread = threads.get(&room.id.raw()).and_then(|name| name.split_once('\n')).map(|(_, thread)| thread);
         let name = (room.name.clone(), thread.unwrap_or_default().to_owned());
         digests.insert(name, format!("{:x?}", hash.finalize()));
@@ -103,8 +103,8 @@ fn line(number: usize, room: &str, user: &str, text: &str) -> Line {
     }
 }
 
-/// An archive with every quirk of the real ones: shared minutes, long texts, odd names, threads that
-/// begin anywhere, answers across rooms and to what comes later, reactions in disorder.
+/// An archive with every quirk of the real ones: messages in the same minute, long texts, odd names, threads that
+/// start anywhere, replies across rooms and to later messages, unordered reactions.
 fn quirky(lines: usize) -> Vec<u8> {
     let rooms = ["general", "開発 / #1", "C++ & <friends>"];
     let users = ["Ada Lovelace", "[bot]", "日本 🎉", "ada-lovelace", "unknown"];
@@ -147,7 +147,7 @@ fn title(thread: &str, room: &str, title: &str) -> Vec<u8> {
     line
 }
 
-/// The real archives: of `$HUBBUB_CORPORA`, or beside the repository.
+/// The folder of real archives: `$HUBBUB_CORPORA`, or next to the repository.
 fn corpora() -> Option<PathBuf> {
     let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
     let folder = std::env::var_os("HUBBUB_CORPORA").map_or(beside, PathBuf::from).join("chat");
@@ -189,7 +189,7 @@ async fn an_archive_comes_out_as_it_went_in_and_a_second_time_too() {
     assert_eq!(digests(&first).await, digests(&second).await);
 }
 
-/// The real archives that are there, by name; without any, one that is made up.
+/// The available real archives, by name; a synthetic one if there are none.
 fn archives() -> Vec<(&'static str, Vec<u8>)> {
     let Some(folder) = corpora() else {
         return vec![("made up", quirky(1_500))];
@@ -219,7 +219,7 @@ async fn an_import_that_fails_anywhere_goes_on_when_it_is_repeated() {
     let faults = [AppendFault::FailBefore, AppendFault::FailAfter, AppendFault::AmbiguousAfter];
     for good in 0..20 {
         let world = World::new().await;
-        // The appends before are made one by one, so that the fault meets each place of a batch.
+        // Import a longer prefix each time, so that the fault hits every position in a batch.
         let beginning: Vec<u8> =
             archive.split_inclusive(|byte| *byte == b'\n').take(1 + good * 5).flatten().copied().collect();
         import(&world, &beginning, 7).await.expect("a beginning");

@@ -1,15 +1,15 @@
-//! Text files as people's programs save them: with a byte order mark, in UTF-16, with Windows line ends.
+//! Reads text files as common programs save them: with a byte order mark, in UTF-16, with Windows line endings.
 //!
-//! [`Decoder`] reads all of these as UTF-8 with `\n` at the end of a line, in bounded memory; [`decode`]
-//! does so with a whole file, and refuses text in a code page: which one it is cannot be known.
-//! Everything that reads a file of an operator's goes through here.
+//! [`Decoder`] converts all of these to UTF-8 with `\n` line endings, in bounded memory. [`decode`] does the same
+//! for a whole file, and rejects text in a code page, since the code page cannot be identified. Every file supplied
+//! by an operator is read through this module.
 
 use std::io::{self, Read};
 
 /// Bytes read at once.
 const CHUNK_BYTES: usize = 32 * 1024;
 
-/// Why a file is not read as text.
+/// Why a file cannot be read as text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum NotText {
     /// A code page, or no text at all.
@@ -17,10 +17,10 @@ pub enum NotText {
         "line {0} is not UTF-8 text: if the file is in an older encoding, such as Windows-1252, save it again as UTF-8"
     )]
     Utf8(u64),
-    /// Half a character.
+    /// An incomplete UTF-16 character.
     #[error("the file is UTF-16 and cut off or damaged: save it again, best as UTF-8")]
     Utf16,
-    /// Told by its first characters.
+    /// UTF-32, detected from the first characters.
     #[error("the file is UTF-32: save it again as UTF-8")]
     Utf32,
 }
@@ -37,14 +37,15 @@ impl From<NotText> for io::Error {
 /// A sentence with the remedy when they are not text.
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     let mut text = Vec::with_capacity(bytes.len());
-    // Memory can always be read, so what fails is the decoding.
+    // Reading from memory cannot fail, so any error is a decoding error.
     let read = Decoder::new(bytes).read_to_end(&mut text);
     read.map_err(|error| error.downcast::<NotText>().unwrap_or(NotText::Utf16))?;
     String::from_utf8(text)
         .map_err(|error| NotText::Utf8(line_of(error.as_bytes(), error.utf8_error().valid_up_to())))
 }
 
-/// The same for a file whose reader wants bytes, such as certificates in PEM. What is no text is left as it is.
+/// Decodes a file for a caller that needs bytes, such as PEM certificates. Anything that is not text is returned
+/// unchanged.
 #[must_use]
 pub fn plain(bytes: Vec<u8>) -> Vec<u8> {
     decode(&bytes).map_or(bytes, String::into_bytes)
@@ -60,8 +61,8 @@ enum Form {
     Utf16(fn([u8; 2]) -> u16),
 }
 
-/// The form of a file and the length of its mark, by its first bytes. UTF-16 without a mark is told by its
-/// first character: text neither begins with a zero nor has one second.
+/// Detects a file's encoding and the length of its byte order mark from its first bytes. UTF-16 without a mark is
+/// recognised by a zero in the first or second byte, which other text never has.
 fn form_of(begin: &[u8]) -> Result<(Form, usize), NotText> {
     Ok(match begin {
         [0xef, 0xbb, 0xbf, ..] => (Form::Utf8, 3),
@@ -75,8 +76,8 @@ fn form_of(begin: &[u8]) -> Result<(Form, usize), NotText> {
     })
 }
 
-/// Reads text as UTF-8 with `\n` at the end of a line. Bytes that are no UTF-8 to begin with are passed on
-/// as they are, for the reader to name their line.
+/// Reads text as UTF-8 with `\n` line endings. Invalid UTF-8 is passed through, so that the caller can report its
+/// line number.
 #[derive(Debug)]
 pub struct Decoder<R> {
     inner: R,
@@ -90,12 +91,12 @@ pub struct Decoder<R> {
 }
 
 impl<R: Read> Decoder<R> {
-    /// Reads `inner`, whatever form it turns out to have.
+    /// Wraps `inner`, detecting its encoding.
     pub const fn new(inner: R) -> Self {
         Self { inner, form: None, raw: Vec::new(), text: Vec::new(), consumed: 0, after_return: false }
     }
 
-    /// Reads on until at least `least` bytes wait to be decoded; `false` at the end of the file.
+    /// Reads until at least `least` undecoded bytes are buffered; `false` at the end of the file.
     fn fetch(&mut self, least: usize) -> io::Result<bool> {
         while self.raw.len() < least {
             let have = self.raw.len();
@@ -111,7 +112,7 @@ impl<R: Read> Decoder<R> {
         Ok(true)
     }
 
-    /// Decodes some more; `false` when all is given.
+    /// Decodes more input; `false` when none is left.
     fn decode(&mut self) -> io::Result<bool> {
         self.consumed = 0;
         self.text.clear();
@@ -155,7 +156,7 @@ impl<R: Read> Decoder<R> {
         Ok(())
     }
 
-    /// Appends text, each of `\r\n`, `\r` and `\n` as `\n`.
+    /// Appends text, normalising `\r\n`, `\r` and `\n` to `\n`.
     fn put(&mut self, text: &[u8]) {
         if !self.after_return && !text.contains(&b'\r') {
             self.text.extend_from_slice(text);
@@ -196,7 +197,7 @@ mod tests {
         text.encode_utf16().flat_map(unit).collect()
     }
 
-    /// Gives one byte at a time.
+    /// Returns one byte at a time.
     struct Slow<'a>(&'a [u8]);
 
     impl Read for Slow<'_> {

@@ -12,7 +12,7 @@ use crate::{
     search::setup::SearchArgs,
 };
 
-/// Longest wait for deliveries still under way when the last message of a run has been sent.
+/// Longest wait for in-flight deliveries after a run's last message is sent.
 const DRAIN_MAX: Duration = Duration::from_secs(10);
 
 /// Measures a Hubbub node beside a floor program, with a ledger of what every client saw.

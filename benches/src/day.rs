@@ -1,8 +1,8 @@
-//! A mixed day: messages at the times at which people really wrote them, faster, with all that people do beside.
+//! A mixed day: messages with their real timing, sped up, along with other user activity.
 //!
-//! The busiest day of each archive is taken, and all of them happen at once, as communities on one server do. Without
-//! archives a made-up day takes their place. Beside each message, by shares of the messages, people type, react, read
-//! a page of history, and lose their connection.
+//! The busiest day of each archive is used, and all of them run at once, like communities sharing a server. Without
+//! archives, a synthetic day is used. In proportion to the messages, users also type, react, read a page of
+//! history, and lose their connection.
 
 pub(crate) mod recorded;
 
@@ -30,8 +30,8 @@ use crate::{
 const LEAD: Duration = Duration::from_millis(500);
 const DRAIN_MAX: Duration = Duration::from_secs(30);
 const JOINING_AT_ONCE: usize = 32;
-/// Acts beside a message, in thousandths of the messages: typing before nearly each, a page for one in five, a
-/// connection lost for one in twenty. Where an archive has no reactions, one in ten messages gets one.
+/// Other actions per thousand messages: typing before nearly every one, a page read for one in five, a lost
+/// connection for one in twenty. If an archive has no reactions, one message in ten gets one.
 const TYPING: usize = 900;
 const PAGES: usize = 200;
 const RECONNECTS: usize = 50;
@@ -40,7 +40,7 @@ const REACTIONS: usize = 100;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Day {
     pub(crate) clients: usize,
-    /// How much faster than it happened.
+    /// Speed-up over real time.
     pub(crate) speed: f64,
 }
 
@@ -66,7 +66,7 @@ pub(crate) struct DayReport {
     pub(crate) verdict: Verdict,
 }
 
-/// Lives one day.
+/// Simulates one day.
 pub(crate) async fn live(
     peer: &Arc<HubbubPeer>,
     lines: &[Line],
@@ -118,7 +118,7 @@ pub(crate) async fn live(
     })
 }
 
-/// A room for each client: one for every room, the others where most is said.
+/// Assigns each client a room: one client per room, and the rest in proportion to the rooms' messages.
 fn assignments(lines: &[Line], rooms: usize, clients: usize) -> Vec<usize> {
     let mut said = vec![0_usize; rooms];
     lines.iter().for_each(|line| said[line.room] += 1);
@@ -134,7 +134,7 @@ fn assignments(lines: &[Line], rooms: usize, clients: usize) -> Vec<usize> {
     assignments
 }
 
-/// When each message is due and by whom, and everything that happens, in the order of time.
+/// The due time and sender of each message, and all actions in chronological order.
 fn plan(lines: &[Line], assignments: &[usize], rooms: usize, speed: f64) -> (Vec<Due>, Vec<ScheduledAction>) {
     let mut members = vec![Vec::new(); rooms];
     assignments.iter().enumerate().for_each(|(client, room)| members[*room].push(client));
@@ -158,7 +158,7 @@ fn plan(lines: &[Line], assignments: &[usize], rooms: usize, speed: f64) -> (Vec
             owed[kind] += share;
             while owed[kind] >= 1_000 {
                 owed[kind] -= 1_000;
-                // Another one of the room each time, so that everybody has a turn.
+                // Rotate through the room's clients, so that each gets a turn.
                 let client = there[(line.user + actions.len()) % there.len()];
                 actions.push(ScheduledAction { after, client, action });
             }

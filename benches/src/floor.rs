@@ -1,16 +1,16 @@
-//! The floor: what a broadcast costs when it is nothing but a broadcast.
+//! The floor: the cost of a bare broadcast.
 //!
-//! One thread, no accounts, nothing stored, no history. A client joins rooms by number; a text is made into one frame
-//! and that frame, shared, is written straight into the socket of each member, the sender's included. Whatever a chat
-//! server costs above this, it costs for what it promises.
+//! One thread, no accounts, no storage, no history. A client joins rooms by number; a text is encoded as one shared
+//! frame, which is written directly to each member's socket, including the sender's. Whatever a chat server costs
+//! above this is the price of its guarantees.
 //!
 //! # Invariants
-//! - Members of a room are given its messages in the order of their `seq`, each exactly once.
-//! - A delivered frame has the shape and, within some bytes, the size of Hubbub's `message.created` push
+//! - Members of a room receive its messages in `seq` order, each exactly once.
+//! - A delivered frame has the shape and, within a few bytes, the size of Hubbub's `message.created` push
 //!   (`floor/wire.rs`), so both servers do the same wire work for a delivery.
 //!
 //! # Failure
-//! A member whose socket takes nothing for [`BACKLOG_FRAMES_MAX`] frames is dropped; no client is told why.
+//! A member whose socket blocks for [`BACKLOG_FRAMES_MAX`] frames is dropped without explanation.
 
 mod member;
 pub(crate) mod wire;
@@ -35,7 +35,7 @@ struct Room {
     members: Vec<Rc<Member>>,
 }
 
-/// Rooms come into being when someone joins them and stay: a benchmark makes some thousands.
+/// Rooms are created on first join and never removed: a benchmark creates a few thousand.
 #[derive(Debug, Default)]
 struct Rooms(RefCell<HashMap<u32, Room>>);
 
@@ -75,7 +75,7 @@ pub(crate) async fn serve(listen: SocketAddr) -> Result<()> {
         let (stream, _) = listener.accept().await.context("accepting a connection")?;
         let rooms = Rc::clone(&rooms);
         task::spawn_local(async move {
-            // A client that breaks off is none of the floor's business: its ledger notices.
+            // The floor ignores a client that disconnects: the client's ledger detects it.
             let _ = serve_client(stream, &rooms).await;
         });
     }

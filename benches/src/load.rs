@@ -1,9 +1,9 @@
-//! One measured run: join, warm up, measure a window, drain, judge.
+//! One measured run: join, warm up, measure a window, drain, verify.
 //!
 //! # Order of effects
-//! Rooms and accounts exist and all clients have joined before the first message is due. CPU time and deliveries are
-//! read at the two ends of the window, so what joining and draining cost is not in the figures. The ledgers cover the
-//! whole run.
+//! Rooms and accounts exist and all clients have joined before the first message is due. CPU time and deliveries
+//! are sampled at both ends of the window, so the figures exclude joining and draining. The ledgers cover the whole
+//! run.
 
 use std::{
     collections::BTreeMap,
@@ -26,13 +26,13 @@ use crate::{
     schedule::{Case, Schedule, Timing},
 };
 
-/// Clients joining at the same time, where joining is not what is measured.
+/// Concurrent joins, when joining is not being measured.
 const JOINING_AT_ONCE: usize = 32;
 
 /// From the last join to the first message.
 const LEAD: Duration = Duration::from_millis(500);
 
-/// Silence after everything has arrived, in which a double would still be noticed.
+/// Extra wait after everything has arrived, to catch duplicates.
 const SETTLE: Duration = Duration::from_millis(300);
 
 #[derive(Debug, Clone, Serialize)]
@@ -40,12 +40,12 @@ pub(crate) struct RunReport {
     pub(crate) peer: String,
     pub(crate) case: &'static str,
     pub(crate) run: u32,
-    /// Server CPU time in the window over deliveries received in it.
+    /// Server CPU time per delivery received in the window.
     pub(crate) cpu_us_per_delivery: f64,
-    /// The same by what used it; together they are that.
+    /// The same figure, broken down by role.
     pub(crate) cpu_us_per_delivery_by: BTreeMap<Role, f64>,
-    /// Bytes that clients read in the window over deliveries received in it: frames with all that is said beside
-    /// them, without what TCP and IP put around.
+    /// Bytes that clients read per delivery received in the window: includes all other frames, but not TCP and IP
+    /// overhead.
     pub(crate) bytes_per_delivery: f64,
     pub(crate) deliveries_per_s: f64,
     pub(crate) window_s: f64,
@@ -55,18 +55,18 @@ pub(crate) struct RunReport {
     pub(crate) server_rss_kib: u64,
     pub(crate) delivery: Latency,
     pub(crate) ack: Latency,
-    /// Messages that were due and never written, because their sender's connection took nothing.
+    /// Messages that were due but never written, because the sender's connection was blocked.
     pub(crate) unsent: u64,
     pub(crate) verdict: Verdict,
 }
 
 impl RunReport {
-    /// Whether every message that was due was sent, and the server kept its promises.
+    /// Whether every due message was sent, and the server met its guarantees.
     pub(crate) fn is_clean(&self) -> bool {
         self.verdict.is_clean() && self.unsent == 0
     }
 
-    /// The part of the figure that the server's own program used.
+    /// The share of the CPU time per delivery that the node itself used.
     pub(crate) fn node_cpu_us(&self) -> f64 {
         self.cpu_us_per_delivery_by.get(&Role::Node).copied().unwrap_or_default()
     }
@@ -143,7 +143,7 @@ async fn drain(all_clients: &Clients, expected: u64, longest: Duration) {
     sleep(SETTLE).await;
 }
 
-/// Microseconds for each of `count`; 0 when there was none.
+/// Microseconds per item; 0 if `count` is 0.
 pub(crate) fn per(time: Duration, count: u64) -> f64 {
     if count == 0 {
         return 0.0;

@@ -1,7 +1,7 @@
-//! `hubbub-benches`: what Hubbub costs, beside a floor that does nothing but broadcast.
+//! `hubbub-benches`: measures Hubbub's cost against a floor that only broadcasts.
 //!
-//! `docs/benchmarks.md` tells the method and the figures. Every measured server is a process of its own; this program
-//! only makes the load and keeps the books, on one thread.
+//! `docs/benchmarks.md` has the method and the figures. Every measured server runs in its own process; this program
+//! only generates the load and records the results, on one thread.
 
 mod archives;
 mod cli;
@@ -59,7 +59,7 @@ use tokio::{
 use self::cli::{Cli, Command, FloorMode, Storm, Together};
 use crate::runtimes::{runtime, two_threads};
 
-/// The one that a node has: some of its parts are measured in this process.
+/// The same allocator as a node's, since parts of a node are measured in this process.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -114,7 +114,7 @@ fn run(case: impl Future<Output = Result<()>>) -> Result<()> {
     run_on(&runtime()?, case)
 }
 
-/// Runs a case to its end, or to this program's: servers end with the future that started them.
+/// Runs a case until it finishes or this program is stopped. Servers stop with the future that started them.
 fn run_on(runtime: &Runtime, case: impl Future<Output = Result<()>>) -> Result<()> {
     runtime.block_on(async {
         let mut told = signal(SignalKind::terminate())?;

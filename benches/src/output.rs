@@ -5,9 +5,9 @@ use std::io::{self, Write};
 use anyhow::{Context, Result};
 use serde::Serialize;
 
-/// Says `line` on standard error, where it disturbs no table.
+/// Prints `line` to standard error, so that it does not break up a table.
 pub(crate) fn note(line: &str) {
-    // Whoever started the program may have closed this stream; there is nobody else to tell.
+    // The caller may have closed this stream, and there is nowhere else to report that.
     let _ = writeln!(io::stderr(), "{line}");
 }
 
@@ -17,7 +17,7 @@ pub(crate) fn say(text: &str) -> Result<()> {
     written.context("writing to standard output")
 }
 
-/// One JSON line, marked by what it is.
+/// Prints one JSON line, tagged with `kind`.
 pub(crate) fn json(kind: &str, value: &impl Serialize) -> Result<()> {
     let mut line = serde_json::to_value(value)?;
     line["kind"] = kind.into();

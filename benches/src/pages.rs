@@ -1,6 +1,6 @@
-//! The pages of a published room: how many are answered from the cache, and what their readers cost those who talk.
+//! Measures the pages of a published room: how many the cache serves, and how much their readers slow down senders.
 //!
-//! Readers have a thread and a runtime of their own, so that they do not hold up the clock of those who send.
+//! Readers have their own thread and runtime, so that they do not disturb the senders' timing.
 
 use std::{
     collections::BTreeSet,
@@ -37,7 +37,7 @@ use crate::{
 
 /// Pages that are read in turn.
 const PAGES_MAX: usize = 100;
-/// Pages a second that are to be answered, and that are read while others talk.
+/// Target pages per second, and the read rate while messages are being sent.
 const PAGES_PER_S: u32 = 2_000;
 const ANSWER_MAX: Duration = Duration::from_secs(30);
 
@@ -72,7 +72,7 @@ struct Reading {
     latency: Latency,
 }
 
-/// Those who read until this is dropped.
+/// Readers that run until this is dropped.
 #[derive(Debug)]
 struct Readers {
     reading: JoinHandle<Result<Reading>>,
@@ -88,7 +88,7 @@ impl Drop for StopOnDrop {
     }
 }
 
-/// Runs it and says what came of it.
+/// Runs the benchmark and prints the results.
 pub(crate) async fn measure(args: PagesArgs) -> Result<()> {
     ensure!(args.connections > 0 && args.seconds > 0, "nothing is nothing to measure");
     let texts = Arc::new(Texts::read(args.archives.as_deref())?);
@@ -116,7 +116,7 @@ pub(crate) async fn measure(args: PagesArgs) -> Result<()> {
     report::figures("pages", &figures, args.json)
 }
 
-/// How soon messages are acknowledged while nobody reads, and while many do.
+/// Measures acknowledgement latency with no readers and with many.
 async fn beside(args: &PagesArgs, peer: &Arc<HubbubPeer>, pages: &Arc<[String]>) -> Result<Vec<Figure>> {
     let peer: Arc<dyn Peer> = peer.clone();
     let case = Case { name: "beside", rooms: 1, members_per_room: 10, senders: 10, messages_per_s: args.beside };
@@ -160,7 +160,7 @@ fn client() -> Result<Client> {
     Ok(Client::builder().no_proxy().timeout(ANSWER_MAX).build()?)
 }
 
-/// Pages that the first one leads to, with itself, and how many bytes it has as it is sent to browsers.
+/// The first page and the pages it links to, and the first page's size as sent to browsers.
 async fn pages_from(first: &str) -> Result<(Arc<[String]>, usize)> {
     let client = client()?;
     let answer = client.get(first).send().await?.error_for_status()?;
@@ -170,7 +170,7 @@ async fn pages_from(first: &str) -> Result<(Arc<[String]>, usize)> {
     let below: BTreeSet<&str> = links.filter(|link| link.starts_with(address.path())).collect();
     let others = below.into_iter().filter(|link| *link != address.path()).take(PAGES_MAX - 1);
     let mut pages = vec![address.to_string()];
-    // Each is made once, before anything is measured.
+    // Render each page once before measuring.
     for link in others {
         let page = address.join(&link.replace("&amp;", "&"))?.to_string();
         match get(&client, &page).await {
@@ -191,7 +191,7 @@ async fn get(client: &Client, page: &str) -> Result<()> {
 }
 
 impl Readers {
-    /// Begins to read `pages` in turn, so many a second, or as many as are answered.
+    /// Starts reading `pages` in turn, at `per_s` or as fast as they are served.
     fn start(pages: &Arc<[String]>, connections: usize, per_s: Option<u32>) -> Self {
         let (pages, stopped) = (Arc::clone(pages), Arc::<AtomicBool>::default());
         let stop = StopOnDrop(Arc::clone(&stopped));
@@ -205,7 +205,7 @@ impl Readers {
     }
 }
 
-/// Reads until it is stopped. At a rate a page is due at its time, and its latency counts from then.
+/// Reads until stopped. At a fixed rate, a page's latency counts from its scheduled time.
 async fn read(
     pages: &Arc<[String]>,
     connections: usize,
@@ -214,7 +214,7 @@ async fn read(
 ) -> Result<Reading> {
     let (begun, mut readers) = (Instant::now(), JoinSet::new());
     for reader in 0..connections {
-        // A client of its own has a connection of its own.
+        // A separate client gets a separate connection.
         let (client, pages, stopped) = (client()?, Arc::clone(pages), Arc::clone(stopped));
         readers.spawn(async move {
             let mut times = Vec::new();

@@ -1,6 +1,6 @@
-//! Clients that come back, with a timeline of what they do: the load of storms, failovers and the mixed day.
+//! Reconnecting clients that follow a timeline of actions: the load for storms, failovers and the mixed day.
 //!
-//! Only Hubbub has sessions to be resumed, so this is not for other peers; [`clients`](crate::clients) is.
+//! Only Hubbub has resumable sessions; other peers use [`clients`](crate::clients).
 
 pub(crate) mod shared;
 
@@ -27,12 +27,12 @@ use crate::{
     schedule::Schedule,
 };
 
-/// Actions that one client may be behind: half a minute away, at 30 a second. What is beyond is not done, and counted.
+/// Actions queued per client: half a minute offline at 30 a second. Further actions are skipped and counted.
 const ACTIONS_MAX: usize = 1_024;
-/// Silence after everything has arrived, in which a double would still be noticed.
+/// Extra wait after everything has arrived, to catch duplicates.
 const SETTLE: Duration = Duration::from_millis(300);
 
-/// An action, whose it is, and when it is due from the start of the schedule.
+/// An action, its client, and its offset from the start of the schedule.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ScheduledAction {
     pub(crate) after: Duration,
@@ -40,7 +40,7 @@ pub(crate) struct ScheduledAction {
     pub(crate) action: Action,
 }
 
-/// Clients that have joined and do nothing yet.
+/// Clients that have joined and are still idle.
 #[derive(Debug)]
 pub(crate) struct JoinedClients {
     peer: Arc<HubbubPeer>,
@@ -66,7 +66,7 @@ pub(crate) struct Outcome {
 }
 
 impl JoinedClients {
-    /// Lets a client join for each of `assignments`, into that room, `at_once` at a time.
+    /// Joins one client to each room in `assignments`, `at_once` at a time.
     pub(crate) async fn gather(
         peer: &Arc<HubbubPeer>,
         rooms: &[String],
@@ -87,7 +87,7 @@ impl JoinedClients {
         Ok(Self { peer: Arc::clone(peer), rooms, assignments })
     }
 
-    /// Begins: clients read, and do what `actions`, in the order of time, say.
+    /// Starts the clients, which read and perform `actions` in chronological order.
     pub(crate) fn begin(self, schedule: Schedule, actions: Vec<ScheduledAction>) -> Result<Participants> {
         let shared = Arc::new(Shared {
             peer: self.peer,
@@ -122,7 +122,7 @@ impl JoinedClients {
     }
 }
 
-/// Which node each client is at: those of a room follow each other around the nodes, rooms begin at different ones.
+/// Assigns clients to nodes, round-robin within each room. Each room starts at a different node.
 fn places(assignments: &[usize]) -> Vec<usize> {
     let mut next: Vec<usize> = (0..=assignments.iter().copied().max().unwrap_or_default()).collect();
     let place = |room: &usize| {
@@ -150,7 +150,7 @@ fn run_schedule(shared: &Shared, queues: &[Sender<Action>], actions: Vec<Schedul
 }
 
 impl Participants {
-    /// Waits until every message was shown to everybody in its room, at most `longest` from now, and some more.
+    /// Waits up to `longest` for every message to reach everyone in its room, and then a little longer.
     pub(crate) async fn drain(&self, longest: Duration) {
         let schedule = &self.shared.schedule;
         let mut members = vec![0_u64; self.rooms.iter().max().map_or(0, |most| most + 1)];
@@ -164,12 +164,12 @@ impl Participants {
         sleep(SETTLE).await;
     }
 
-    /// Clients without a connection now.
+    /// Clients that are currently disconnected.
     pub(crate) fn away(&self) -> usize {
         usize::try_from(self.shared.counts.away.load(Ordering::Relaxed)).unwrap_or(usize::MAX)
     }
 
-    /// Ends it and judges what everybody was shown.
+    /// Ends the run and verifies what each client received.
     pub(crate) async fn finish(mut self) -> Result<Outcome> {
         self.tasks.shutdown().await;
         self.clock.join().map_err(|_| anyhow::anyhow!("the thread that schedules actions panicked"))?;
@@ -180,7 +180,7 @@ impl Participants {
         let ledgers: Vec<Ledger> = ledgers.collect::<Result<_>>()?;
         let shared = Arc::into_inner(self.shared).context("a client outlived the run")?;
         let sent: Vec<u32> = (0..shared.schedule.total()).collect();
-        // Actions that were never taken left their messages unsent, and show as lost and unanswered.
+        // Messages of skipped actions were never sent, and count as lost and unanswered.
         let mut verdict = ledger::judge(&ledgers, |client| self.rooms[client], &shared.schedule, &sent, true);
         verdict.closed = shared.counts.away.load(Ordering::Relaxed);
         Ok(Outcome { verdict, shared })

@@ -1,8 +1,9 @@
-//! What the load generator needs of a server: start it, make rooms, join them, say a text, and understand what it says.
+//! What the load generator needs from a server: start it, create rooms, join them, send a text, and parse its
+//! frames.
 //!
-//! Everything else (reading pushes, the ledger, the clock) is common. A peer is one running server, of one process or
-//! of many; runs that follow each other on it use fresh rooms. A new peer is a [`Kind`], a file below `peer/` and an
-//! arm of [`start`].
+//! Everything else (reading pushes, the ledger, the clock) is shared. A peer is one running server, with one
+//! process or many; successive runs on it use fresh rooms. A new peer needs a [`Kind`], a file under `peer/` and an
+//! arm in [`start`].
 
 pub(crate) mod accounts;
 mod ejabberd;
@@ -29,7 +30,7 @@ use crate::{
 
 pub(crate) use self::spec::{Kind, Spec};
 
-/// How a client learns that its message was taken.
+/// How a client learns that its message was accepted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Acknowledgement {
     /// A reply carries the request's id.
@@ -40,20 +41,20 @@ pub(crate) enum Acknowledgement {
 
 #[async_trait]
 pub(crate) trait Peer: Send + Sync + Debug + 'static {
-    /// The word for it on the command line and in tables, with its settings.
+    /// Its name on the command line and in tables, including its settings.
     fn name(&self) -> &str;
 
     fn acknowledgement(&self) -> Acknowledgement;
 
-    /// What a client says every 20 s, if the server wants to hear something.
+    /// The heartbeat that a client sends every 20 s, if the server needs one.
     fn heartbeat(&self) -> Option<&'static str> {
         None
     }
 
-    /// The processes whose CPU time and memory are the server's.
+    /// The processes that count towards the server's CPU time and memory.
     fn parts(&self) -> Vec<Part>;
 
-    /// Makes `rooms` empty rooms, and whatever `clients` clients need to be let into them.
+    /// Creates `rooms` empty rooms, and whatever `clients` clients need to join them.
     async fn prepare(&self, rooms: usize, clients: usize) -> Result<Vec<String>>;
 
     /// How many users have joined, where clients have accounts.
@@ -61,18 +62,18 @@ pub(crate) trait Peer: Send + Sync + Debug + 'static {
         None
     }
 
-    /// Connects client number `client` and joins `room`. `place` says to which of the server's nodes: it counts on
-    /// beyond their number, and the members of a room have places that follow each other.
+    /// Connects client number `client` and joins `room`. `place` selects the node, modulo the number of nodes; the
+    /// members of a room have consecutive places.
     async fn join(&self, client: usize, place: usize, room: &str) -> Result<(Link, Inbox)>;
 
-    /// The text of a frame that says `text` in `room`; `id` is what an answer will refer to.
+    /// Builds the frame that sends `text` to `room`; the response will refer to `id`.
     fn say(&self, id: u32, room: &str, key: Uuid, text: &str) -> String;
 
-    /// What a text frame meant to a client in `room`. Called for every frame, so it must cost little.
+    /// Interprets a text frame for a client in `room`. Called for every frame, so it must be cheap.
     fn hear(&self, frame: &[u8], room: &str) -> Heard {
         scan::hear(frame, room)
     }
 
-    /// Ends the server and checks that it ended well.
+    /// Stops the server and checks that it exited cleanly.
     async fn stop(&self) -> Result<()>;
 }

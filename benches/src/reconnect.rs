@@ -1,7 +1,7 @@
-//! The reconnect storm: a node dies with all its sessions, and they come back, while others go on talking.
+//! The reconnect storm: a node dies and all its sessions reconnect, while other clients keep sending.
 //!
-//! In a cluster the last node is killed and its clients go to the others; a single node is started again at once.
-//! Senders are spread as everybody is, so some of them are cut off too and repeat what had no answer.
+//! In a cluster the last node is killed and its clients move to the others; a single node is restarted immediately.
+//! Senders are distributed like all clients, so some are cut off too and resend their unanswered messages.
 
 use std::{
     sync::Arc,
@@ -23,13 +23,13 @@ use crate::{
     schedule::{Arrivals, Case, Schedule, Timing},
 };
 
-/// Within which a session must be back to count.
+/// A session counts only if it resumes within this time.
 const BACK_WITHIN: Duration = Duration::from_secs(10);
-/// How long clients go on beyond that.
+/// How long clients keep running after that.
 const AFTERWARDS: Duration = Duration::from_secs(2);
 /// From the last join to the first message.
 const LEAD: Duration = Duration::from_millis(500);
-/// Longest wait for what is still under way.
+/// Longest wait for in-flight messages.
 const DRAIN_MAX: Duration = Duration::from_secs(30);
 /// Clients that send.
 const SENDERS: usize = 20;
@@ -40,7 +40,7 @@ pub(crate) struct Storm {
     pub(crate) per_room: usize,
     pub(crate) at_once: usize,
     pub(crate) messages_per_s: u32,
-    /// How long the database is watched before the death.
+    /// How long the database is monitored before the node is killed.
     pub(crate) before: Duration,
 }
 
@@ -54,12 +54,12 @@ pub(crate) struct StormReport {
     pub(crate) back_in_10_s_percent: f64,
     /// From the death of the node to the answer to `resume`.
     pub(crate) back: Latency,
-    /// Tries that failed.
+    /// Failed attempts.
     pub(crate) failures: u64,
-    /// Sessions that no node knew any more: their clients had to begin anew.
+    /// Sessions that no node could resume, so their clients had to start over.
     pub(crate) sessions_lost: u64,
-    /// Statements a second that the database carried out: before the death, and in the 10 s after it. `None` where the
-    /// store is embedded.
+    /// Database statements per second before the node is killed, and in the 10 s after. `None` for the embedded
+    /// store.
     pub(crate) statements_before_per_s: Option<f64>,
     pub(crate) statements_during_per_s: Option<f64>,
     pub(crate) statements_rise_percent: Option<f64>,
@@ -145,7 +145,7 @@ pub(crate) fn latency_of(recorder: &std::sync::Mutex<crate::recorder::Recorder>)
     crate::participants::shared::lock(recorder).delivery_latency()
 }
 
-/// Cues for every message of a schedule.
+/// A send action for every message of a schedule.
 pub(crate) fn sends(schedule: &Schedule) -> Vec<ScheduledAction> {
     let scheduled = |number| ScheduledAction {
         after: schedule.due(number).saturating_duration_since(schedule.start()),

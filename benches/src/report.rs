@@ -1,4 +1,4 @@
-//! All that this program says: tables of Markdown, or JSON lines with `--json`, on standard output.
+//! Prints all reports to standard output: Markdown tables, or JSON lines with `--json`.
 
 mod figures;
 mod many;
@@ -66,7 +66,7 @@ fn run_cells(report: &RunReport) -> [String; 13] {
     ]
 }
 
-/// What each role used of a delivery's CPU time; a dash for a role that the server has not.
+/// Each role's share of a delivery's CPU time; a dash for roles that the server lacks.
 fn by_role(report: &RunReport) -> String {
     let of = |role: Role| report.cpu_us_per_delivery_by.get(&role);
     let cell = |role| of(role).map_or_else(|| "-".to_owned(), |us| format!("{us:.1}"));

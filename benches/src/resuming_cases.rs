@@ -1,4 +1,4 @@
-//! Cases whose clients come back: storms, failovers and the mixed day, on servers that take turns.
+//! Cases with reconnecting clients: storms, failovers and the mixed day. The servers take turns.
 
 use std::{path::PathBuf, sync::Arc};
 
@@ -35,7 +35,7 @@ pub(crate) async fn storm(storm: Storm, peers: &[Spec], turns: &TurnArgs) -> Res
     Ok(())
 }
 
-/// One death after the other, on one cluster.
+/// Successive node failures in one cluster.
 pub(crate) async fn failover(peers: &[Spec], turns: &TurnArgs) -> Result<()> {
     limits::raise(failover::CASE.clients())?;
     if !turns.json {

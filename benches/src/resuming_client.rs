@@ -1,11 +1,11 @@
-//! A client that comes back: what the protocol asks of one that is cut off, at the price of a load generator's.
+//! A client that reconnects as the protocol requires, yet is cheap enough for a load generator.
 //!
-//! It resumes with its cursor at another node after a random wait, and sends what had no answer once more under the
-//! same key. So whatever happens to nodes meanwhile, every message must be shown to every member once and in order.
+//! After a random delay it resumes from its cursor on another node, and resends unanswered messages with the same
+//! key. So whatever happens to the nodes, every member must receive every message once and in order.
 //!
 //! # Invariants
-//! - A message is answered once in the books, however often it was sent.
-//! - An answer that says "again" is not entered; any other refusal is.
+//! - The ledger records one response per message, however often it was sent.
+//! - Retryable refusals are not recorded; all others are.
 
 use std::{
     collections::BTreeMap,
@@ -32,17 +32,17 @@ use crate::{
     ws::{self, Inbox},
 };
 
-/// How often it says that it is there: within the 30 s a node announces.
+/// Heartbeat interval: shorter than the 30 s that a node announces.
 const HEARTBEAT: Duration = Duration::from_secs(20);
-/// From an answer that says "again" to the next try.
+/// Delay after a retryable refusal.
 const AGAIN_AFTER: Duration = Duration::from_millis(250);
-/// Ids of requests that are no sends, above every message's number.
+/// Ids for requests other than sends, above every message number.
 const OTHER: u32 = u32::MAX - 8;
 
 #[derive(Debug)]
 pub(crate) struct ResumingClient {
     number: usize,
-    /// Which node it was at last, counted on beyond their number.
+    /// The node it last used, modulo the number of nodes.
     place: usize,
     room: Arc<str>,
     shared: Arc<Shared>,
@@ -50,7 +50,7 @@ pub(crate) struct ResumingClient {
     link: Arc<Link>,
     inbox: Inbox,
     ledger: Arc<Mutex<Ledger>>,
-    /// Where to resume from while nothing was shown.
+    /// Where to resume from if nothing has been received yet.
     head: u64,
     unanswered: BTreeMap<u32, Unanswered>,
     pending_actions: Receiver<Action>,
@@ -77,7 +77,7 @@ pub(crate) struct ClientConfig {
 impl ResumingClient {
     pub(crate) fn new(config: ClientConfig, session: Session) -> Self {
         let ClientConfig { number, place, room, ledger, pending_actions, shared } = config;
-        // Many that arrive together do not beat together.
+        // Jitter, so that clients that connect together do not send heartbeats together.
         let first = Instant::now() + HEARTBEAT.mul_f64(rand::random());
         let mut heartbeat = interval_at(first.into(), HEARTBEAT);
         heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -99,7 +99,7 @@ impl ResumingClient {
         }
     }
 
-    /// Stays, and comes back, until its task is ended.
+    /// Runs, reconnecting as needed, until its task is aborted.
     pub(crate) async fn run(mut self) {
         loop {
             let willingly = self.stay().await;
@@ -107,7 +107,7 @@ impl ResumingClient {
         }
     }
 
-    /// Ends with the connection: true when that was its own will.
+    /// Runs until the connection ends; true if the client disconnected on purpose.
     async fn stay(&mut self) -> bool {
         if !self.take(&mut []) {
             return false;
@@ -146,11 +146,11 @@ impl ResumingClient {
         (self.session, self.link, self.inbox) = (session.token, Arc::new(session.link), session.inbox);
         lock(&self.shared.returns).push(Resumption { back: Instant::now(), failures });
         self.shared.counts.away.fetch_sub(1, Ordering::Relaxed);
-        // A failure is found again by the next read.
+        // The next read detects any failure.
         let _ = self.send_again(None).await;
     }
 
-    /// Its session taken up again, or a new one where the node knows it no more; `None` when neither was to be had.
+    /// Resumes the session, or starts a new one if the node no longer has it; `None` if both fail.
     async fn session(&self) -> Option<Session> {
         let cursor = lock(&self.ledger).last_seq().unwrap_or(0).max(self.head);
         let (peer, number, place) = (&self.shared.peer, self.number, self.place);
@@ -201,7 +201,7 @@ impl ResumingClient {
         }
     }
 
-    /// What a reply is to be entered as.
+    /// Decides how a reply is recorded.
     fn answered(&mut self, id: u32, ok: bool, payload: &[u8]) -> Heard {
         let counts = &self.shared.counts;
         let Some(waiting) = self.unanswered.get_mut(&id) else {
@@ -239,7 +239,7 @@ impl ResumingClient {
         self.say(&request).await
     }
 
-    /// Sends unanswered messages again: those whose time has come, or all.
+    /// Resends unanswered messages: those that are due, or all of them.
     async fn send_again(&mut self, due: Option<Instant>) -> bool {
         let mut requests = Vec::new();
         for (number, waiting) in &mut self.unanswered {

@@ -1,7 +1,8 @@
-//! The search alone: how fast it indexes, what it takes, and how soon it answers while messages come in.
+//! Measures search in isolation: indexing speed, resource use, and latency while messages arrive.
 //!
-//! Messages are made as they are read ([`store`]), so what is measured is the index and not a database. Searches are due
-//! at even times whether or not the others are answered, and their latency counts from then.
+//! Messages are generated as they are read ([`store`]), so this measures the index and not a database. Searches are
+//! scheduled at fixed intervals whether or not earlier ones have finished, and latency counts from the scheduled
+//! time.
 
 mod postgres;
 pub(crate) mod setup;
@@ -36,10 +37,10 @@ use crate::{
     texts::Texts,
 };
 
-/// Seconds of searches before those that count.
+/// Seconds of warm-up searches before measuring.
 const WARM_UP_S: u32 = 5;
 
-/// How the searches went that were due at a rate.
+/// Results of the fixed-rate searches.
 struct Answers {
     latency: Latency,
     /// Searches that found nothing, were refused, or did not see all messages in time.
@@ -48,16 +49,16 @@ struct Answers {
     incomplete: u64,
 }
 
-/// The most memory that this program had resident, in KiB.
+/// Peak resident memory of this program, in KiB.
 #[derive(Debug, Default)]
 struct MemoryPeak {
-    /// With the files of the index that are mapped into memory, which the system takes back when it needs room.
+    /// Including memory-mapped index files, which the system can reclaim.
     all: AtomicU64,
     /// Without them.
     own: AtomicU64,
 }
 
-/// Runs it and says what came of it.
+/// Runs the benchmark and prints the results.
 pub(crate) async fn measure(args: SearchArgs) -> Result<()> {
     ensure!(args.queries_for > 0 && args.rate > 0 && args.messages != Some(0), "nothing is nothing to measure");
     let texts = Arc::new(Texts::read(args.archives.as_deref())?);
@@ -73,7 +74,7 @@ async fn alone(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec<Figure>> {
     let own = args.index.is_none().then(|| TempDir::with_prefix("hubbub-bench-")).transpose()?;
     let folder = args.index.as_deref().or(own.as_ref().map(TempDir::path)).context("the index has no folder")?;
     fs::create_dir_all(folder)?;
-    // An index that is kept has all messages that there were, also those that came while it was searched.
+    // A reused index also contains the messages that arrived while it was being searched.
     let count_file = folder.join("messages");
     let kept: u64 = fs::read_to_string(&count_file).ok().and_then(|count| count.trim().parse().ok()).unwrap_or(0);
     let store = Arc::new(EndlessStore::new(texts.clone(), args.messages.unwrap_or(MESSAGES).max(kept)));
@@ -117,7 +118,7 @@ async fn alone(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec<Figure>> {
     Ok(figures)
 }
 
-/// Searches at even times while messages come in.
+/// Searches at a fixed rate while messages arrive.
 async fn answer_at_rate(
     args: &SearchArgs,
     texts: &Texts,
@@ -160,12 +161,12 @@ async fn answer_at_rate(
     Ok(Answers { latency: summary(&times)?, empty, refused, incomplete })
 }
 
-/// What somebody searches for next, in all rooms of `scope`.
+/// The next search request, over all rooms of `scope`.
 fn request(texts: &Texts, scope: &Scope, dice: &mut StdRng) -> Result<Request> {
     request_for(&texts.query(dice), scope)
 }
 
-/// Lets so many messages come a second, for ever.
+/// Adds `per_s` messages a second, forever.
 async fn talk(store: Arc<EndlessStore>, per_s: u32) {
     let (begun, before) = (Instant::now(), store.count());
     loop {
@@ -175,7 +176,7 @@ async fn talk(store: Arc<EndlessStore>, per_s: u32) {
 }
 
 impl MemoryPeak {
-    /// Looks at the memory of this program from now on, until nobody wants to know.
+    /// Samples this program's memory until the returned handle is dropped.
     fn watch() -> Arc<Self> {
         let peak = Arc::<Self>::default();
         let watched = Arc::downgrade(&peak);
@@ -191,7 +192,7 @@ impl MemoryPeak {
         peak
     }
 
-    /// The highest since the last call, in MiB: with mapped files, and without.
+    /// The peak since the last call, in MiB, with and without mapped files.
     fn take(&self) -> (f64, f64) {
         let mib = |peak: &AtomicU64| peak.swap(0, Ordering::Relaxed) as f64 / 1_024.0;
         (mib(&self.all), mib(&self.own))

@@ -1,9 +1,8 @@
-//! Measures a PostgreSQL store without a node: what it takes when fed as fast as it answers, and how soon it answers
-//! at a rate.
+//! Measures a PostgreSQL store without a node: its maximum throughput, and its latency at a fixed rate.
 //!
-//! Each lane owns its share of the shards and counts as an owner does. At the rate, messages are due at even times
-//! whether or not the store keeps up, and a lane appends all that is due each time it is free: a stall is charged to
-//! every message it made wait.
+//! Each lane owns a share of the shards and keeps counters as an owner does. At the fixed rate, messages are due at
+//! regular intervals whether or not the store keeps up, and a lane appends everything due whenever it is free, so a
+//! stall is charged to every message it delayed.
 
 mod owner;
 
@@ -25,25 +24,25 @@ use crate::{
     recorder::{Latency, summary},
 };
 
-/// Messages that may wait for a lane: two seconds at 2,000 a second over four lanes, and some.
+/// Queue limit per lane: two seconds at 2,000 a second over four lanes, plus headroom.
 const WAITING_MAX: usize = 8_192;
-/// Time between two looks at what is due.
+/// Interval between checks for due messages.
 const TICK: Duration = Duration::from_millis(1);
 
-/// What one run came to.
+/// The results of one run.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct StoreReport {
     pub(crate) run: u32,
-    /// Messages acknowledged a second, when fed as fast as answered.
+    /// Messages acknowledged per second at full speed.
     pub(crate) messages_per_s: f64,
     pub(crate) messages_per_append: f64,
-    /// From when a message was due until its append was acknowledged, at the rate.
+    /// Time from a message being due to its append being acknowledged, at the fixed rate.
     pub(crate) answer: Latency,
     /// Whether every message that was due was acknowledged.
     pub(crate) rate_kept: bool,
 }
 
-/// Runs it and says what came of it.
+/// Runs the benchmark and prints the results.
 pub(crate) fn measure(args: &StoreArgs) -> Result<()> {
     ensure!(args.lanes > 0 && args.rate > 0 && args.seconds > 0 && args.rooms > 0, "nothing is nothing to measure");
     let own = args.url.is_none().then(Server::start);
@@ -64,7 +63,7 @@ async fn run(args: &StoreArgs, url: &str) -> Result<Vec<StoreReport>> {
     let mut owners = Owner::all(&store, args.lanes, args.rooms).await?;
     let length = Duration::from_secs(args.seconds);
     let mut reports: Vec<StoreReport> = Vec::new();
-    // All runs at the rate come first: what the other ones leave, the server is still writing to its disk.
+    // Fixed-rate runs come first: after a full-speed run, the server is still writing to disk.
     for run in 1..=args.runs {
         let (answered, due);
         (owners, answered, due) = at_rate(owners, args.rate, length).await?;
@@ -103,7 +102,7 @@ async fn flat_out(owners: Vec<Owner>, length: Duration) -> Result<(Vec<Owner>, f
     Ok((owners, rate, messages as f64 / appends.max(1) as f64))
 }
 
-/// Messages are due at even times; returns how long each waited for its acknowledgement, and how many were due.
+/// Appends at a fixed rate; returns each message's acknowledgement latency, and how many were due.
 async fn at_rate(owners: Vec<Owner>, rate: u64, length: Duration) -> Result<(Vec<Owner>, Vec<Duration>, u64)> {
     let mut queues = Vec::new();
     let mut lanes = JoinSet::new();
@@ -121,7 +120,7 @@ async fn at_rate(owners: Vec<Owner>, rate: u64, length: Duration) -> Result<(Vec
         let by_now = (now / (1_000_000_000 / rate)).min(due);
         while sent < by_now {
             let at = begun + Duration::from_nanos(sent * 1_000_000_000 / rate);
-            // A full queue makes the generator wait; the message is charged for it all the same.
+            // A full queue blocks the generator; the wait still counts towards the message's latency.
             let lane = usize::try_from(sent).unwrap_or(0) % queues.len();
             queues[lane].send(at).await.context("a lane ended early")?;
             sent += 1;
@@ -137,7 +136,7 @@ async fn at_rate(owners: Vec<Owner>, rate: u64, length: Duration) -> Result<(Vec
     Ok((owners, answered, due))
 }
 
-/// Appends whatever waits each time the last append was answered.
+/// Appends everything queued as soon as the previous append completes.
 async fn serve(mut owner: Owner, mut waiting: mpsc::Receiver<Instant>) -> Result<(Owner, Vec<Duration>)> {
     let (mut batch, mut answered) = (Vec::with_capacity(EVENTS_MAX), Vec::new());
     while waiting.recv_many(&mut batch, EVENTS_MAX).await > 0 {

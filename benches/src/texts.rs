@@ -1,4 +1,4 @@
-//! What people say, as much of it as is wanted: the lines of archives, then the same again with their words shuffled.
+//! An unlimited supply of message texts: the lines of archives, then the same lines with their words shuffled.
 
 use std::{
     collections::HashMap,
@@ -12,12 +12,12 @@ use serde::Deserialize;
 
 use crate::{archives, day::recorded::archives_in, output};
 
-/// Lines taken of one archive: enough for its words, and few enough for all of them to stay in memory.
+/// Lines taken from each archive: enough to cover its vocabulary, and few enough to keep in memory.
 const LINES_MAX: usize = 50_000;
 const LINE_CHARS_MAX: usize = 4_000;
 /// The most frequent words, such as "the": nobody searches for one of them alone.
 const COMMON_WORDS: usize = 100;
-/// Lines and words that are made up where there are no archives.
+/// How many lines and words to generate when there are no archives.
 const MADE_UP: (usize, usize) = (100_000, 60_000);
 
 #[derive(Debug)]
@@ -35,7 +35,7 @@ struct Line {
 }
 
 impl Texts {
-    /// Reads those in `folder`, or in `$HUBBUB_CORPORA`; makes some up where there are none.
+    /// Reads the archives in `folder` or `$HUBBUB_CORPORA`; generates texts if there are none.
     pub(crate) fn read(folder: Option<&Path>) -> Result<Self> {
         let folder = folder.map(Path::to_owned).or_else(|| std::env::var_os("HUBBUB_CORPORA").map(PathBuf::from));
         let mut lines = Vec::new();
@@ -73,7 +73,7 @@ impl Texts {
         words.join(" ")
     }
 
-    /// What somebody searches for: one to three words, or now and then two that stand beside each other.
+    /// A random query: one to three words, or occasionally a two-word phrase.
     pub(crate) fn query(&self, dice: &mut StdRng) -> String {
         if dice.random_range(0..10) == 0
             && let Some(phrase) = self.phrase(dice)
@@ -87,8 +87,8 @@ impl Texts {
         words.join(" ")
     }
 
-    /// A word behind the `skipped` most frequent ones. Frequent and rare ones are as likely: each order of magnitude has its
-    /// share.
+    /// A random word, excluding the `skipped` most frequent. Each order of magnitude of frequency rank is equally
+    /// likely.
     fn word(&self, skipped: usize, dice: &mut StdRng) -> &str {
         let place = spread(skipped + 1, self.words.len(), dice);
         &self.words[place - 1]
@@ -102,14 +102,14 @@ impl Texts {
     }
 }
 
-/// A number from `from` to `to`, whose logarithm is spread evenly.
+/// A log-uniform random number from `from` to `to`.
 fn spread(from: usize, to: usize, dice: &mut StdRng) -> usize {
     let (from, most) = (from as f64, to as f64);
     let place = from * (most / from).powf(dice.random::<f64>());
     (place as usize).clamp(1, to)
 }
 
-/// A word without the signs around it, if people search for such a word. `or` is an operator for PostgreSQL.
+/// A word without surrounding punctuation, if it is a plausible search term. `or` is an operator in PostgreSQL.
 fn plain(word: &str) -> Option<&str> {
     let word = word.trim_matches(|letter: char| !letter.is_alphanumeric());
     let is_word = (2..=20).contains(&word.chars().count()) && word.chars().all(char::is_alphanumeric);
@@ -130,7 +130,7 @@ fn lines_of(file: &Path) -> Result<Vec<Box<str>>> {
     Ok(lines)
 }
 
-/// Lines whose words are as frequent as those of a language: the second half as often as the first, and so on.
+/// Generates lines with natural word frequencies: the second word is half as common as the first, and so on.
 fn made_up(count: usize) -> Vec<Box<str>> {
     let mut dice = StdRng::seed_from_u64(1);
     let line = |_| -> Box<str> {

@@ -1,13 +1,13 @@
-//! Measures what nodes speak by, without nodes: two of the product's own ends of QUIC on loopback, with certificates of
-//! an authority as in a cluster, and in the same run two ends of plain TCP that do the same.
+//! Measures the transport between nodes, without nodes: two of the product's QUIC endpoints on loopback, with
+//! CA-signed certificates as in a cluster, and in the same run two plain TCP endpoints doing the same work.
 //!
-//! Two measurements each, one after the other: an ask of 64 bytes that is echoed, the next one after the answer; and
-//! frames of 400 bytes on one lane, as many as are taken. Both ends share this process, so a frame's CPU time is that
-//! of sending and of receiving it.
+//! Each gets two measurements in sequence: 64-byte requests echoed one at a time, and 400-byte frames sent on one
+//! lane as fast as possible. Both ends are in this process, so a frame's CPU time covers sending and receiving.
 //!
 //! # Invariants
-//! - Frames are numbered, and the receiver counts only the one that is next: what is counted came once and in order.
-//! - The floor sends with the product's batch: it writes at most what a lane writes at once.
+//! - Frames are numbered, and the receiver counts only the next expected one, so every counted frame arrived once
+//!   and in order.
+//! - The floor uses the product's batch size: it writes at most what a lane writes at once.
 
 mod quic;
 mod tcp;
@@ -27,10 +27,10 @@ use crate::{
     procfs::own_cpu,
 };
 
-/// Longest round trip told apart.
+/// Longest round trip that can be recorded.
 const RTT_NS_MAX: u64 = 60_000_000_000;
 
-/// What one way came to in one run.
+/// The results for one transport in one run.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct TransportReport {
     pub(crate) run: u32,
@@ -39,15 +39,15 @@ pub(crate) struct TransportReport {
     pub(crate) asks: u64,
     pub(crate) rtt_p50_us: f64,
     pub(crate) rtt_p99_us: f64,
-    /// CPU time of an ask and its answer, both ends.
+    /// CPU time per request and response, at both ends.
     pub(crate) cpu_us_per_ask: f64,
     pub(crate) frames: u64,
     pub(crate) frames_per_s: f64,
-    /// CPU time of a frame of the stream, both ends.
+    /// CPU time per streamed frame, at both ends.
     pub(crate) cpu_us_per_frame: f64,
 }
 
-/// Runs it and says what came of it.
+/// Runs the benchmark and prints the results.
 pub(crate) fn measure(args: &TransportArgs) -> Result<()> {
     ensure!(args.seconds > 0 && args.runs > 0, "nothing is nothing to measure");
     let runtime =
@@ -95,7 +95,7 @@ async fn of<W: Way>(run: u32, mut way: W, length: Duration) -> Result<TransportR
     })
 }
 
-/// Microseconds for each of `count`.
+/// Microseconds per item.
 fn each(time: Duration, count: u64) -> f64 {
     time.as_secs_f64() * 1e6 / count.max(1) as f64
 }

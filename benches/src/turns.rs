@@ -1,4 +1,4 @@
-//! Servers that take turns: what else the machine does hits all of them alike, and medians are compared.
+//! Runs servers in turns, so that background load affects them equally, and compares their medians.
 
 use std::{sync::Arc, time::Duration};
 
@@ -19,7 +19,7 @@ use crate::{
     saturate::{self, Climb},
 };
 
-/// Starts all of `specs`; they are there for the whole comparison.
+/// Starts all of `specs`; they run for the whole comparison.
 async fn started(specs: &[Spec], node: &NodeArgs) -> Result<Vec<Arc<dyn Peer>>> {
     let mut peers = Vec::with_capacity(specs.len());
     for spec in specs {
@@ -55,7 +55,7 @@ pub(crate) async fn compare(args: CompareArgs) -> Result<()> {
     report::settings(&summaries)
 }
 
-/// Lets each server climb, in turns.
+/// Ramps up the load on each server, in turns.
 pub(crate) async fn saturate(args: SaturateArgs) -> Result<()> {
     let timing = args.runs.timing()?;
     let SaturateArgs { from, to, step, p99_ms, .. } = args;
@@ -80,7 +80,7 @@ pub(crate) async fn saturate(args: SaturateArgs) -> Result<()> {
     report::climbs(&reports)
 }
 
-/// Gathers silent connections on each server, a fresh one for each run.
+/// Opens idle connections to each server, using a fresh server for each run.
 pub(crate) async fn gather(connections: usize, hold: Duration, args: GatherArgs) -> Result<()> {
     ensure!(connections > 0 && args.per_room > 0 && args.users != Some(0), "nobody is nothing to measure");
     limits::raise(connections)?;

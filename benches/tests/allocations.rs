@@ -1,8 +1,8 @@
-//! Holds the budget of memory allocations on the way from an accepted message to its members' sockets.
+//! Enforces the allocation budget on the path from an accepted message to its members' sockets.
 //!
-//! Rooms of two sizes are sent the same messages, by real actors over a store in memory, into real sockets of the
-//! node's edge. What both sizes cost alike is the price of a message; what the larger one costs beyond is the price of
-//! a delivery. A process of its own, because it counts what everything in it allocates.
+//! Rooms of two sizes get the same messages, through real actors on an in-memory store and real sockets of the
+//! node's edge. The cost common to both sizes is the cost per message; the larger room's extra cost is the cost of
+//! its deliveries. This test has its own process because it counts every allocation in it.
 
 #[path = "../../actors/tests/support/mod.rs"]
 mod support;
@@ -37,37 +37,36 @@ static ALLOCATOR: dhat::Alloc = dhat::Alloc;
 /// Members of the two rooms.
 const FEW: usize = 20;
 const MANY: usize = 120;
-/// Messages of a measurement: over 100 members apart, they are 9,600 deliveries.
+/// Messages per measurement: the rooms differ by 100 members, so by 9,600 deliveries.
 const MESSAGES: usize = 96;
-/// Messages that are sent at the same time where that is what is measured: they share a commit, and so a write.
+/// Messages sent at once when measuring concurrent sends: they share a commit, and so a write.
 const TOGETHER: usize = 8;
-/// Messages before anything is measured: the relay keeps the last 256 of a room, so its ring grows no more then.
+/// Warm-up messages: the relay keeps a room's last 256, so its ring has stopped growing after these.
 const WARM_UP: usize = 264;
 
-/// Messages while everyone is behind: with what is in their way, as many as places stay with a connection that has
-/// caught up.
+/// Messages sent while everyone is behind. Together with the blocking data, they fill the queue capacity that a
+/// connection keeps after catching up.
 const BEHIND: usize = 48;
-/// Rounds of them.
+/// Rounds of such messages.
 const ROUNDS: usize = 3;
-/// What is in everyone's way then, in bytes: more than both ends' buffers together, and what a client had already said
-/// that it would take.
+/// Bytes that block each connection: more than both ends' buffers plus the window that the client has already
+/// advertised.
 const IN_THE_WAY: usize = 512 * 1024;
-/// The buffers of a socket then, doubled by the kernel.
+/// Socket buffer size while clients are behind; the kernel doubles it.
 const BUFFER: usize = 16 * 1024;
 
-/// Allocations for a delivery: none. What the timers of a whole node allocate meanwhile is noise of less than one in
-/// a hundred deliveries.
+/// A delivery must not allocate. The node's timers add noise of less than one allocation per hundred deliveries.
 const PER_DELIVERY_MAX: f64 = 0.01;
-/// Measurements of one thing at most.
+/// Maximum attempts per measurement.
 const TRIES: usize = 8;
-/// Allocations for a message, whoever receives it, with a store in memory: 50 were measured where everyone speaks JSON,
-/// and 82 where somebody speaks MessagePack too. The rest is for what is built later.
+/// Allocations per message, regardless of recipients, with an in-memory store. Measured: 50 when everyone uses
+/// JSON, and 82 when someone also uses MessagePack. The rest is headroom for future features.
 const PER_MESSAGE_MAX: f64 = 110.0;
 
 const TEXT: &str = "so it goes, one line after the other, as people talk when they have time: \
      about this and that, and sometimes about rooms";
 
-/// A member's socket, and how many answers and events all members were handed.
+/// A member's socket, and a count of the responses and events passed to all members.
 #[derive(Debug)]
 struct Counting {
     socket: Arc<Socket>,
@@ -99,7 +98,7 @@ impl Connection for Counting {
     }
 }
 
-/// Clients that read what they are sent and throw it away, on a thread that allocates nothing.
+/// Clients that read and discard everything, on a thread that does not allocate.
 struct Readers {
     stop: Arc<AtomicBool>,
     pause: Arc<AtomicBool>,
@@ -132,7 +131,7 @@ impl Readers {
     }
 }
 
-/// Writes what a socket did not take at once, as the task of its connection does.
+/// Writes a socket's backlog, as its connection task does.
 async fn write_on(socket: Arc<Socket>) {
     loop {
         socket.write_needed().await;
@@ -143,12 +142,12 @@ async fn write_on(socket: Arc<Socket>) {
     }
 }
 
-/// A room that many follow.
+/// A room with many subscribers.
 struct Audience {
     room: RoomId,
     sockets: Vec<Arc<Socket>>,
     handed: Arc<AtomicU64>,
-    /// The clients' ends once more, for their options.
+    /// Second handles to the client sockets, for setting their options.
     ends: Vec<Client>,
     readers: Readers,
 }
@@ -192,7 +191,7 @@ impl Audience {
         world.until("everyone has all", || self.handed.load(Ordering::Relaxed) >= all).await;
     }
 
-    /// Lets sockets hold so little that everyone can be behind.
+    /// Shrinks the socket buffers so that everyone can fall behind.
     fn narrow(&self) {
         for (socket, end) in self.sockets.iter().zip(&self.ends) {
             socket.stream().options().set_send_buffer_size(BUFFER).expect("a socket");
@@ -200,8 +199,8 @@ impl Audience {
         }
     }
 
-    /// Sends messages while nobody reads, so that all of them wait, and lets everyone catch up; gives the blocks
-    /// allocated for each message.
+    /// Sends messages while nobody reads, so that all are queued, then lets everyone catch up; returns the blocks
+    /// allocated per message.
     async fn allocated_behind(&self, world: &World, by: Caller, in_the_way: &Frame) -> f64 {
         let mut blocks = 0;
         for _ in 0..ROUNDS {
@@ -230,9 +229,9 @@ fn per_delivery(of_few: f64, of_many: f64) -> f64 {
     (of_many - of_few) / (MANY - FEW) as f64
 }
 
-/// Holds what was allocated for a message to few and right after it to many against the budget, measuring both again
-/// while it is too much: on a busy machine messages that were sent together are committed one by one now and then, and
-/// others with the next ones, which costs each some blocks more or less, whoever receives it.
+/// Checks allocations per message against the budget, in the small room and then in the large one. Measures both
+/// again while over budget: on a busy machine, messages sent together are sometimes committed separately or with
+/// the next batch, which shifts each one's cost by a few blocks regardless of recipients.
 #[expect(clippy::print_stdout, reason = "the figures are shown by --no-capture")]
 async fn judge(what: &str, mut measure: impl AsyncFnMut() -> (f64, f64)) {
     let (mut of_few, mut of_many) = measure().await;
@@ -261,7 +260,7 @@ async fn delivering_a_message_allocates_nothing_for_a_recipient() {
     let large = world.public_room(owner, community, "large").await;
     let few = Audience::gather(&world, small, &members[..FEW]).await;
     let many = Audience::gather(&world, large, &members).await;
-    // Sessions and users that come to rest later would be counted with the messages.
+    // Otherwise, sessions and users that go idle later would count towards the messages.
     let hub = &world.hub;
     while hub.session_registry().awake() + hub.users().awake() > 0 {
         hub.session_registry().rest_quiet();
@@ -280,7 +279,7 @@ async fn delivering_a_message_allocates_nothing_for_a_recipient() {
     let in_the_way = Frame::new(format!("\"{}\"", "x".repeat(IN_THE_WAY)).as_bytes());
     for audience in [&few, &many] {
         audience.narrow();
-        // The places for what waits are made now.
+        // This first pass allocates the queues.
         audience.allocated_behind(&world, owner, &in_the_way).await;
     }
     judge("to people who are behind", async || {

@@ -1,8 +1,8 @@
-//! How operator commands reach a node: a running one over its own socket, a stopped one by a router in this process
-//! over its data, or a remote one as an owner.
+//! How operator commands reach a node: a running one through its socket, a stopped one through an in-process router
+//! on its data, or a remote one as an owner.
 //!
-//! Each serves the `/v1/admin` interface, so a command does the same on a running and on a stopped node, with the
-//! same checks and errors.
+//! Each serves the `/v1/admin` interface, so a command behaves the same on a running and on a stopped node, with
+//! the same checks and errors.
 
 pub(crate) mod expired_token;
 mod waiting;
@@ -29,17 +29,17 @@ use tower::ServiceExt;
 
 pub(crate) use self::{expired_token::explain_expiry, waiting::with_notice};
 
-/// Largest answer read, in bytes: a page of 100 accounts has some 40 KB.
+/// Maximum response size, in bytes: a page of 100 accounts is about 40 KB.
 const ANSWER_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// How long a call waits for rate limits: longer than any of them needs.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// A way to a node's operator interface.
+/// A connection to a node's operator interface.
 #[derive(Debug)]
 pub enum AdminLink {
     /// Over the socket of a running node.
     Socket(PathBuf),
-    /// In this process, over the data of a stopped one.
+    /// In this process, on a stopped node's data.
     Local(Box<Router>),
     /// Over the network, with an owner's access token.
     Remote {
@@ -70,7 +70,7 @@ fn failed(error: impl std::fmt::Display) -> Failure {
 async fn send_to_socket(stream: UnixStream, request: Request<Body>) -> Result<Response, Failure> {
     let (mut sender, connection) =
         hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.map_err(failed)?;
-    // An error of the connection also ends the request, which reports it.
+    // A connection error also fails the request, which reports it.
     tokio::spawn(connection);
     let response = sender.send_request(request).await.map_err(failed)?;
     Ok(response.map(Body::new))
@@ -106,10 +106,10 @@ impl fmt::Display for AdminLink {
 }
 
 impl AdminLink {
-    /// The link to the node that listens at `path`, if one does.
+    /// Connects to the node listening at `path`, if there is one.
     ///
     /// # Errors
-    /// [`Failure::Refused`] when the socket may not be opened, [`Failure::Failed`] for the rest.
+    /// [`Failure::Refused`] without permission to open the socket, [`Failure::Failed`] otherwise.
     pub async fn to_running(path: &Path) -> Result<Option<Self>, Failure> {
         match socket::connect(path).await {
             Ok(_) => Ok(Some(Self::Socket(path.to_owned()))),
@@ -145,7 +145,7 @@ impl AdminLink {
     /// # Errors
     /// As [`AdminLink::get`].
     pub async fn stream(&self, method: Method, path: &str, body: Body) -> Result<Body, Failure> {
-        // The upload may take any time before the response begins, so a node that hangs is found before it.
+        // The upload may take arbitrarily long, so check first that the node is not hung.
         if !matches!(self, Self::Local(_)) {
             waiting::answer(self, self.fetch(Method::GET, "/readyz", None)).await?;
         }
@@ -158,7 +158,7 @@ impl AdminLink {
         Err(self.failure(refused.error))
     }
 
-    /// Reads an answer in JSON.
+    /// Parses a JSON response.
     fn read<T: DeserializeOwned>(&self, answer: &[u8]) -> Result<T, Failure> {
         serde_json::from_slice(answer).map_err(|error| match self {
             Self::Remote { url, .. } => Failure::Failed(format!(
@@ -210,15 +210,15 @@ impl AdminLink {
         }
     }
 
-    /// Reads what is at `path`, query included.
+    /// Gets `path`, which may include a query.
     ///
     /// # Errors
-    /// The node's refusal as a [`Failure`]; [`Failure::NotRunning`] when it has gone meanwhile.
+    /// The node's refusal as a [`Failure`]; [`Failure::NotRunning`] if the node has since stopped.
     pub async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
         self.call(Method::GET, path, None).await
     }
 
-    /// Reads what is at `path`, also from a response with an error's status.
+    /// Gets `path`, and parses the response even if it has an error status.
     ///
     /// # Errors
     /// As [`AdminLink::get`], without refusals.

@@ -134,7 +134,7 @@ pub enum Command {
 }
 
 impl Cli {
-    /// Carries the command out.
+    /// Runs the command.
     ///
     /// # Errors
     /// One sentence and an exit code.

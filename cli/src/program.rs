@@ -1,7 +1,7 @@
-//! The program from its command line to its exit code.
+//! The whole program, from command line to exit code.
 //!
-//! It is in the library since a crate compiles anew every future that it waits for: a program that waited for a node by
-//! itself would take a minute more to build.
+//! It lives in the library because a crate recompiles every future that it awaits: a binary that awaited the node
+//! itself would take a minute longer to build.
 
 mod environment;
 mod other_node;
@@ -12,13 +12,13 @@ use hubbub::{datadir::owner::Handover, output};
 
 use crate::commands::Command;
 
-/// Threads that run the tasks of a node: one core is left to the store, which works on a thread or in a process of
-/// its own and would else take turns with them.
+/// Number of worker threads for a node's tasks. One core is left for the store, which runs in its own thread or
+/// process and would otherwise compete with them.
 fn workers() -> usize {
     std::thread::available_parallelism().map_or(1, |cores| cores.get() - 1).max(1)
 }
 
-/// Does what the command line says, and gives the exit code.
+/// Runs the command line and returns the exit code.
 #[must_use]
 pub fn run() -> ExitCode {
     if rustls::crypto::ring::default_provider().install_default().is_err() {
@@ -42,7 +42,7 @@ pub fn run() -> ExitCode {
         other_node::tell(&cli).await;
         cli.run().await
     });
-    // Also after a failure, which may have left files too.
+    // Also after a failure, since a failed command may leave files behind.
     let handed_over = handover.map_or(Ok(()), Handover::finish);
     match done.and(handed_over).and_then(|()| output::finish()) {
         Ok(()) => ExitCode::SUCCESS,

@@ -1,14 +1,15 @@
-//! One connection: carries frames to the rules in `core`, and out what they say.
+//! One connection: feeds incoming frames to the rules in `core` and carries out their effects.
 //!
 //! # Order of effects
 //!
-//! The heartbeat goes first, then updates that wait, then requests, then what comes. While the application has
-//! updates to take, nothing is read: the node's bounds then take effect, and it closes a connection that stays behind.
+//! The heartbeat goes first, then pending updates, then requests, then incoming frames. Nothing is read while
+//! updates are waiting for the application: the node's limits then apply, and it closes a connection that keeps
+//! lagging.
 //!
 //! # Failure
 //!
-//! Whatever is wrong ends the connection; `task` decides what comes next. A node that says nothing for one and a half
-//! heartbeats, or takes nothing for as long, counts as gone.
+//! Any error ends the connection; `task` decides what happens next. A node that sends nothing, or accepts no
+//! writes, for one and a half heartbeat intervals is considered gone.
 
 use std::{
     collections::{HashMap, VecDeque},
@@ -39,37 +40,38 @@ use crate::{
     task_state::{Command, Reply, Task},
 };
 
-/// How long a node may take from the connection to its answer: as long as it gives the client to identify.
+/// Timeout from connecting to the node's answer; the node allows the client the same time to identify.
 const BEGIN_WITHIN: Duration = Duration::from_secs(10);
-/// Frames that may come before the first answer: pushes to the account's devices.
+/// Maximum frames accepted before the first answer; these are pushes to the account's devices.
 const EARLY_MAX: usize = 256;
-/// Share of the heartbeat after which one is sent, so that a late timer is not a late heartbeat.
+/// Fraction of the heartbeat interval after which a heartbeat is sent, so that a late timer does not miss the
+/// deadline.
 const HEARTBEAT_SHARE: f64 = 0.9;
 
-/// Why one connection is over.
+/// Why a connection ended.
 #[derive(Debug)]
 pub(crate) enum ConnectionEnd {
-    /// The handles are gone.
+    /// All handles were dropped.
     Dropped,
-    /// The node refused for good.
+    /// The node refused permanently.
     Ended(u16),
-    /// To be made again.
+    /// The client should reconnect.
     Lost,
 }
 
-/// What was done beside.
+/// The result of a background job.
 enum Job {
     Page { room: RoomId, after: Seq, fetched: Fetched },
     Token(Result<String, RequestError>),
 }
 
-/// A connection that has begun.
+/// An established connection.
 pub(crate) struct Connection<'a> {
     task: &'a mut Task,
     socket: Socket,
     token: String,
     replies: HashMap<u32, Reply>,
-    /// Pages on their way, as few as the rules allow, and one token.
+    /// Page fetches in flight, limited by the rules, and at most one token request.
     jobs: JoinSet<Job>,
     asks_token: bool,
     frame_bytes_max: usize,
@@ -127,7 +129,7 @@ impl<'a> Connection<'a> {
         Ok(connection)
     }
 
-    /// Serves until the connection is over; `None` when the handles are gone.
+    /// Runs until the connection ends; `None` when all handles were dropped.
     pub(crate) async fn serve(mut self) -> Option<SocketError> {
         let error = loop {
             match self.step().await {
@@ -137,13 +139,13 @@ impl<'a> Connection<'a> {
             }
         };
         if !matches!(error, Some(SocketError::Silent | SocketError::Broken(_))) {
-            // A node that does not answer the goodbye is left all the same.
+            // Disconnect even if the node does not acknowledge the close.
             drop(timeout(Duration::from_secs(1), self.socket.close()).await);
         }
         error
     }
 
-    /// Waits for the next thing and sees to it; false when the handles are gone.
+    /// Waits for the next input and handles it; false when all handles were dropped.
     async fn step(&mut self) -> Result<bool, SocketError> {
         let idle = self.task.updates.is_empty();
         let silent_at = self.last_received_at + self.heartbeat.mul_f64(1.5);
@@ -181,7 +183,7 @@ impl<'a> Connection<'a> {
     }
 
     async fn ask(&mut self, Command { op, restores, reply }: Command) -> Result<(), SocketError> {
-        // Who asked may have stopped waiting while the connection was away.
+        // The caller may have stopped waiting while the client was disconnected.
         if reply.is_closed() {
             return Ok(());
         }
@@ -220,7 +222,7 @@ impl<'a> Connection<'a> {
                 self.token.clone_from(&token);
                 vec![self.task.core.send_unanswered(Op::Reauth { token: token.into() })]
             }
-            // The connection is closed as expired should it matter, and the source asked again.
+            // If the old token expires, the node closes the connection and a token is requested again.
             Ok(Job::Token(_)) => Vec::new(),
             Err(error) => {
                 tracing::error!(%error, "a task of the client's has panicked");
@@ -230,7 +232,7 @@ impl<'a> Connection<'a> {
         self.perform(effects).await
     }
 
-    /// Does what the rules say, in order.
+    /// Carries out the effects in order.
     async fn perform(&mut self, effects: Vec<Effect>) -> Result<(), SocketError> {
         let mut effects = VecDeque::from(effects);
         let mut fed = false;
@@ -263,7 +265,7 @@ impl<'a> Connection<'a> {
         if fed { self.write(WriteStep::All).await } else { Ok(()) }
     }
 
-    /// Writes, unless the node takes nothing for too long.
+    /// Writes, with a timeout in case the node stops reading.
     async fn write(&mut self, write: WriteStep) -> Result<(), SocketError> {
         let work = async {
             match write {
@@ -276,7 +278,7 @@ impl<'a> Connection<'a> {
 
     fn reply(&mut self, id: u32, answer: Result<Value, RequestError>) {
         if let Some(reply) = self.replies.remove(&id) {
-            // Who asked may have stopped waiting.
+            // The caller may have stopped waiting.
             drop(reply.send(answer));
         }
     }

@@ -1,18 +1,18 @@
-//! The rules of one client over all its connections: requests, followed rooms, missing events and updates.
+//! The rules of one client across all its connections: requests, followed rooms, missing events and updates.
 //!
-//! Values in, values out: [`Core`] takes what came, and returns [`Effect`]s in the order in which they have to happen.
-//! It knows no socket, no clock and no task; those are in `task` and `connection`.
+//! Values in, values out: [`Core`] takes inputs and returns [`Effect`]s in the order in which they must happen. It
+//! has no socket, clock or task; those are in `task` and `connection`.
 //!
 //! # Invariants
 //!
-//! * At most [`IN_FLIGHT_MAX`] requests await an answer, so the node refuses none for their number.
-//! * A room that was followed is followed until `unsubscribe`, [`Update::Unfollowed`] or the end, over any number of
-//!   connections and sessions. Each is resumed, or subscribed to anew, after the last event handed on.
+//! * At most [`IN_FLIGHT_MAX`] requests await an answer, so the node never refuses one for exceeding its limit.
+//! * A room stays followed until `unsubscribe`, [`Update::Unfollowed`] or the client's end, across any number of
+//!   connections and sessions. Each is resumed or resubscribed after the last delivered event.
 //! * Answers and events keep the order in which the node sent them.
 //!
 //! # Failure
 //!
-//! A lost connection forgets what was asked and not answered, and keeps what is followed.
+//! When a connection is lost, unanswered requests are forgotten and followed rooms are kept.
 
 mod answers;
 mod follow;
@@ -42,23 +42,23 @@ use crate::{
 
 pub(crate) use self::healing::Fetched;
 
-/// Requests that may await an answer: what a session may have, less two for heartbeats and fresh tokens.
+/// Maximum requests in flight: the session's limit, minus two for heartbeats and token renewals.
 pub(crate) const IN_FLIGHT_MAX: usize = limits::IN_FLIGHT_MAX - 2;
 
-/// What has to be done, by whoever holds the socket.
+/// An action for the owner of the socket to carry out.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Effect {
-    /// Send `op` under this number.
+    /// Send `op` with this request id.
     Send(u32, Op),
     /// Tell the application.
     Notify(Update),
-    /// Tell who asked under this number.
+    /// Answer the caller of the request with this id.
     Answer(u32, Result<Value, RequestError>),
     /// Fetch a page of a room's log, after a pause that grows with `tries`.
     Fetch { room: RoomId, after: Seq, tries: u32 },
     /// Call [`Core::again`] after this long.
     Again(Duration),
-    /// A session has begun; this is what the node told of it.
+    /// A session has begun; holds the node's answer to `identify`.
     Identified(Value),
 }
 
@@ -72,14 +72,14 @@ struct Follow {
     asked: bool,
 }
 
-/// What an answer is awaited for.
+/// The purpose of a request that awaits its answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PendingRequest {
-    /// The application asked.
+    /// A request from the application.
     Application,
-    /// A room is to be followed.
+    /// A subscription to a room.
     Follow(Follow),
-    /// Nobody reads the answer: a heartbeat, a fresh token.
+    /// The answer is ignored: a heartbeat or a token renewal.
     Nothing,
 }
 
@@ -90,15 +90,15 @@ pub(crate) struct Core {
     session: Option<String>,
     live: BTreeMap<RoomId, Track>,
     unread: BTreeSet<RoomId>,
-    /// Rooms to subscribe to as soon as answers leave room for it.
+    /// Rooms to subscribe to as soon as the in-flight limit allows.
     queue: VecDeque<Follow>,
-    /// Rooms that were refused for now.
+    /// Rooms whose subscription was temporarily refused.
     later: Vec<Follow>,
     pending: BTreeMap<u32, PendingRequest>,
     healing: Healing,
-    /// How far the rooms of a `resume` will have got when the node says `resumed`.
+    /// The seq that each room of a `resume` will have reached when the node sends `resumed`.
     promised: BTreeMap<RoomId, Seq>,
-    /// The last restore of the store, as the last `hello` told it, and whether there has been a `hello`.
+    /// When the store was last restored, according to the latest `hello`, and whether a `hello` has been received.
     restored_at: Option<Timestamp>,
     has_connected: bool,
     last_id: u32,
@@ -122,7 +122,7 @@ impl Core {
         }
     }
 
-    /// A number for a request.
+    /// Allocates a request id.
     pub(crate) fn next_id(&mut self) -> u32 {
         self.last_id = self.last_id.wrapping_add(1);
         self.last_id
@@ -133,7 +133,7 @@ impl Core {
         self.pending.len() < IN_FLIGHT_MAX
     }
 
-    /// Asks for the application under `id`.
+    /// Sends an application request with `id`.
     pub(crate) fn ask(&mut self, id: u32, op: Op) -> Vec<Effect> {
         let pending = match &op {
             Op::Subscribe { room, after, mode } => {
@@ -149,14 +149,14 @@ impl Core {
         vec![Effect::Send(id, op)]
     }
 
-    /// Asks something whose answer nobody reads.
+    /// Sends a request whose answer is ignored.
     pub(crate) fn send_unanswered(&mut self, op: Op) -> Effect {
         let id = self.next_id();
         self.pending.insert(id, PendingRequest::Nothing);
         Effect::Send(id, op)
     }
 
-    /// Takes in an event.
+    /// Handles an event.
     pub(crate) fn event(&mut self, received: RoomEvent) -> Vec<Effect> {
         let room = received.room;
         let Some(track) = self.live.get_mut(&room) else { return Vec::new() };
@@ -166,7 +166,7 @@ impl Core {
         effects
     }
 
-    /// Takes in any other push.
+    /// Handles any other push.
     pub(crate) fn push(&mut self, push: Push) -> Vec<Effect> {
         let mut effects = Vec::new();
         if let Push::Gap { room, to, .. } = push
@@ -182,7 +182,7 @@ impl Core {
         effects
     }
 
-    /// The connection is lost.
+    /// Handles a lost connection.
     pub(crate) fn disconnected(&mut self) {
         self.pending.clear();
         self.queue.clear();
@@ -191,7 +191,7 @@ impl Core {
         self.healing = Healing::default();
     }
 
-    /// The session is not known to the node: the next connection begins another.
+    /// Forgets a session that the node does not know; the next connection starts a new one.
     pub(crate) fn forget_session(&mut self) {
         self.session = None;
     }
@@ -203,7 +203,7 @@ impl Core {
         self.later.retain(|follow| follow.room != room);
     }
 
-    /// Whether a track of this session has holes where events were not asked for.
+    /// Whether this session's tracks have gaps because it opted out of some events.
     fn sparse(&self) -> bool {
         !(self.intents.has(Intents::MESSAGES)
             && self.intents.has(Intents::REACTIONS)
@@ -228,10 +228,10 @@ impl Core {
     }
 }
 
-/// Who is being healed, and who waits for it.
+/// Rooms whose gaps are being filled, and rooms waiting for their turn.
 #[derive(Debug, Default)]
 pub(crate) struct Healing {
-    /// With the pages in a row that were of no use.
+    /// Each with its count of consecutive useless pages.
     now: BTreeMap<RoomId, u32>,
     next: VecDeque<RoomId>,
 }

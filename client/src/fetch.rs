@@ -16,7 +16,7 @@ use crate::{
     token::TokenSource,
 };
 
-/// Events fetched at once: as many as a page may have.
+/// Events per fetch: the maximum page size.
 const PAGE: usize = 100;
 
 /// Where missing events come from.
@@ -25,8 +25,8 @@ pub trait Backfill: Send + Sync + Debug {
     /// The first `limit` events of `room` after `after`, as pushes, and where the next page begins if there is one.
     ///
     /// # Errors
-    /// [`RestError::Refused`], not retryable, when the room's log is closed to the account; anything else is tried
-    /// again.
+    /// A non-retryable [`RestError::Refused`] when the account may not read the room's log; any other error is
+    /// retried.
     async fn events(&self, token: &str, room: RoomId, after: Seq, limit: usize) -> Result<EventPage, RestError>;
 }
 
@@ -37,7 +37,8 @@ impl Backfill for Rest {
     }
 }
 
-/// A page, read. One event that cannot be read makes the page unreadable: it must not pass for one that is gone.
+/// Fetches and parses a page. One unreadable event fails the whole page, so that it is not mistaken for a lost
+/// event.
 pub(crate) async fn page(source: &dyn Backfill, tokens: &dyn TokenSource, room: RoomId, after: Seq) -> Fetched {
     let token = tokens.token().await?;
     match source.events(&token, room, after, PAGE).await {

@@ -1,4 +1,4 @@
-//! What an application holds: [`Client`] asks, and sends until it is answered.
+//! The application's handle: [`Client`] makes requests, and retries messages until they are acknowledged.
 
 use std::{
     sync::{Arc, OnceLock},
@@ -27,14 +27,15 @@ use crate::{
     update::Updates,
 };
 
-/// Requests that may wait for the task; as many as a session may have in flight. The next waits in its caller.
+/// Requests that may be queued for the task: a session's in-flight limit. Further callers wait.
 const REQUESTS_MAX: usize = 32;
-/// Updates that may wait for the application: 1,024 events of about 1 KB with what they are read into are 1 MB.
+/// Updates that may be queued for the application: 1,024 events at about 1 KB each, including their parsed form,
+/// are 1 MB.
 const UPDATES_MAX: usize = 1_024;
-/// The close code of a client whose task is gone without one.
+/// The close code reported when the client's task ended without one.
 const GONE: u16 = 1006;
 
-/// Asks and sends. Clones share one connection, which ends with the last of them.
+/// Makes requests and sends messages. Clones share one connection, which closes when the last is dropped.
 #[derive(Debug, Clone)]
 pub struct Client {
     commands: mpsc::Sender<Command>,
@@ -43,7 +44,7 @@ pub struct Client {
     send_within: Duration,
 }
 
-/// A message that is to be sent, under a key that stays the same however often it is tried.
+/// A message to send, with a key that stays the same across retries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Draft {
     /// The room.
@@ -52,14 +53,14 @@ pub struct Draft {
     pub key: MessageKey,
     /// Its text.
     pub text: String,
-    /// The message it answers.
+    /// The message it replies to.
     pub reply_to: Option<Seq>,
     /// Ids of its files, at most 10.
     pub files: Vec<String>,
 }
 
 impl Draft {
-    /// A message of nothing but text, with a key of its own.
+    /// A text-only message with a new key.
     #[must_use]
     pub fn new(room: RoomId, text: &str) -> Self {
         Self { room, key: MessageKey(Uuid::now_v7()), text: text.to_owned(), reply_to: None, files: Vec::new() }
@@ -67,11 +68,11 @@ impl Draft {
 }
 
 impl Client {
-    /// Connects and identifies; returns once that is done. A node that cannot be reached is tried again for as long as
-    /// a request may take.
+    /// Connects and identifies. An unreachable node is retried until the request timeout.
     ///
     /// # Errors
-    /// [`RequestError::Ended`] when the node refuses for good, [`RequestError::Late`] when it does not answer in time.
+    /// [`RequestError::Ended`] when the node refuses permanently, [`RequestError::Late`] when it does not answer in
+    /// time.
     pub async fn connect(config: Config) -> Result<(Self, Updates), RequestError> {
         let (commands, queue) = mpsc::channel(REQUESTS_MAX);
         let (updates, receiver) = mpsc::channel(UPDATES_MAX);
@@ -90,7 +91,7 @@ impl Client {
         Ok((client, Updates(receiver)))
     }
 
-    /// The answer to the last `identify`: the account, its communities and its rooms as they stood then.
+    /// The answer to the last `identify`: the account, its communities and its rooms at that time.
     #[must_use]
     pub fn identified(&self) -> Arc<Value> {
         static NOTHING: OnceLock<Arc<Value>> = OnceLock::new();
@@ -98,7 +99,7 @@ impl Client {
         known.unwrap_or_else(|| NOTHING.get_or_init(Arc::default).clone())
     }
 
-    /// The account's rooms as they stood at the last `identify`.
+    /// The account's rooms as of the last `identify`.
     #[must_use]
     pub fn rooms(&self) -> Vec<RoomState> {
         let identified = self.identified();
@@ -109,7 +110,8 @@ impl Client {
         RequestError::Ended(self.shared.borrow().ended.unwrap_or(GONE))
     }
 
-    /// Asks, and returns the `ok` of the answer. Dropping the future does not take back what was sent.
+    /// Sends a request and returns the answer's `ok` field. Dropping the future does not cancel a request that was
+    /// already sent.
     ///
     /// # Errors
     /// [`RequestError`].
@@ -132,13 +134,13 @@ impl Client {
         timeout(within, answer).await.unwrap_or(Err(RequestError::Late))
     }
 
-    /// The same, read into the shape that the contract promises.
+    /// Sends a request and parses the answer into the type that the contract specifies.
     pub(crate) async fn ask<T: DeserializeOwned>(&self, op: Op) -> Result<T, RequestError> {
         serde_json::from_value(self.request(op).await?).map_err(|_| RequestError::Unreadable)
     }
 
-    /// Follows a room over any number of connections: live, every event after `after` (or after its head) comes by
-    /// [`Updates`]. A connection that is lost meanwhile is waited for.
+    /// Follows a room across reconnects. With a live subscription, every event after `after` (or after the room's
+    /// head) arrives through [`Updates`]. If the connection is lost during the call, it waits for the next one.
     ///
     /// # Errors
     /// [`RequestError`].
@@ -153,7 +155,7 @@ impl Client {
         serde_json::from_value(answer).map_err(|_| RequestError::Unreadable)
     }
 
-    /// Sends a message, and sends it again under the same key until it is answered.
+    /// Sends a message, retrying with the same key until it is answered.
     ///
     /// # Errors
     /// As [`Client::send_draft`].
@@ -161,7 +163,7 @@ impl Client {
         self.send_draft(&Draft { reply_to, ..Draft::new(room, text) }, self.send_within).await
     }
 
-    /// The same under a key of the caller's.
+    /// Sends a message with a key chosen by the caller.
     ///
     /// # Errors
     /// As [`Client::send_draft`].
@@ -175,12 +177,12 @@ impl Client {
         self.send_draft(&Draft { key, reply_to, ..Draft::new(room, text) }, self.send_within).await
     }
 
-    /// Sends `draft`, and sends it again until it is answered or `within` is over. A draft that came to nothing may be
-    /// sent again later: it never makes a second message.
+    /// Sends `draft`, retrying until it is answered or `within` has elapsed. A failed draft can be sent again
+    /// later: it never creates a duplicate message.
     ///
     /// # Errors
-    /// The refusal, when the node says no for good or until the end. [`RequestError::Late`] and
-    /// [`RequestError::Disconnected`]: it may have been sent.
+    /// The refusal, if it is permanent or persists until the deadline. After [`RequestError::Late`] or
+    /// [`RequestError::Disconnected`], the message may have been sent.
     pub async fn send_draft(&self, draft: &Draft, within: Duration) -> Result<Sent, RequestError> {
         let Draft { room, key, text, reply_to, files } = draft;
         let op = |retry| Op::Send {
@@ -195,7 +197,7 @@ impl Client {
         serde_json::from_value(answer).map_err(|_| RequestError::Unreadable)
     }
 
-    /// Asks until there is an answer that stands, or `within` is over; `op` is told whether it is a try after the first.
+    /// Retries until there is a final answer or `within` has elapsed; the argument of `op` is true on a retry.
     async fn until_answered(&self, within: Duration, op: impl Fn(bool) -> Op) -> Result<Value, RequestError> {
         let (until, restores) = (Instant::now() + within, self.restores());
         for tries in 0.. {

@@ -1,4 +1,4 @@
-//! What a node's frame says: an event, another push, or the answer to a request.
+//! Parses a node's frame into an event, another push, or the answer to a request.
 
 use bytes::Bytes;
 use hubbub_protocol::{frame::Format, push::Push};
@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::room_event::RoomEvent;
 
-/// A frame of the node's.
+/// A frame from the node.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Incoming {
     /// An event of a room.
@@ -20,7 +20,7 @@ pub(crate) enum Incoming {
     Later,
 }
 
-/// As much of a frame as tells what it is.
+/// Just enough of a frame to tell its kind.
 #[derive(Deserialize)]
 struct Head<'a> {
     #[serde(default)]
@@ -37,7 +37,7 @@ impl Incoming {
             Format::MessagePack => {
                 let value = format.read(&payload)?;
                 let mut incoming = Self::read_json(Bytes::from(Format::Json.write(&value)))?;
-                // The bytes of an event are those the node stores, whatever the format they came in.
+                // Give the event the bytes that the node stores, whichever format it arrived in.
                 if let Self::Event(RoomEvent { event: Some(event), json, .. }) = &mut incoming {
                     *json = event.encode();
                 }

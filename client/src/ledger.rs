@@ -1,7 +1,7 @@
-//! What one client was handed, kept so that loss, doubling and disorder can be proved or ruled out.
+//! Records the events delivered to one client, so that loss, duplication and reordering can be proved or ruled out.
 //!
-//! A room's own log, read page by page, is noted in a ledger as well; [`Ledger::verdict`] holds a client's
-//! ledger against that. [`RecordingClient`] is a client that keeps one.
+//! A room's own log, read page by page, is also recorded in a ledger; [`Ledger::verdict`] compares a client's
+//! ledger with it. [`RecordingClient`] is a client that keeps a ledger.
 
 mod record;
 mod recording_client;

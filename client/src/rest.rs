@@ -1,4 +1,4 @@
-//! REST, with types: what the command line, the tests and the healing of gaps ask.
+//! A typed REST client for the command line, the tests and gap healing.
 
 use std::{fmt, time::Duration};
 
@@ -16,26 +16,26 @@ use serde_json::value::RawValue;
 
 use crate::{address, trust};
 
-/// How long a call may take: a page of a large log from a busy disk, and room to spare.
+/// Timeout of a call: enough for a page of a large log from a busy disk, with a margin.
 const CALL_WITHIN: Duration = Duration::from_secs(15);
-/// How long a connection may take.
+/// Timeout for connecting.
 const CONNECT_WITHIN: Duration = Duration::from_secs(5);
 
-/// Why a call came to nothing.
+/// Why a call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum RestError {
-    /// The node said no.
+    /// The node refused the request.
     #[error("{0}")]
     Refused(Refusal),
-    /// The node could not be reached, or did not speak as documented.
+    /// The node could not be reached, or did not follow the protocol.
     #[error("the node at {url} does not answer as it should")]
     Transport {
-        /// Where it was looked for.
+        /// The URL that was tried.
         url: String,
-        /// Why not.
+        /// The cause.
         source: reqwest::Error,
     },
-    /// An answer of another shape than documented.
+    /// The response does not have the documented shape.
     #[error("the node answered {status} in a form we cannot read: {body}")]
     Unreadable {
         /// The status.
@@ -45,7 +45,7 @@ pub enum RestError {
     },
 }
 
-/// Calls to one node, as one user or as nobody.
+/// Makes calls to one node, as a user or anonymously.
 #[derive(Clone)]
 pub struct Rest {
     http: reqwest::Client,
@@ -54,7 +54,7 @@ pub struct Rest {
 }
 
 impl fmt::Debug for Rest {
-    /// Tells where the node is, and not the token.
+    /// Shows the node's address but not the token.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Rest").field("base", &self.base).finish_non_exhaustive()
     }
@@ -76,21 +76,21 @@ struct Events<'a> {
 pub type EventPage = (Vec<Bytes>, Option<Seq>);
 
 impl Rest {
-    /// Calls the node at `base`, such as `http://127.0.0.1:8080` or `127.0.0.1:8080`, as nobody.
+    /// An anonymous client for the node at `base`, such as `http://127.0.0.1:8080` or `127.0.0.1:8080`.
     #[must_use]
     pub fn new(base: &str) -> Self {
         let http = trust::http().timeout(CALL_WITHIN).connect_timeout(CONNECT_WITHIN).build();
-        // Building fails only where no TLS can be had, which was seen to above.
+        // Building fails only if TLS cannot be set up, which `trust::http` has taken care of.
         Self { http: http.unwrap_or_default(), base: address::url(base), token: None }
     }
 
-    /// The same as the user of `token`.
+    /// A copy that authenticates with `token`.
     #[must_use]
     pub fn with_token(&self, token: &str) -> Self {
         Self { token: Some(token.to_owned()), ..self.clone() }
     }
 
-    /// Where the node is.
+    /// The node's base URL.
     #[must_use]
     pub fn base(&self) -> &str {
         &self.base
@@ -125,7 +125,7 @@ impl Rest {
     /// `GET path`.
     ///
     /// # Errors
-    /// [`RestError`], as every call here.
+    /// [`RestError`], like every call here.
     pub async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, RestError> {
         self.read(self.request(Method::GET, path)).await
     }
@@ -138,7 +138,7 @@ impl Rest {
         self.read(self.request(Method::POST, path).json(body)).await
     }
 
-    /// `PUT path`, for calls that answer nothing we read.
+    /// `PUT path`, ignoring the response body.
     ///
     /// # Errors
     /// [`RestError`].
@@ -162,7 +162,7 @@ impl Rest {
         self.send(self.request(Method::DELETE, path)).await.map(drop)
     }
 
-    /// Makes an account.
+    /// Creates an account.
     ///
     /// # Errors
     /// [`RestError`].
@@ -203,7 +203,7 @@ impl Rest {
         self.send(self.request(Method::POST, "/v1/auth/logout")).await.map(drop)
     }
 
-    /// Makes a community.
+    /// Creates a community.
     ///
     /// # Errors
     /// [`RestError`].
@@ -229,7 +229,7 @@ impl Rest {
         Ok(page.items)
     }
 
-    /// Makes a text room.
+    /// Creates a text room.
     ///
     /// # Errors
     /// [`RestError`].

@@ -1,21 +1,21 @@
-//! What a restore from a backup means to a client: a seq that it knows may now name another event.
+//! Handles a restore from a backup, after which a seq that the client knows may refer to a different event.
 //!
-//! The node says only when the restore was. Where the log was cut is found by reading it: events from before the cut
-//! are older than those written since, and times do not go back within a log.
+//! The node only reports when the restore happened. The client finds where the log was cut by reading it: events
+//! before the cut are older than those written since, and timestamps never decrease within a log.
 
 use hubbub_protocol::{ids::Seq, op::Op, time::Timestamp};
 
 use crate::room_event::RoomEvent;
 
-/// A stretch no longer than a page of the log is read from its beginning; a longer one is halved.
+/// A range that fits in one page of the log is read from its start; a longer one is halved.
 const STRETCH_MAX: u64 = 100;
 
-/// A binary search for the last event that a restore has left as the client saw it.
+/// A binary search for the last event seen by the client that survived a restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct CutSearch {
     /// Events from this time on were written after the restore.
     pub(crate) new_since: Timestamp,
-    /// The cut is at `low` or later, and at `high` or before.
+    /// The cut is between `low` and `high`, inclusive.
     low: Seq,
     high: Seq,
 }
@@ -32,7 +32,8 @@ impl CutSearch {
         if stretch <= STRETCH_MAX { self.low } else { Seq(self.low.0 + stretch / 2) }
     }
 
-    /// Takes in the page after [`CutSearch::next_after`]; returns the cut once it is known. Each page narrows the search.
+    /// Processes the page after [`CutSearch::next_after`]; returns the cut once it is known. Each page narrows the
+    /// search.
     pub(crate) fn page(&mut self, page: &[RoomEvent]) -> Option<Seq> {
         let is_old = |received: &&RoomEvent| received.ts().is_some_and(|ts| ts < self.new_since);
         let old = page.iter().take_while(is_old).count();
@@ -49,7 +50,7 @@ impl CutSearch {
     }
 }
 
-/// Whether a request does something to the message at a seq, and so must not cross a restore.
+/// Whether a request refers to a message by seq, and so must not be carried over a restore.
 pub(crate) const fn acts_on_a_seq(op: &Op) -> bool {
     matches!(
         op,

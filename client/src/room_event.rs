@@ -8,7 +8,7 @@ use hubbub_protocol::{
 };
 use serde::Deserialize;
 
-/// An event as it came: its place, its bytes, and what they say unless they are of a later version.
+/// A received event: its position, its bytes, and its parsed form unless it is from a later version.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct RoomEvent {
     pub(crate) room: RoomId,
@@ -35,7 +35,7 @@ impl RoomEvent {
         self.event.as_ref().map(|event| event.ts).or_else(of_a_later_kind)
     }
 
-    /// Reads a push; `None` when not even its place can be read.
+    /// Parses a push; `None` when even its position is unreadable.
     pub(crate) fn read(json: Bytes) -> Option<Self> {
         match Event::decode(&json) {
             Ok(event) => Some(Self { room: event.room, seq: event.seq, event: Some(Box::new(event)), json }),

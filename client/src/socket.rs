@@ -21,13 +21,13 @@ use crate::{
     trust::{self, install_provider},
 };
 
-/// Largest frame taken from a node: a page of 100 messages of 32 KiB, four times over.
+/// Largest frame accepted from a node: four times a page of 100 messages of 32 KiB.
 const FRAME_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Bytes that may wait to be written: the requests in flight, each as long as a frame may be (32 × 128 KiB = 4 MiB),
-/// and the one being written.
+/// Size of the write buffer: the requests in flight at maximum frame size (32 × 128 KiB = 4 MiB), plus the one
+/// being written.
 const WRITE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// Why a socket is of no more use.
+/// Why a socket is no longer usable.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SocketError {
     /// The node closed it, with this code.
@@ -36,10 +36,10 @@ pub(crate) enum SocketError {
     /// The connection broke, or could not be made.
     #[error("the connection to the node is broken")]
     Broken(#[source] Box<tungstenite::Error>),
-    /// Nothing was heard, or nothing could be said, for too long.
+    /// A read or a write timed out.
     #[error("the node is silent")]
     Silent,
-    /// The node sent what is none of the contract.
+    /// The node sent something that violates the contract.
     #[error("the node sent a frame that cannot be read")]
     Unreadable,
 }
@@ -78,12 +78,12 @@ impl Socket {
         Ok(Self { stream, format })
     }
 
-    /// A request under `id`, as it goes over the line.
+    /// Encodes a request with `id` in the wire format.
     pub(crate) fn encode(&self, id: u32, op: &Op) -> Vec<u8> {
         self.format.write(&op.to_json(id))
     }
 
-    /// Takes a payload on; [`Socket::flush`] sends what was taken on.
+    /// Buffers a payload until [`Socket::flush`].
     pub(crate) async fn feed(&mut self, payload: Vec<u8>) -> Result<(), SocketError> {
         let message = match self.format {
             Format::Json => Message::text(String::from_utf8(payload).map_err(|_| SocketError::Unreadable)?),
@@ -92,7 +92,7 @@ impl Socket {
         self.stream.feed(message).await.map_err(broken)
     }
 
-    /// Sends what was taken on.
+    /// Sends the buffered payloads.
     pub(crate) async fn flush(&mut self) -> Result<(), SocketError> {
         self.stream.flush().await.map_err(broken)
     }
@@ -117,7 +117,7 @@ impl Socket {
         }
     }
 
-    /// Says goodbye; the node may be gone already.
+    /// Closes the socket; the node may already be gone.
     pub(crate) async fn close(mut self) {
         let goodbye = CloseFrame { code: CloseCode::Normal, reason: "goodbye".into() };
         drop(self.stream.close(Some(goodbye)).await);

@@ -1,14 +1,15 @@
-//! The task behind a client: connects, goes on or begins anew, and comes back until it must not.
+//! The task behind a client: connects, resumes the session or starts a new one, and reconnects until it has to
+//! stop.
 //!
 //! # Failure
 //!
-//! A lost connection fails what was asked and not answered ([`RequestError::Disconnected`]) and is made again after a
-//! jittered wait, or after the time that the node's `reconnect` named.
+//! When a connection is lost, unanswered requests fail with [`RequestError::Disconnected`]. The task reconnects
+//! after a jittered wait, or after the delay given in the node's `reconnect`.
 //!
 //! # Supervision
 //!
-//! The task ends when the last [`crate::Client`] is dropped, or when the node refuses for good. Its fetches end with the
-//! connection that needed them.
+//! The task ends when the last [`crate::Client`] is dropped, or when the node refuses permanently. Its fetches end
+//! with the connection that needed them.
 
 use hubbub_protocol::error::CloseCode;
 use tokio::{
@@ -38,7 +39,7 @@ impl Task {
         Self { config, core, updates: UpdateQueue::new(updates), commands, shared, reconnect_after: None }
     }
 
-    /// Runs until the handles are gone or the node refuses for good.
+    /// Runs until all handles are dropped or the node refuses permanently.
     pub(crate) async fn run(mut self) {
         let mut failures = 0_u32;
         while !self.commands.is_closed() || !self.commands.is_empty() {
@@ -55,7 +56,7 @@ impl Task {
         }
     }
 
-    /// One connection, from the token to its end.
+    /// Runs one connection, from getting the token until it closes.
     async fn connection(&mut self) -> ConnectionEnd {
         let token = match self.config.token.token().await {
             Ok(token) => token,
@@ -79,7 +80,7 @@ impl Task {
         match after_close(&error) {
             AfterClose::Resume => {}
             AfterClose::Identify => self.core.forget_session(),
-            // The only token there is would be refused for ever.
+            // The token cannot be renewed, so every retry would be refused.
             AfterClose::RenewToken if !begun && !self.config.token.renews() => {
                 return ConnectionEnd::Ended(CloseCode::TokenExpired.code());
             }

@@ -11,23 +11,23 @@ use crate::{config::Config, core::Core, error::RequestError, update_queue::Updat
 /// Where an answer goes.
 pub(crate) type Reply = oneshot::Sender<Result<Value, RequestError>>;
 
-/// A request of a handle.
+/// A request from a handle.
 #[derive(Debug)]
 pub(crate) struct Command {
     pub(crate) op: Op,
-    /// [`Shared::restores`] when the application asked.
+    /// [`Shared::restores`] at the time of the request.
     pub(crate) restores: u32,
     pub(crate) reply: Reply,
 }
 
-/// What handles can look at.
+/// State that handles can read.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Shared {
     /// The answer to the last `identify`.
     pub(crate) identified: Option<Arc<Value>>,
-    /// The code with which the node refused for good.
+    /// The close code of the node's permanent refusal.
     pub(crate) ended: Option<u16>,
-    /// How often the node's store was found restored from a backup.
+    /// How many restores of the node's store have been detected.
     pub(crate) restores: u32,
 }
 
@@ -39,6 +39,6 @@ pub(crate) struct Task {
     pub(crate) updates: UpdateQueue,
     pub(crate) commands: mpsc::Receiver<Command>,
     pub(crate) shared: watch::Sender<Shared>,
-    /// What `reconnect` asked for.
+    /// The delay that `reconnect` requested.
     pub(crate) reconnect_after: Option<Duration>,
 }

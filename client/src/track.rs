@@ -1,14 +1,15 @@
-//! Puts the events of one room in order: each is delivered once, and what is missing is named.
+//! Puts the events of one room in order: each is delivered once, and missing ones are reported.
 //!
 //! # Invariants
 //!
-//! * Events are handed on in seq order, each once. What the log itself no longer holds is told as [`Step::Lost`]:
-//!   never silence.
-//! * While `seen < expected`, nothing beyond the hole is handed on; a page of the log, asked for after `seen`, fills it.
-//! * At most [`AHEAD_MAX`] events wait behind a hole; those beyond are dropped, and fetched with the rest.
+//! * Events are delivered in seq order, each once. Events that the log no longer holds are reported as
+//!   [`Step::Lost`], never skipped silently.
+//! * While `seen < expected`, nothing beyond the gap is delivered; a page of the log, fetched after `seen`, fills
+//!   it.
+//! * At most [`AHEAD_MAX`] events are buffered behind a gap; further ones are dropped, and fetched with the rest.
 //!
-//! A session that left a class of events out is sent seqs with holes that are no faults: its tracks are `sparse`, and
-//! owe only what the node says is missing.
+//! A session that opted out of a class of events receives seqs with legitimate gaps: its tracks are `sparse`, and
+//! fetch only what the node reports as missing.
 
 use std::collections::BTreeMap;
 
@@ -19,12 +20,12 @@ use crate::{restore::CutSearch, room_event::RoomEvent};
 /// Events kept while a hole before them is being filled: 256 events of about 400 bytes are 100 KB.
 pub(crate) const AHEAD_MAX: usize = 256;
 
-/// What is handed on.
+/// An item to deliver.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Step {
     /// The next event.
     Event(RoomEvent),
-    /// The log no longer holds these; the room goes on after them.
+    /// The log no longer holds these events; the room continues after them.
     Lost { from: Seq, to: Seq },
 }
 
@@ -32,23 +33,24 @@ pub(crate) enum Step {
 #[derive(Debug)]
 pub(crate) struct Track {
     seen: Seq,
-    /// The newest seq that must be had before anything beyond it is handed on.
+    /// The newest seq that must arrive before any later one is delivered.
     expected: Seq,
     sparse: bool,
     ahead: BTreeMap<Seq, RoomEvent>,
-    /// The time of the newest event handed on.
+    /// The time of the newest delivered event.
     seen_ts: Option<Timestamp>,
-    /// After a restore, until it is known how much of what was seen still stands. Nothing is handed on meanwhile.
+    /// Set after a restore, until it is known which of the events seen have survived. Nothing is delivered
+    /// meanwhile.
     search: Option<CutSearch>,
 }
 
 impl Track {
-    /// A track that goes on after `seen`.
+    /// A track that continues after `seen`.
     pub(crate) const fn after(seen: Seq, sparse: bool) -> Self {
         Self { seen, expected: seen, sparse, ahead: BTreeMap::new(), seen_ts: None, search: None }
     }
 
-    /// The newest seq handed on.
+    /// The newest delivered seq.
     pub(crate) const fn seen(&self) -> Seq {
         self.seen
     }
@@ -68,8 +70,8 @@ impl Track {
         self.search.is_some()
     }
 
-    /// Begins to search for the cut of a restore. What is later than the last event seen is new too, since there may have
-    /// been two restores.
+    /// Starts searching for the cut of a restore. Events later than the last one seen also count as new, since
+    /// there may have been two restores.
     pub(crate) fn search_cut(&mut self, restored_at: Option<Timestamp>) {
         let after_seen = self.seen_ts.map(|ts| Timestamp(ts.0 + 1));
         let bounds = [restored_at, after_seen, self.search.map(|search| search.new_since)];
@@ -77,17 +79,17 @@ impl Track {
         self.search = Some(CutSearch::new(self.seen, new_since));
     }
 
-    /// Takes in a page of that search, fetched after `after`; returns the cut once it is known.
+    /// Processes a page of that search, fetched after `after`; returns the cut once it is known.
     pub(crate) fn search_page(&mut self, after: Seq, page: &[RoomEvent]) -> Option<Seq> {
         self.search.as_mut().filter(|search| search.next_after() == after)?.page(page)
     }
 
-    /// Learns that everything up to `to` exists and will not be sent.
+    /// Records that all events up to `to` exist and will not be pushed.
     pub(crate) fn expect_through(&mut self, to: Seq) {
         self.expected = self.expected.max(to);
     }
 
-    /// Takes an event in; returns what can be handed on now.
+    /// Accepts an event; returns what can be delivered now.
     pub(crate) fn take(&mut self, received: RoomEvent) -> Vec<Step> {
         let seq = received.seq;
         if seq <= self.seen || self.is_searching() {
@@ -106,7 +108,8 @@ impl Track {
         steps
     }
 
-    /// Takes in a page of the log that was asked for after an earlier `seen`: all there is up to its last event.
+    /// Accepts a page of the log that was fetched after an earlier `seen`. The page is complete up to its last
+    /// event.
     pub(crate) fn page(&mut self, page: Vec<RoomEvent>) -> Vec<Step> {
         let mut steps = Vec::new();
         if let Some(through) = page.last().map(|last| last.seq) {
@@ -121,7 +124,7 @@ impl Track {
         steps
     }
 
-    /// Gives up what is owed: the log, asked again and again, does not have it.
+    /// Gives up on the missing events, after repeated fetches did not return them.
     pub(crate) fn give_up(&mut self) -> Vec<Step> {
         let mut steps = Vec::new();
         self.settle(self.expected, &mut steps);
@@ -129,12 +132,12 @@ impl Track {
         steps
     }
 
-    /// Goes back to `head`, beyond which nothing exists: the log was restored from a backup.
+    /// Rewinds to `head`, the end of a log that was restored from a backup.
     pub(crate) fn rewind(&mut self, head: Seq) {
         *self = Self::after(head, self.sparse);
     }
 
-    /// Hands on everything up to `through`; what is not here is lost.
+    /// Delivers everything up to `through`; events that have not arrived count as lost.
     fn settle(&mut self, through: Seq, steps: &mut Vec<Step>) {
         while self.seen < through {
             let next = self.ahead.first_key_value().map_or(through.next(), |(seq, _)| *seq).min(through.next());

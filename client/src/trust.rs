@@ -1,7 +1,7 @@
-//! Whom a client trusts to be the node it means: the roots that the system and the program know, or those of a file.
+//! The root certificates that a client uses to verify a node: the system and built-in roots, or those in a file.
 //!
-//! The file is for nodes whose certificates are signed by an authority of one's own. It is named once for the whole
-//! program ([`only`]), before the first connection, and its certificates are then the only ones.
+//! The file is for nodes whose certificates are signed by a private authority. It is set once for the whole program
+//! ([`only`]), before the first connection, and then only its certificates are trusted.
 
 use std::{
     path::{Path, PathBuf},
@@ -19,12 +19,12 @@ use rustls::{
 /// Why a file of roots cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum TrustError {
-    /// It cannot be read, or is no PEM.
+    /// It cannot be read, or is not PEM.
     #[error("{} cannot be read as certificates in PEM", .path.display())]
     Read {
         /// The file.
         path: PathBuf,
-        /// Why not.
+        /// The cause.
         source: pem::Error,
     },
     /// None of its certificates can be a root.
@@ -37,7 +37,7 @@ pub enum TrustError {
 
 static ROOTS: OnceLock<Arc<RootCertStore>> = OnceLock::new();
 
-/// Trusts the certificates in `file` from now on, and no others. The first call counts.
+/// Trusts only the certificates in `file` from now on. Only the first call has an effect.
 ///
 /// # Errors
 /// [`TrustError`].
@@ -46,7 +46,7 @@ pub fn only(file: &Path) -> Result<(), TrustError> {
     only_pem(&std::fs::read(file).map_err(unread)?, file)
 }
 
-/// The same with the certificates in `text`, which was read from `file`.
+/// Trusts only the certificates in `text`, which was read from `file`.
 ///
 /// # Errors
 /// [`TrustError`].
@@ -62,7 +62,7 @@ pub fn only_pem(text: &[u8], file: &Path) -> Result<(), TrustError> {
     Ok(())
 }
 
-/// How TLS is spoken when the roots of a file were named; else it is as usual.
+/// The TLS configuration for a file of roots, if one was set; otherwise the defaults apply.
 pub(crate) fn configured() -> Option<ClientConfig> {
     install_provider();
     Some(believing(ROOTS.get()?.clone()))
@@ -72,13 +72,14 @@ fn believing(roots: Arc<RootCertStore>) -> ClientConfig {
     ClientConfig::builder().with_root_certificates(roots).with_no_client_auth()
 }
 
-/// Whether the system knows any authority. A small container does not, and the HTTP library then refuses to begin.
+/// Whether the system has any root certificates. A minimal container has none, and the HTTP library then fails to
+/// initialise.
 fn system_has_roots() -> bool {
     static HAS: OnceLock<bool> = OnceLock::new();
     *HAS.get_or_init(|| reqwest::Client::builder().build().is_ok())
 }
 
-/// An HTTP client that trusts whom this program trusts: nobody when no authority is known, which leaves plain HTTP.
+/// An HTTP client that trusts this program's roots. Without any roots, only plain HTTP works.
 pub fn http() -> reqwest::ClientBuilder {
     install_provider();
     let nobody = || (!system_has_roots()).then(|| believing(Arc::new(RootCertStore::empty())));
@@ -90,6 +91,6 @@ pub fn http() -> reqwest::ClientBuilder {
 
 pub(crate) fn install_provider() {
     static ONCE: Once = Once::new();
-    // Another part of the program may have installed one, which serves as well.
+    // Another part of the program may already have installed a provider, which works just as well.
     ONCE.call_once(|| drop(rustls::crypto::ring::default_provider().install_default()));
 }

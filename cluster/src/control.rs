@@ -1,22 +1,22 @@
-//! What the whole cluster agrees on: who belongs to it, which node orders which shard, who may join.
+//! The state that the whole cluster agrees on: its members, which node orders which shard, and who may join.
 //!
 //! This state is small and changes rarely; messages, presence and heartbeats are not part of it. A [`Command`] is a
-//! proposed change; [`Control::apply`] applies it, or answers with a [`Refusal`] and changes nothing. The `raft` module
-//! gives every node the same commands in the same order.
+//! proposed change; [`Control::apply`] applies it, or answers with a [`Refusal`] and changes nothing. The `raft`
+//! module gives every node the same commands in the same order.
 //!
 //! # Invariants
 //!
-//! * The same commands at the same log indexes result in the same state and the same bytes, on every node and release:
-//!   no clock, no randomness, no hash order.
-//! * The epoch of a shard only grows, and each change of its owner makes a new one: no two nodes ever hold the same
-//!   shard at the same epoch.
+//! * The same commands at the same log indexes result in the same state and the same bytes, on every node and
+//!   release: no clock, no randomness, no hash order.
+//! * A shard's epoch only grows, and every change of owner raises it: no two nodes ever hold the same shard at the
+//!   same epoch.
 //! * Every shard has one owner, and the owner is a member.
-//! * The number of a node is the log index of its own join, so it is never used again; once removed it stays revoked.
-//! * A token admits at most as many nodes as it says, before it expires; a used one stays used.
-//! * A command sent twice under one [`RequestId`] is applied once.
+//! * A node's number is the log index of its join, so it is never reused; once removed, it stays revoked.
+//! * A token admits at most its stated number of nodes, and only before it expires; a used token stays used.
+//! * A command sent twice with the same [`RequestId`] is applied once.
 //!
-//! All types here are written into the log and the snapshot, so their shape is a stored form: enums and structs grow
-//! only with a new format version, and the golden vectors in `wire.rs` fail when somebody forgets.
+//! All types here are written to the log and the snapshot, so their layout is a storage format: extending an enum
+//! or a struct requires a new format version, and the golden vectors in `wire.rs` fail if that is forgotten.
 
 mod apply;
 mod apply_members;

@@ -1,18 +1,19 @@
 //! How a node becomes a member: it proves that it knows a token's secret, and gets a number and a certificate.
 //!
 //! The token contains the hash of the cluster's root certificate, so the joiner authenticates the cluster first. It
-//! connects to any member, on the port that nodes use, where a [`JoinEndpoint`] receives its [`Application`] with a proof:
-//! an HMAC over the application and the TLS channel's exported key material, keyed with the hash of the secret. The member
-//! forwards both to the [`JoinService`] of the leader, which checks them, proposes the join, and signs the joiner's key.
+//! connects to any member's peer port, where a [`JoinEndpoint`] receives its [`Application`] with a proof: an HMAC
+//! over the application and the TLS channel's exported key material, keyed with the hash of the secret. The member
+//! forwards both to the leader's [`JoinService`], which checks them, proposes the join, and signs the joiner's key.
 //!
 //! # Invariants
 //!
-//! * The secret and the joiner's private key are never sent; a proof is valid for one TLS channel and one application.
-//! * A wrong token always gets the same answer, whatever is wrong with it.
-//! * The key that unseals the authority's key goes to nodes that may vote, wrapped so that the member in between
-//!   cannot read it. A worker is never sent it.
-//! * A repeat with the same key from the same data directory is answered with the same number, used token or not.
-//! * Asking to join costs the cluster no more than [`limits`] say, and takes nothing from the links between nodes.
+//! * The secret and the joiner's private key are never sent; a proof is valid for one TLS channel and one
+//!   application.
+//! * An invalid token always gets the same answer, whatever is wrong with it.
+//! * The key that unseals the authority's key goes to nodes eligible to vote, wrapped so that the forwarding member
+//!   cannot read it. A worker never receives it.
+//! * A retry with the same key from the same data directory gets the same number, even if the token is used up.
+//! * The cost of join requests is bounded by [`limits`], and they take no resources from the links between nodes.
 //!
 //! # Failure
 //!

@@ -1,25 +1,26 @@
 //! A running member of a cluster: [`Cluster`] ties Raft, the transport and the state machine together.
 //!
-//! Started in three steps: a [`RuntimeInbox`], a transport that hands to it, [`Cluster::start`]. Then the actors get
-//! the cluster as their [`Placement`](hubbub_protocol::ports::Placement), and the cluster gets them as its
-//! [`ShardHost`](hubbub_protocol::ports::ShardHost) and its second inbox.
+//! Startup has three steps: create a [`RuntimeInbox`], start a transport that delivers to it, and call
+//! [`Cluster::start`]. Then the actors get the cluster as their [`Placement`](hubbub_protocol::ports::Placement),
+//! and the cluster gets them as its [`ShardHost`](hubbub_protocol::ports::ShardHost) and its second inbox.
 //!
-//! Every node runs the same tasks: it registers its start, sends heartbeats to the leader, pings its peers, keeps its map
-//! and its links up to date, and releases shards that move away. The leader also decides who is down, places shards, and
-//! chooses the voters. The rules are pure and elsewhere: `liveness`, `moves`, `map`, `epochs`,
-//! [`control`](crate::control), [`plan`](crate::plan), [`autopilot`](crate::autopilot).
+//! Every node runs the same tasks: it registers its start, sends heartbeats to the leader, pings its peers, keeps
+//! its map and its links up to date, and releases shards that move away. The leader also decides which nodes are
+//! down, places shards, and chooses the voters. The rules are pure functions in other modules: `liveness`, `moves`,
+//! `map`, `epochs`, [`control`](crate::control), [`plan`](crate::plan), [`autopilot`](crate::autopilot).
 //!
 //! # Invariants
 //!
-//! * An epoch is handed out at most once, over all starts of a process.
-//! * A lease is lengthened only by a leader that a majority confirmed after the heartbeat had arrived.
-//! * A node that coasts goes on appending: safety is the fence's, this module only decides how soon others take over.
+//! * An epoch is issued at most once, even across restarts.
+//! * A lease is extended only by a leader that a majority confirmed after the heartbeat arrived.
+//! * A coasting node keeps appending: the fence ensures safety, and this module only decides how soon others take
+//!   over.
 //!
 //! # Failure
 //!
-//! Without a majority proposals fail and no shard gets another owner; owners go on. A member that was removed, or whose
-//! Raft has stopped, asks to be shut down ([`Cluster::ended`]). One whose number another process uses says so in its log
-//! and its status, and is refused by the others.
+//! Without a majority, proposals fail and no shard changes owner; the current owners keep working. A member that
+//! was removed, or whose Raft has stopped, asks to be shut down ([`Cluster::ended`]). A member whose number is in
+//! use by another process reports that in its log and status, and is refused by the others.
 
 mod acks;
 mod balancer;

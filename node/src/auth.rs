@@ -1,14 +1,14 @@
 //! Accounts, sign-in and tokens.
 //!
-//! Signing in with name and password starts a *session*, one device's stay, with a refresh token that rotates and
-//! access tokens of a quarter of an hour, or of as long as an operator says. A request's access token is verified
-//! without the store, except whether its session is still valid, and that is nearly always cached.
+//! Signing in with name and password starts a *session* for one device, with a rotating refresh token and access
+//! tokens that last 15 minutes unless an operator sets another lifetime. Verifying a request's access token needs
+//! the store only to check that its session is still valid, and that is nearly always cached.
 //!
 //! # Invariants
 //!
-//! * Once the end of a session is answered, none of its tokens is accepted here, and its sockets are closed.
+//! * Once a request to end a session is answered, none of its tokens is accepted here, and its sockets are closed.
 //! * A disabled user has no valid session, including one that is just starting.
-//! * Neither a password, a token nor a key is logged or shown by `Debug`.
+//! * Passwords, tokens and keys are never logged or shown by `Debug`.
 //!
 //! # Order of effects
 //!
@@ -59,32 +59,32 @@ use crate::{config::values::Registration, store::restored::restored_at};
 
 pub use self::token::ACCESS_TTL_MAX;
 
-/// Longest life of a token that an operator makes to last.
+/// Maximum lifetime of a long-lived token created by an operator.
 pub const LASTING_TTL_MAX: Duration = Duration::from_secs(365 * 24 * 3_600);
-/// Life of a refresh token from its last use, unless the operator says otherwise.
+/// Default lifetime of a refresh token, counted from its last use.
 pub const REFRESH_TTL: Duration = Duration::from_secs(30 * 24 * 3_600);
-/// Cached verified tokens, so that a storm of reconnects costs a hash each and no signature: at about 300 bytes each,
-/// 30 MB.
+/// Maximum cached verified tokens, so that a reconnect storm costs one hash per token instead of a signature check.
+/// At about 300 bytes each, 30 MB.
 const VERIFIED_MAX: u64 = 100_000;
-/// How often the use of a lasting token is recorded.
+/// How often the use of a long-lived token is recorded.
 const USE_RECORDED_EVERY: Duration = Duration::from_secs(5 * 60);
 /// Tokens whose use was recorded lately; at about 100 bytes each, 1 MB.
 const RECENTLY_USED_MAX: u64 = 10_000;
 
-/// Settings of signing in.
+/// Sign-in settings.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AuthConfig {
     /// `iss` of our tokens.
     pub issuer: String,
     /// `aud` of our tokens.
     pub audience: String,
-    /// Life of an access token, at most [`ACCESS_TTL_MAX`].
+    /// Lifetime of an access token, at most [`ACCESS_TTL_MAX`].
     pub access_ttl: Duration,
-    /// Life of a refresh token.
+    /// Lifetime of a refresh token.
     pub refresh_ttl: Duration,
-    /// Who may make an account.
+    /// Who may create an account.
     pub registration: Registration,
-    /// Whether cookies are for encrypted connections alone.
+    /// Whether cookies are restricted to encrypted connections.
     pub cookies_secure: bool,
 }
 
@@ -105,7 +105,7 @@ impl Default for AuthConfig {
 pub trait SignOut: Send + Sync + Debug {
     /// Closes them with 4010 and forgets the client sessions behind them, on every node.
     fn sign_out(&self, sid: DeviceId);
-    /// Waits until every node that can be reached knows who was signed out.
+    /// Waits until the sign-outs have been delivered to every reachable node.
     fn delivered(&self) -> BoxFuture<()>;
 }
 
@@ -114,7 +114,7 @@ pub trait SignOut: Send + Sync + Debug {
 pub struct Verified {
     /// The user and device.
     pub caller: Caller,
-    /// When the token ends.
+    /// When the token expires.
     pub expires_at: Timestamp,
 }
 
@@ -148,7 +148,7 @@ struct Parts {
     /// Tokens whose use was recorded lately.
     recently_used: BoundedCache<DeviceId, ()>,
     refresh: RefreshTokens,
-    /// When the store was last restored; that needs all its nodes stopped.
+    /// When the store was last restored. Constant, since a restore requires stopping all nodes.
     restored_at: Option<Timestamp>,
     sign_out: Arc<dyn SignOut>,
     /// Held from reading an account to writing it back, so that no change undoes another.
@@ -156,7 +156,7 @@ struct Parts {
 }
 
 impl Auth {
-    /// Loads the keys from the store, making them at the first start.
+    /// Loads the keys from the store, generating them on the first start.
     ///
     /// # Errors
     /// [`StoreError::Read`], [`StoreError::Write`].
@@ -242,7 +242,7 @@ impl Auth {
         Ok(claims)
     }
 
-    /// Records the use of a token that is never refreshed, so that its list shows which are needed.
+    /// Records the use of a token that is never refreshed, so that the token list shows which are still needed.
     fn record_use(&self, sid: DeviceId) {
         if self.parts.recently_used.contains_key(&sid) {
             return;

@@ -1,7 +1,7 @@
-//! Backups as files: made, found, opened and given back to a store.
+//! Backup files: creating, finding, opening and restoring them.
 //!
-//! What is in one is the business of [`hubbub_storage::transfer::backup`]; here it becomes a file that is whole or not there,
-//! sealed if somebody wants that, in a folder that keeps the newest of them.
+//! [`hubbub_storage::transfer::backup`] defines the contents. This module writes them atomically to a file,
+//! optionally encrypted, in a folder that retains the newest backups.
 
 pub mod folder;
 pub mod hook;

@@ -1,11 +1,12 @@
-//! Makes backups: those of the schedule, and those that an owner or a command asks for, on the node that was asked.
+//! Runs scheduled backups, and those requested by an owner or a command. A requested backup runs on the node that
+//! received the request.
 //!
-//! In a cluster one node makes the scheduled ones: the owner of the first shard, so that another takes over when it fails. The time
-//! of the last one is in the store, where all nodes read it.
+//! In a cluster, the owner of the first shard runs the scheduled backups, so another node takes over if it fails.
+//! The time of the last backup is kept in the store, where all nodes read it.
 //!
 //! # Failure
 //!
-//! A failed backup is logged and repeated after [`AGAIN_AFTER`]; `doctor` and the metrics report a missing one.
+//! A failed backup is logged and retried after [`AGAIN_AFTER`]; `doctor` and the metrics report a missed one.
 //! Nothing here blocks the node.
 
 use std::{path::PathBuf, time::Duration};
@@ -27,16 +28,16 @@ use crate::{
     state::App,
 };
 
-/// How often is checked whether one is due; another node may have made one meanwhile.
+/// How often to check whether a backup is due; another node may have created one in the meantime.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// After one, or when another is under way.
+/// Delay before the next check after a backup, or while another is running.
 const SOON: Duration = Duration::from_secs(1);
-/// How often a command that waits for the backup before looks whether that has ended.
+/// How often a waiting command checks whether the previous backup has finished.
 const TURN_LOOKED_FOR_EVERY: Duration = Duration::from_millis(100);
-/// When a failed one is repeated.
+/// Delay before a failed backup is retried.
 const AGAIN_AFTER: Duration = Duration::from_secs(600);
 
-/// Makes backups when they are due or asked for, until the node stops.
+/// Runs backups when they are due or requested, until the node stops.
 pub async fn make_backups(app: App, stopping: CancellationToken) {
     let _stopped = app.backups.stopped.clone().drop_guard();
     let mut not_before = Timestamp::default();
@@ -49,11 +50,11 @@ pub async fn make_backups(app: App, stopping: CancellationToken) {
     }
 }
 
-/// Makes the backup that is asked for, or the one that is due after `pause`; returns when to check again.
+/// Runs a requested backup, or after `pause` one that is due. Returns the delay until the next check.
 async fn next(app: &App, pause: Duration, not_before: &mut Timestamp) -> Duration {
     tokio::select! {
         () = app.backups.requested() => {
-            // None is removed for it: whoever asks again and again must not lose those of other days.
+            // Do not prune: repeated requests must not push out backups from earlier days.
             app.backups.finish(logged(&make(app, usize::MAX, None).await));
             SOON
         }
@@ -69,7 +70,7 @@ async fn back_up_if_due(app: &App, not_before: &mut Timestamp) -> Duration {
         return LOOK_EVERY;
     }
     let now = app.now();
-    // Of a clock that was ahead when one failed.
+    // Cap the retry time, in case the clock was ahead when a backup failed.
     *not_before = (*not_before).min(again_after(now));
     let Some(due) = backups.status(now).due.map(|due| due.max(*not_before)) else { return LOOK_EVERY };
     if due > now {
@@ -88,19 +89,19 @@ async fn back_up_if_due(app: &App, not_before: &mut Timestamp) -> Duration {
     SOON
 }
 
-/// When one that failed `now` is repeated.
+/// When to retry a backup that failed at `now`.
 fn again_after(now: Timestamp) -> Timestamp {
     now.plus_ms(i64::try_from(AGAIN_AFTER.as_millis()).unwrap_or(i64::MAX))
 }
 
-/// Logs why a backup failed, and returns that.
+/// Logs and returns the reason a backup failed.
 fn logged(made: &Result<FinishedBackup, Failure>) -> Option<String> {
     let failure = made.as_ref().err()?;
     tracing::error!("a backup failed: {failure}");
     Some(failure.to_string())
 }
 
-/// The right to make a backup, given back when it is dropped.
+/// The exclusive right to run a backup, released on drop.
 struct Turn<'a>(&'a Backups);
 
 impl Drop for Turn<'_> {
@@ -109,11 +110,11 @@ impl Drop for Turn<'_> {
     }
 }
 
-/// Makes a backup as the schedule does, after the one that is under way. `passphrase` replaces the configured one.
-/// Dropping the future abandons the backup.
+/// Creates a backup like a scheduled one, after waiting for any backup in progress. `passphrase` overrides the
+/// configured one. Dropping the future abandons the backup.
 ///
 /// # Errors
-/// It cannot be made, `backup.command` fails, or the node stops.
+/// The backup or `backup.command` fails, or the node stops.
 pub async fn make_now(app: &App, passphrase: Option<Passphrase>) -> Result<FinishedBackup, Failure> {
     let backups = &app.backups;
     let making = async {

@@ -1,4 +1,4 @@
-//! Opens the cache that the configuration names.
+//! Opens the configured cache.
 
 use std::{str::FromStr, sync::Arc};
 
@@ -7,22 +7,21 @@ use hubbub_storage::{HintCache, NoCache, RedisCache, RedisUrl, Store, StoreError
 
 use crate::{failure::Failure, membership::Membership};
 
-/// What stands for the cluster of a node that is in none.
+/// The placeholder cluster name for a standalone node.
 const NO_CLUSTER: &str = "alone";
 /// The name under which the store keeps the key of hints.
 pub const KEY: &str = "cache-key";
 
-/// Where the cache is, as an operator may see it: without a password; empty when there is none.
+/// The cache URL without its password, for display; empty if there is no cache.
 #[must_use]
 pub fn display_url(url: &str) -> String {
     RedisUrl::from_str(url).map_or_else(|_| String::new(), |url| url.to_string())
 }
 
-/// The cache of a node, for `membership`'s cluster; one that does not answer is told in the log, and is a cache all the
-/// same.
+/// Opens a node's cache for the cluster of `membership`. An unreachable cache is logged but still returned.
 ///
 /// # Errors
-/// A sentence with the remedy: the URL is none, or the store does not have the installation's secret.
+/// A message with the remedy: the URL is invalid, or the store cannot provide the installation's secret.
 pub fn open<'a>(
     url: &'a str,
     membership: Option<&'a Membership>,
@@ -45,14 +44,14 @@ pub fn open<'a>(
     })
 }
 
-/// A cache without a word in the log.
+/// Creates the Redis cache without logging anything.
 pub(crate) fn to_redis(url: &str, membership: Option<&Membership>, secret: &[u8]) -> Result<RedisCache, String> {
     let url = RedisUrl::from_str(url).map_err(|why| format!("`redis.url`: {why}"))?;
     let cluster = membership.map_or_else(|| NO_CLUSTER.to_owned(), |membership| membership.cluster_id.to_string());
     RedisCache::new(url, &cluster, secret)
 }
 
-/// What values are sealed with, the same on every node.
+/// The secret that seals cached values, shared by all nodes.
 async fn secret(store: &dyn Store) -> Result<Vec<u8>, StoreError> {
     let fresh: [u8; 32] = rand::random();
     store.secret_or(KEY, &fresh).await

@@ -1,13 +1,13 @@
-//! How a node is set: a file, then the environment, then flags; checked once, into exact types.
+//! A node's configuration: read from a file, then the environment, then flags, and validated once into precise
+//! types.
 //!
 //! `hubbub.toml` has one table per component. `HUBBUB__EDGE__HEARTBEAT=5s` sets `edge.heartbeat`, and so does
-//! `HUBBUB_EDGE_HEARTBEAT`.
-//! Every key is declared in [`keys`]; what is read is judged there too.
+//! `HUBBUB_EDGE_HEARTBEAT`. Every key is declared and validated in [`keys`].
 //!
 //! # Failure
 //!
-//! All mistakes are reported at once: an unknown key with the nearest known one, a wrong value with its key, its
-//! origin, what was found and what is accepted. Passwords are never shown.
+//! All errors are reported at once. An unknown key is reported with the closest known one; an invalid value with
+//! its key, its origin, what was found and what is accepted. Passwords are never shown.
 
 pub mod address;
 pub mod given;
@@ -58,7 +58,7 @@ impl PartialConfig {
         Self::of(file, variables::of_environment())
     }
 
-    /// Reads the file, if there is one, and what else was given.
+    /// Reads the file, if there is one, and then the `further` values.
     #[must_use]
     pub fn of(file: Option<&Path>, further: Vec<RawValue>) -> Self {
         let mut loaded = Self::default();
@@ -71,7 +71,7 @@ impl PartialConfig {
         loaded
     }
 
-    /// Sets `key` by a flag, when that was given.
+    /// Sets `key` from a flag, if the flag was given.
     #[must_use]
     pub fn flag(mut self, name: &'static str, key: &str, value: Option<impl Into<Value>>) -> Self {
         if let Some(value) = value {
@@ -118,7 +118,7 @@ impl PartialConfig {
         self.origins.get(key.name).map_or(Origin::Default, |(origin, _)| origin.clone())
     }
 
-    /// All that is wrong.
+    /// All errors found.
     #[must_use]
     pub fn problems(&self) -> &[Problem] {
         &self.problems
@@ -130,16 +130,16 @@ impl PartialConfig {
         &self.warnings
     }
 
-    /// The values, wrong ones left at what they were.
+    /// The configuration; keys with invalid values keep their previous value.
     #[must_use]
     pub const fn config(&self) -> &NodeConfig {
         &self.config
     }
 
-    /// The configuration.
+    /// Returns the validated configuration.
     ///
     /// # Errors
-    /// All that is wrong, in one line.
+    /// All problems, on one line.
     pub fn finish(self) -> Result<NodeConfig, Failure> {
         refuse(&self.problems)?;
         Ok(self.config)
@@ -158,7 +158,7 @@ pub fn refuse(problems: &[Problem]) -> Result<(), Failure> {
 }
 
 impl ListenConfig {
-    /// Whether clients speak TLS.
+    /// Whether client connections use TLS.
     #[must_use]
     pub fn has_tls(&self) -> bool {
         !self.tls_cert.is_empty()
@@ -169,13 +169,13 @@ impl NodeConfig {
     /// Reads the file, if there is one, and the environment.
     ///
     /// # Errors
-    /// All that is wrong, in one line.
+    /// All problems, on one line.
     pub fn read(file: Option<&Path>) -> Result<Self, Failure> {
         PartialConfig::read(file).finish()
     }
 }
 
-/// The key of that name, with the unit of a plain number if it is the name for those.
+/// Finds a key by name. If `name` is the key's alias for plain numbers, also returns their unit.
 fn known(name: &str) -> Option<(&'static Key, Option<&'static str>)> {
     KEYS.iter().find_map(|key| match key.number {
         Some((number, unit)) if number == name => Some((key, Some(unit))),
@@ -188,7 +188,7 @@ fn unknown(name: &str, origin: &Origin) -> String {
     let plain = name.to_lowercase().replace('-', "_");
     let names = || KEYS.iter().flat_map(|key| std::iter::once(key.name).chain(key.number.map(|(name, _)| name)));
     let of_table = |table: &str| names().find(|key| key.split('.').next() == Some(table));
-    // The name of a table precedes a key of the same name in another table.
+    // A table name takes precedence over a key of the same name in another table.
     let mut meant: Vec<&str> = match of_table(&plain) {
         Some(first) => vec![first],
         None => names().filter(|key| plain == *key || plain == reference::own_name(key)).collect(),

@@ -21,7 +21,7 @@ pub use self::socket::admin_socket;
 /// The layout this program writes.
 const FORMAT: u32 = 1;
 
-/// A data directory that this process has locked until it is dropped.
+/// A data directory, locked by this process until dropped.
 #[derive(Debug)]
 pub struct DataDir {
     path: PathBuf,
@@ -29,14 +29,14 @@ pub struct DataDir {
 }
 
 impl DataDir {
-    /// Locks `path`, creating it when it is missing.
+    /// Locks `path`, creating it if it is missing.
     ///
     /// # Errors
-    /// A sentence with the remedy: in use, not writable, or of a newer version.
+    /// A message with the remedy: the directory is in use, not writable, or from a newer version.
     pub fn lock(path: &Path) -> Result<Self, Failure> {
         let unfit = |error: io::Error| unwritable(path, &error);
         access::check(path)?;
-        // Keys and password hashes are in it: it is this user's alone.
+        // It holds keys and password hashes, so only this user may access it.
         disk::make_folder(path).map_err(unfit)?;
         let file = path.join("lock");
         let mut lock =
@@ -53,7 +53,7 @@ impl DataDir {
         Ok(Self { path: path.to_owned(), _lock: lock })
     }
 
-    /// Whether `path` has data of a node.
+    /// Whether `path` contains a node's data.
     #[must_use]
     pub fn has_data(path: &Path) -> bool {
         path.join(FORMAT_FILE).exists()
@@ -77,10 +77,11 @@ impl DataDir {
     }
 }
 
-/// Makes a folder of the data directory, or closes one that is there to other users, wherever the directory is.
+/// Creates a private folder in the data directory, or makes an existing one private, wherever the directory is
+/// located.
 ///
 /// # Errors
-/// The system's.
+/// Any I/O error.
 pub fn make_private(folder: &Path) -> io::Result<()> {
     disk::make_folder(folder)?;
     let mode = fs::metadata(folder)?.permissions().mode();
@@ -89,7 +90,7 @@ pub fn make_private(folder: &Path) -> io::Result<()> {
 
 fn in_use(path: &Path, lock: &mut File) -> Failure {
     let mut holder = String::new();
-    // The holder's process id only makes the message better.
+    // The holder's process id is only used to improve the error message.
     let _ = lock.read_to_string(&mut holder);
     let holder = if holder.is_empty() { "another process".to_owned() } else { format!("process {holder}") };
     Failure::Conflict(format!(
@@ -119,7 +120,7 @@ fn check_format(path: &Path) -> Result<(), Failure> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => String::new(),
         Err(error) => return Err(unwritable(path, &error)),
     };
-    // A power cut in the first start of an older version left it empty.
+    // In older versions, a power cut during the first start could leave it empty.
     if text.is_empty() {
         return disk::replace(&file, format!("{FORMAT}\n").as_bytes())
             .map(drop)

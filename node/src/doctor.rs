@@ -1,13 +1,13 @@
-//! `hubbub doctor`: looks at one node and its cluster, and says what is well, what is not, and what to do.
+//! `hubbub doctor`: examines one node and its cluster, and reports what is healthy, what is not, and what to do.
 //!
-//! [`collect`] collects [`Facts`], on a running node or beside a stopped one; [`checks`](checks::check) makes [`Finding`]s
-//! of them and touches nothing.
+//! [`collect`] gathers [`Facts`] about a running or stopped node; [`checks`](checks::check) turns them into
+//! [`Finding`]s without side effects.
 //!
 //! # Invariants
 //!
-//! * A look changes nothing: no table is made, no schema is brought up to date, no message is written.
-//! * What is not well has a remedy.
-//! * A look ends: each question to the store is given up after a while, and that is a finding.
+//! * A run changes nothing: it creates no table, upgrades no schema and writes no message.
+//! * Every problem comes with a remedy.
+//! * A run always ends: every store query has a timeout, and a timeout is a finding.
 
 pub mod checks;
 mod clocks;
@@ -21,20 +21,20 @@ use serde::{Deserialize, Serialize};
 pub use self::finding::{Finding, State};
 pub use facts::Facts;
 
-/// What a look at a node found.
+/// The result of examining a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[schema(as = DoctorReport)]
 pub struct Report {
     /// The worst of the findings.
     pub state: State,
-    /// Whether the node runs; of one that does not, less can be known.
+    /// Whether the node is running; less can be checked on a stopped node.
     pub running: bool,
     /// The findings.
     pub findings: Vec<Finding>,
 }
 
 impl Report {
-    /// Judges `facts`.
+    /// Evaluates `facts`.
     #[must_use]
     pub fn of(facts: &Facts) -> Self {
         let findings = checks::check(facts);

@@ -30,19 +30,19 @@ pub enum Failure {
     /// A running node is needed.
     #[error("{0}")]
     NotRunning(String),
-    /// Whoever asks may not.
+    /// The caller lacks permission.
     #[error("{0}")]
     Refused(String),
-    /// What it is about is not there.
+    /// The target does not exist.
     #[error("{0}")]
     NotFound(String),
-    /// Something is there already, or in use.
+    /// Something already exists or is in use.
     #[error("{0}")]
     Conflict(String),
     /// The data cannot be used by this version.
     #[error("{0}")]
     Damaged(String),
-    /// A look at the node found a fault.
+    /// `doctor` found a fault.
     #[error("{0}")]
     Unwell(String),
 }
@@ -59,7 +59,7 @@ const NAME_PORT: &str = "nothing listens there: start the node, or correct the a
                          told another";
 const TRY_AGAIN: &str = "try again in a moment, and if that fails too, `hubbub doctor` says why";
 
-/// What to do about one cause of a connection that was not made.
+/// The remedy for one cause of a failed connection.
 fn remedy(cause: &(dyn Error + 'static)) -> Option<&'static str> {
     use rustls::CertificateError::{
         Expired, ExpiredContext, NotValidForName, NotValidForNameContext, NotValidYet, NotValidYetContext, Other,
@@ -68,15 +68,15 @@ fn remedy(cause: &(dyn Error + 'static)) -> Option<&'static str> {
         Some(rustls::Error::InvalidCertificate(NotValidForName | NotValidForNameContext { .. })) => {
             return Some(NAME_AS_CERTIFIED);
         }
-        // The library has no word of its own for it.
+        // The library has no dedicated variant for this error.
         Some(rustls::Error::InvalidCertificate(Other(why))) if format!("{why:?}").contains("CaUsedAsEndEntity") => {
             return Some(MAKE_NO_AUTHORITY);
         }
-        // The library says all of it.
+        // The library's message is sufficient.
         Some(rustls::Error::InvalidCertificate(
             Expired | ExpiredContext { .. } | NotValidYet | NotValidYetContext { .. },
         )) => return None,
-        // One that nobody known has signed fails in several ways.
+        // A certificate from an unknown issuer can fail in several ways.
         Some(rustls::Error::InvalidCertificate(_)) => return Some(TRUST_AUTHORITY),
         Some(rustls::Error::InvalidMessage(_)) => return Some(SPEAK_PLAIN),
         _ => {}
@@ -88,14 +88,14 @@ fn remedy(cause: &(dyn Error + 'static)) -> Option<&'static str> {
     cause.downcast_ref().is_some_and(refused).then_some(NAME_PORT)
 }
 
-/// What to do about a connection that was not made, as far as its causes tell.
+/// The remedy for a failed connection, if its chain of causes suggests one.
 fn remedy_of_all(error: &(dyn Error + 'static)) -> Option<&'static str> {
     let mut next = Some(error);
     while let Some(error) = next {
         if let Some(remedy) = remedy(error) {
             return Some(remedy);
         }
-        // The cause of an I/O error is inside it; its source is already that of the cause.
+        // An I/O error wraps its cause, and its `source` skips ahead to that cause's source.
         let inner = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
         next = inner.map_or_else(|| error.source(), |inner| Some(inner));
     }
@@ -118,7 +118,7 @@ impl Failure {
         }
     }
 
-    /// A file that was named and cannot be read.
+    /// The failure for a given file that cannot be read.
     #[must_use]
     pub fn unread(file: &Path, error: &io::Error) -> Self {
         let file = file.display();
@@ -135,7 +135,7 @@ impl Failure {
         }
     }
 
-    /// A node that cannot be reached, with the remedy where the error tells one.
+    /// The failure for an unreachable node, with a remedy if the error suggests one.
     #[must_use]
     pub fn unreachable(text: String, error: &(dyn Error + 'static)) -> Self {
         Self::NotRunning(match remedy_of_all(error) {
@@ -144,7 +144,7 @@ impl Failure {
         })
     }
 
-    /// The same, about a file.
+    /// Prefixes the message with a file name.
     #[must_use]
     pub fn about(self, file: &str) -> Self {
         self.map(|text| format!("{file}: {text}"))
@@ -172,7 +172,7 @@ impl From<Refusal> for Failure {
             ErrorCode::NotFound => Self::NotFound(message),
             ErrorCode::Conflict => Self::Conflict(message),
             ErrorCode::Unavailable | ErrorCode::Busy => Self::Failed(format!("{message}; {TRY_AGAIN}")),
-            // Its message is for clients, which repeat with a key.
+            // The original message is meant for clients, which retry with a key.
             ErrorCode::Moving => Self::Failed(format!("a room has no node that orders it just now; {TRY_AGAIN}")),
             ErrorCode::Unauthorized
             | ErrorCode::Forbidden

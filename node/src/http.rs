@@ -1,17 +1,16 @@
-//! REST: the router, put together from one file a subject, and the OpenAPI that falls out of it.
+//! REST: the router, assembled from one file per subject, and the OpenAPI document generated from it.
 //!
-//! Every route is a handler with `#[utoipa::path]`, collected by `routes!`; there is no other way
-//! into the router, so `GET /v1/openapi.json` tells of every path and of nothing else.
-//! The edge adds the web page, the socket and health to what [`public`] gives; they are not wrapped
-//! by [`guard::wrap`].
+//! Every route is a handler with `#[utoipa::path]`, collected by `routes!`. There is no other way into the router,
+//! so `GET /v1/openapi.json` describes exactly the paths that exist. The edge adds the web page, the socket and the
+//! health checks to the router from [`public`]; they are not wrapped by [`guard::wrap`].
 //!
 //! # Invariants
 //!
-//! * Every answer, whatever went wrong, has the documented shape ([`guard`]).
-//! * A handler takes bodies by [`body::ApiJson`], queries by [`query::ApiQuery`], paths by
-//!   [`path::ApiPath`] and its caller by [`signed_in::SignedIn`]: nothing of axum's own, which would
-//!   answer in plain text.
-//! * Other sites' pages may not ask: there is no CORS.
+//! * Every response has the documented shape, whatever went wrong ([`guard`]).
+//! * A handler extracts bodies with [`body::ApiJson`], queries with [`query::ApiQuery`], paths with
+//!   [`path::ApiPath`] and its caller with [`signed_in::SignedIn`]. It never uses axum's own extractors, which
+//!   would respond in plain text.
+//! * Pages on other sites may not call the API: there is no CORS.
 
 pub mod admin;
 pub mod admin_actors;
@@ -57,7 +56,7 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{net::unread_bodies::discard_unread, state::App};
 
-/// Ways to sign a request.
+/// Ways to authenticate a request.
 struct Security;
 
 impl Modify for Security {
@@ -123,7 +122,7 @@ fn routes(admin: OpenApiRouter<App>) -> OpenApiRouter<App> {
         .merge(well_known::routes())
 }
 
-/// The description of the interface.
+/// The OpenAPI document.
 #[must_use]
 #[inline]
 pub fn openapi() -> utoipa::openapi::OpenApi {
@@ -142,15 +141,15 @@ fn assembled(app: &App, admin: OpenApiRouter<App>) -> Router {
     path::by_plain_paths(router.with_state(Arc::clone(app)))
 }
 
-/// The router of the public listener. Whoever serves it gives each connection's address along
-/// (`into_make_service_with_connect_info::<SocketAddr>()` or an `Extension(ConnectInfo(..))`);
-/// requests without one are not counted by address.
+/// The router of the public listener. The server must supply each connection's address
+/// (`into_make_service_with_connect_info::<SocketAddr>()` or an `Extension(ConnectInfo(..))`); requests without one
+/// are not counted by address.
 #[inline]
 pub fn public(app: &App) -> Router {
     assembled(app, admin_routes())
 }
 
-/// The router of the node's own socket: the same paths, and whoever reaches it is an operator.
+/// The router of the node's own socket. It has the same paths, and treats every caller as an operator.
 #[inline]
 pub fn over_socket(app: &App) -> Router {
     as_operator(public(app))

@@ -1,16 +1,17 @@
-//! Rate limits: buckets that leak at a steady rate, one per user or address.
+//! Rate limits: leaky buckets, one per user or address.
 //!
-//! A bucket is one number, the time at which it will be empty (the generic cell rate algorithm); the
-//! rule that moves it is [`Limit::take`], a function of values.
+//! A bucket is a single number, the time at which it will be empty (the generic cell rate algorithm). The pure
+//! function [`Limit::take`] advances it.
 //!
-//! A node without a cache counts alone. With one, [`shared`] adds up the requests of all nodes in the background;
-//! while the cache is unreachable, each node allows its share of a limit.
+//! A node without a cache counts only its own requests. With one, [`shared`] adds up the requests of all nodes in
+//! the background; while the cache is unreachable, each node allows its share of a limit.
+//!
 //! # Invariants
 //!
-//! * At most `burst` requests pass at once, and one every `every_ms` in the long run; over all nodes that share a cache,
-//!   after the time of one round.
-//! * A kind of bucket holds a bounded number of keys; when more come at once, all start anew: it costs the limit's
-//!   strictness for a moment, never memory.
+//! * At most `burst` requests pass at once, and one per `every_ms` in the long run. Across nodes that share a
+//!   cache, this holds after a delay of one round.
+//! * Each kind of bucket holds a bounded number of keys. On overflow all its buckets are reset, so the limit is
+//!   briefly less strict but memory never grows.
 
 mod buckets;
 mod limit;
@@ -27,7 +28,7 @@ use self::buckets::Buckets;
 pub use self::limit::{Decision, Limit};
 pub use self::per_user::UserLimit;
 
-/// Guesses at one account from one address: 10 at once, then one in 6 s.
+/// Password guesses for one account from one address: 10 at once, then one every 6 s.
 const LOGIN_BY_NAME: Limit = Limit { burst: 10, every_ms: 6_000 };
 /// Sign-ins, registrations and the like from one address: 60 at once, then one a second; people
 /// behind one router share it.
@@ -35,11 +36,11 @@ const LOGIN_BY_ADDRESS: Limit = Limit { burst: 60, every_ms: 1_000 };
 /// Requests of one user: 600 at once, then 100 a second.
 const USER: Limit = Limit { burst: 600, every_ms: 10 };
 
-/// Pages of published rooms that have to be made for one address: 300 at once, then 20 a second. Crawlers ask for fewer,
-/// and pages that are there already do not count.
+/// Pages of published rooms rendered for one address: 300 at once, then 20 a second. Crawlers request fewer, and
+/// cached pages do not count.
 const PAGES: Limit = Limit { burst: 300, every_ms: 50 };
 
-/// An address as it is counted: IPv6 by its /64, since whoever has one has all of it.
+/// An address as a rate-limit key. IPv6 is counted by /64, since one client controls the whole prefix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct ClientNetwork(pub(super) u128);
 
@@ -57,23 +58,23 @@ impl From<IpAddr> for ClientNetwork {
 pub struct Limits {
     on: bool,
     cache: Arc<dyn HintCache>,
-    /// Tells how many nodes there are; none where a node is alone.
+    /// Provides the number of nodes; `None` on a single node.
     placement: Option<Arc<dyn Placement>>,
     login_by_name: Buckets<(ClientNetwork, String)>,
     login_by_address: Buckets<ClientNetwork>,
     user: Buckets<UserId>,
-    /// Counted by each node for itself.
+    /// Counted per node.
     pages: Buckets<ClientNetwork>,
 }
 
 impl Limits {
-    /// Empty buckets of one node; when not `on`, everything passes and no headers are written.
+    /// Creates empty buckets for one node. Unless `on`, every request passes and no headers are written.
     #[must_use]
     pub fn new(on: bool) -> Self {
         Self::with_cache(on, Arc::new(NoCache), None)
     }
 
-    /// The same, for all nodes that share `cache`.
+    /// Creates buckets that are counted across all nodes that share `cache`.
     #[must_use]
     pub fn shared(on: bool, cache: Arc<dyn HintCache>, placement: Arc<dyn Placement>) -> Self {
         Self::with_cache(on, cache, Some(placement))
@@ -92,7 +93,7 @@ impl Limits {
         }
     }
 
-    /// How many nodes share a limit: all while the cache is unreachable, else one.
+    /// The number to divide a limit by: the node count while the cache is unreachable, otherwise one.
     fn divided_by(&self) -> u32 {
         let others = || self.placement.as_ref().map_or(0, |placement| placement.live_peers().len());
         let status = self.cache.status();
@@ -100,20 +101,20 @@ impl Limits {
         u32::try_from(others).unwrap_or(u32::MAX).saturating_add(1)
     }
 
-    /// One request of a signed-in user; `None` when limits are off.
+    /// Counts a request from a signed-in user; `None` when limits are off.
     #[must_use]
     pub fn user(&self, user: UserId, now: Timestamp) -> Option<Decision> {
         self.on.then(|| self.user.take(user, now, self.divided_by()))
     }
 
-    /// One page of a published room that is to be made for `address`; `None` when limits are off.
+    /// Counts a page of a published room that must be rendered for `address`; `None` when limits are off.
     #[must_use]
     pub fn page(&self, address: Option<IpAddr>, now: Timestamp) -> Option<Decision> {
         Some(self.pages.take(address.filter(|_| self.on)?.into(), now, 1))
     }
 
-    /// One anonymous request from `address`, for the account `name` if it is about one; the first
-    /// bucket that says no, else the fuller one. `None` when limits are off or the request came
+    /// Counts an anonymous request from `address`, and against the account `name` if given. Returns the decision of
+    /// the first bucket that refuses, otherwise of the fuller one. `None` when limits are off or the request came
     /// over the node's own socket.
     #[must_use]
     pub fn anonymous(&self, address: Option<IpAddr>, name: Option<&str>, now: Timestamp) -> Option<Decision> {

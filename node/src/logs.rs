@@ -1,13 +1,13 @@
-//! The log of a node: lines on standard error, for people or as JSON, and which of them are written.
+//! A node's log: lines on standard error, human-readable or JSON, and their filter.
 //!
-//! Levels by module come from `log.filter` and can be changed while the node runs, until it stops
-//! (`hubbub log-level`).
+//! Per-module levels come from `log.filter`. They can be changed at run time (`hubbub log-level`), and the change
+//! lasts until the node stops.
 //!
 //! # Invariants
 //!
-//! * Whoever changes the levels is told in the log itself, if it still tells such things, so a quiet log says why.
-//! * A filter that cannot be read changes nothing.
-//! * No line holds what people wrote, or what signs them in; the tests of the whole product look for both.
+//! * A change of levels is itself logged, if the levels allow it, so a quiet log explains why it is quiet.
+//! * An invalid filter changes nothing.
+//! * No line contains user content or credentials; the end-to-end tests check for both.
 
 use std::{fmt, sync::Arc};
 
@@ -35,19 +35,20 @@ impl fmt::Debug for Levels {
     }
 }
 
-/// Begins to log as `config` says.
+/// Starts logging as set in `config`.
 ///
 /// # Errors
 /// [`LevelsError::Unreadable`].
 pub fn begin(config: &LogConfig) -> Result<Arc<Levels>, LevelsError> {
     let (levels, handle) = reload::Layer::new(filter(&config.filter)?);
-    // Nobody who reads the log is no reason to stop: told on standard error as well, it would end who logs.
+    // Losing the log's reader must not stop the node: reporting the write error on standard error would crash the
+    // caller.
     let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).log_internal_errors(false);
     let lines = match config.format {
         LogFormat::Json => lines.json().boxed(),
         LogFormat::Human => lines.with_ansi(false).boxed(),
     };
-    // Only a program that logs already, such as a test, refuses; it then keeps what it has.
+    // Fails only if a logger is already installed, as in a test; that logger then stays.
     let begun = tracing_subscriber::registry().with(levels).with(lines).try_init();
     Ok(Levels::new(&config.filter, begun.is_ok().then_some(handle)))
 }
@@ -57,7 +58,7 @@ impl Levels {
         Arc::new(Self { configured: configured.to_owned(), current: Mutex::new(configured.to_owned()), handle })
     }
 
-    /// Those of a process that does not log.
+    /// The levels of a process that does not log.
     #[must_use]
     pub fn none() -> Arc<Self> {
         Self::new("off", None)
@@ -69,21 +70,21 @@ impl Levels {
         &self.configured
     }
 
-    /// The filter that holds now.
+    /// The current filter.
     #[must_use]
     pub fn current(&self) -> String {
         self.current.lock().clone()
     }
 
-    /// Changes the levels, to those the node started with when no filter is given.
+    /// Changes the levels, or restores the configured ones if no filter is given.
     ///
     /// # Errors
-    /// [`LevelsError`]; nothing has changed then.
+    /// [`LevelsError`]; the levels are then unchanged.
     pub fn change(&self, to: Option<&str>) -> Result<(), LevelsError> {
         let text = to.unwrap_or(&self.configured);
         let filter = filter(text)?;
         let handle = self.handle.as_ref().ok_or(LevelsError::NoLog)?;
-        // Held, so that of two at once the one told last is the one that holds.
+        // Hold the lock so that, of two concurrent changes, the one logged last takes effect.
         let mut current = self.current.lock();
         handle.reload(filter).map_err(|_| LevelsError::NoLog)?;
         tracing::info!(before = %*current, now = %text, "the levels of the log have changed");

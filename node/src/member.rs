@@ -2,9 +2,9 @@
 //!
 //! # Order of effects
 //!
-//! Listen, join Raft, found the cluster at a founder's first start, open the join endpoint, keep the certificate
-//! fresh. The actors start later and are connected to [`Member::inbox`] and [`Member::cluster`]. Last comes
-//! [`Member::close`].
+//! Listen, join Raft, found the cluster on a founder's first start, open the join endpoint, keep the certificate
+//! renewed. The actors start later and are connected to [`Member::inbox`] and [`Member::cluster`].
+//! [`Member::close`] comes last.
 
 mod certificate;
 mod life;
@@ -31,15 +31,15 @@ use crate::{
 
 /// A member.
 pub struct Member {
-    /// The cluster, as this node takes part in it.
+    /// This node's handle to the cluster.
     pub cluster: Arc<Cluster>,
-    /// Where tokens are made and joins are decided.
+    /// Issues tokens and decides join requests.
     pub join_service: Arc<JoinService>,
-    /// The links to the others.
+    /// The links to other nodes.
     pub transport: Arc<QuicTransport>,
     /// Forwards to the actors, once they are connected.
     pub inbox: Arc<RuntimeInbox>,
-    /// What the data directory says.
+    /// The membership stored in the data directory.
     pub membership: Membership,
     renewing: JoinHandle<()>,
 }
@@ -57,10 +57,11 @@ impl Drop for Member {
 }
 
 impl Member {
-    /// Brings `membership` up. Returns when the node listens and takes part; see [`Cluster::ready`] for the rest.
+    /// Starts the member. Returns once the node is listening and participating; see [`Cluster::ready`] for the
+    /// rest.
     ///
     /// # Errors
-    /// One sentence with the remedy: the port is taken, a file is damaged, the cluster cannot be founded.
+    /// One sentence with the remedy: the port is taken, a file is damaged, or the cluster cannot be founded.
     pub async fn start(
         membership: Membership,
         config: &ClusterSettings,
@@ -126,7 +127,7 @@ impl Member {
         Ok(Self { cluster, join_service, transport, inbox, membership, renewing })
     }
 
-    /// Ends taking part, then the links. What was acknowledged is on disk already.
+    /// Stops participating, then closes the links. Everything acknowledged is already on disk.
     pub async fn close(&self) {
         self.renewing.abort();
         self.cluster.shut_down().await;
@@ -134,7 +135,7 @@ impl Member {
     }
 }
 
-/// Why the node cannot listen for the others; `set` is `cluster.listen`.
+/// Explains why the node cannot listen for other nodes; `set` is `cluster.listen`.
 fn not_listening(error: &TransportError, set: PeerListen) -> Failure {
     match error {
         TransportError::Listen { listen, source } if source.kind() == ErrorKind::AddrInUse => {

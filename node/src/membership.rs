@@ -1,18 +1,18 @@
 //! A node's membership of a cluster: written once by `init` or `join`, read by every `serve`.
 //!
-//! Everything stands in `cluster/` below the data directory: `node.json` (who the node is), `key.pem`,
-//! `certificate.pem`, `roots.pem`, `sealing.key` (only of a node that may vote), `founding.json` (only of a founder
-//! that has not served yet), `place` (what tells a copy from the original), `removed` (once the cluster has removed the
-//! node) and `raft/`. Without `node.json` the node is no member.
+//! Everything is stored in `cluster/` in the data directory: `node.json` (the node's identity), `key.pem`,
+//! `certificate.pem`, `roots.pem`, `sealing.key` (only on a node that may vote), `founding.json` (only on a founder
+//! that has not served yet), `place` (distinguishes a copy from the original), `removed` (once the cluster has
+//! removed the node) and `raft/`. Without `node.json` the node is not a member.
 //!
 //! # Invariants
 //!
-//! * A file that holds a secret is this user's alone, mode 0600, and each file is replaced whole: written beside,
-//!   synced, renamed.
-//! * `node.json` is written last: a directory is a member's whole or not at all.
-//! * A copy of a member's directory does not start: two processes under one number would be two halves of a node.
+//! * Files with secrets have mode 0600. Every file is replaced atomically: written to a temporary file, synced,
+//!   renamed.
+//! * `node.json` is written last, so a directory holds either a complete membership or none.
+//! * A copy of a member's directory refuses to start: two processes with one number would each act as half a node.
 //!
-//! Every failure is one sentence with its remedy, a [`Failure`].
+//! Every failure is a [`Failure`]: one sentence with its remedy.
 
 pub mod address;
 mod directory_id;
@@ -50,23 +50,23 @@ pub use self::layout::directory;
 pub use directory_id::DirectoryId;
 pub use founding::{FirstToken, FoundingFile};
 
-/// The formats between nodes that this program speaks.
+/// The inter-node format versions that this program supports.
 pub const FORMATS: VersionRange = VersionRange { min: 1, max: 1 };
 
-/// A node's membership, as its data directory tells it.
+/// A node's membership, as stored in its data directory.
 #[derive(Debug)]
 pub struct Membership {
     /// The node's number.
     pub node: NodeId,
     /// The cluster's number.
     pub cluster: u128,
-    /// The same, as it stands in certificates.
+    /// The cluster's number as it appears in certificates.
     pub cluster_id: ClusterId,
     /// See [`Member::election_slot`](hubbub_cluster::control::Member::election_slot).
     pub election_slot: u8,
     /// See [`Member::id_slot`](hubbub_cluster::control::Member::id_slot).
     pub id_slot: u16,
-    /// What it may become.
+    /// The role it may take.
     pub role: Role,
     /// Its name among the members.
     pub name: String,
@@ -76,32 +76,32 @@ pub struct Membership {
     pub region: String,
     /// Its share of the work.
     pub capacity: u32,
-    /// Where other nodes reach it, as it said when it joined.
+    /// Where other nodes reach it, as advertised when it joined.
     pub addresses: Vec<String>,
-    /// How many shards the cluster has, as bits.
+    /// The cluster's shard count, in bits.
     pub shard_bits: u8,
     /// The number in its data directory.
     pub data_dir: u128,
-    /// The roots it believes.
+    /// The root certificates it trusts.
     pub roots: Vec<CertificateDer<'static>>,
     /// Its certificate.
     pub certificate: CertificateDer<'static>,
-    /// What unseals the authority's key, on a node that may vote.
+    /// The key that unseals the authority's key, on a node that may vote.
     pub sealing: Option<SealingKey>,
-    /// Members to begin with.
+    /// The members to contact first.
     pub seeds: Vec<(NodeId, Vec<String>)>,
-    /// What the founder founds when it first serves.
+    /// The data from which a founder founds the cluster on its first start.
     pub founding: Option<FoundingFile>,
     key: NodeKey,
     directory: PathBuf,
 }
 
 impl Membership {
-    /// Reads what `data` says; `None` when it is not that of a member.
+    /// Reads the membership from `data`; `None` when the directory is not a member's.
     ///
     /// # Errors
-    /// [`Failure::Damaged`] for files that are missing or cannot be read, [`Failure::Conflict`] for a copy,
-    /// [`Failure::Refused`] for a node that knows that its cluster has removed it.
+    /// [`Failure::Damaged`] for missing or unreadable files, [`Failure::Conflict`] for a copy, [`Failure::Refused`]
+    /// for a node that knows it was removed from its cluster.
     pub fn load(data: &DataDir) -> Result<Option<Self>, Failure> {
         let directory = directory(data.path());
         let Some(text) = files::read_text(&directory.join(NODE))? else { return Ok(None) };
@@ -145,17 +145,17 @@ impl Membership {
         }))
     }
 
-    /// Where the Raft log of this node is; made when it is not there.
+    /// The directory of this node's Raft log, created if missing.
     ///
     /// # Errors
-    /// When it cannot be made.
+    /// It cannot be created.
     pub fn raft_dir(&self) -> Result<PathBuf, Failure> {
         let raft = self.directory.join(RAFT);
         files::make_directory(&raft)?;
         Ok(raft)
     }
 
-    /// What the node shows to others.
+    /// The credentials that the node presents to other nodes.
     #[must_use]
     pub fn credentials(&self) -> Credentials {
         Credentials { certificate: self.certificate.clone(), key: self.key.for_tls() }
@@ -164,12 +164,12 @@ impl Membership {
     /// The node's key.
     ///
     /// # Errors
-    /// Never for a key that was read; the library says so only when asked.
+    /// Never for a key that was loaded successfully, but the library's API is fallible.
     pub fn key(&self) -> Result<NodeKey, Failure> {
         NodeKey::from_pkcs8(&self.key.to_pkcs8()).map_err(|error| Failure::Failed(error.to_string()))
     }
 
-    /// What it believes of others.
+    /// The roots against which other nodes are verified.
     ///
     /// # Errors
     /// [`Failure::Damaged`]: the roots cannot be read.
@@ -177,13 +177,13 @@ impl Membership {
         Trust::new(self.cluster_id.clone(), &self.roots).map_err(|_| files::damaged(&self.directory.join(ROOTS)))
     }
 
-    /// Where other nodes reach it: what the configuration says now, else what was said when it joined.
+    /// Where other nodes reach it: the configured addresses if any, otherwise those advertised when it joined.
     #[must_use]
     pub fn advertised(&self, config: &ClusterSettings) -> Vec<String> {
         peer_address::host_port(&config.advertise).map_or_else(|_| self.addresses.clone(), |set| vec![set])
     }
 
-    /// What the founder says of itself.
+    /// The founder's description of itself.
     #[must_use]
     pub fn about(&self) -> NewMember {
         NewMember {
@@ -214,8 +214,8 @@ fn sealing(directory: &Path) -> Result<Option<SealingKey>, Failure> {
     files::from_hex(text.trim()).map(SealingKey::from_bytes).map(Some).ok_or_else(|| files::damaged(&path))
 }
 
-/// The certificate and the roots that stand on disk below `data` now, as far as they can be read: a renewal replaces
-/// the certificate while the node runs.
+/// The certificate and roots currently stored in `data`, as far as they are readable. A renewal replaces the
+/// certificate while the node runs.
 #[must_use]
 pub fn certificates(data: &Path) -> (Option<CertificateDer<'static>>, Vec<CertificateDer<'static>>) {
     let directory = directory(data);
@@ -227,7 +227,7 @@ pub fn certificates(data: &Path) -> (Option<CertificateDer<'static>>, Vec<Certif
 /// Refuses to do `what` with the embedded store: a member's rooms move to other nodes, and its store cannot.
 ///
 /// # Errors
-/// [`Failure::Refused`], with what sets the database, and the command that moves the data when there is some.
+/// [`Failure::Refused`], naming the database setting and, if there is data, the command that moves it.
 pub fn needs_database(data: &Path, config: &StoreConfig, what: &str) -> Result<(), Failure> {
     if config.url != EMBEDDED {
         return Ok(());
@@ -254,7 +254,7 @@ pub struct NewMembership<'a> {
     pub node: NodeId,
     /// The cluster's number.
     pub cluster: u128,
-    /// What the node said of itself, and what it may become.
+    /// The node's description of itself, and the role it may take.
     pub about: &'a NewMember,
     /// Its slots.
     pub election_slot: u8,
@@ -266,19 +266,19 @@ pub struct NewMembership<'a> {
     pub certificate: &'a [u8],
     /// The roots, DER.
     pub roots: &'a [Vec<u8>],
-    /// Only of a node that may vote.
+    /// Only for a node that may vote.
     pub sealing: Option<&'a SealingKey>,
-    /// Members to begin with.
+    /// The members to contact first.
     pub seeds: &'a [(NodeId, Vec<String>)],
-    /// Only of a founder.
+    /// Only for a founder.
     pub founding: Option<&'a FoundingFile>,
 }
 
 impl NewMembership<'_> {
-    /// Writes it below `data`, where the key already is; `node.json` last.
+    /// Writes the membership to `data`, which already holds the key; `node.json` last.
     ///
     /// # Errors
-    /// What could not be written.
+    /// A file cannot be written.
     pub fn write(&self, data: &DataDir, place: &DirectoryId) -> Result<(), Failure> {
         let directory = directory(data.path());
         let write = |name: &str, bytes: &[u8]| {
@@ -315,10 +315,10 @@ impl NewMembership<'_> {
     }
 }
 
-/// Checks that `data` belongs to no member.
+/// Checks that `data` does not belong to a member.
 ///
 /// # Errors
-/// [`Failure::Conflict`] when it is a member's already.
+/// [`Failure::Conflict`] when it does.
 pub fn ensure_not_member(data: &DataDir) -> Result<(), Failure> {
     let Some(text) = files::read_text(&directory(data.path()).join(NODE))? else { return Ok(()) };
     let file: Option<NodeFile> = serde_json::from_str(&text).ok();
@@ -330,19 +330,19 @@ pub fn ensure_not_member(data: &DataDir) -> Result<(), Failure> {
     )))
 }
 
-/// The key of a node that is about to join, and the number of its directory: made once, and used again by a retry.
+/// The key and directory number of a node that is about to join. They are created once and reused on a retry.
 ///
 /// # Errors
-/// [`Failure::Conflict`] when the directory is a member's already.
+/// [`Failure::Conflict`] when the directory already belongs to a member.
 pub fn begin(data: &DataDir) -> Result<(NodeKey, DirectoryId), Failure> {
     ensure_not_member(data)?;
     rejoin(data)
 }
 
-/// The same for a node that joins again.
+/// The key and directory number of a node that rejoins.
 ///
 /// # Errors
-/// What cannot be read or written.
+/// A file cannot be read or written.
 pub fn rejoin(data: &DataDir) -> Result<(NodeKey, DirectoryId), Failure> {
     let directory = directory(data.path());
     files::make_directory(&directory)?;
@@ -361,17 +361,17 @@ pub fn rejoin(data: &DataDir) -> Result<(NodeKey, DirectoryId), Failure> {
 }
 
 impl Membership {
-    /// Removes the founding file: the cluster is not founded again.
+    /// Removes the founding file, so that the cluster is not founded again.
     ///
     /// # Errors
-    /// When the file stays.
+    /// The file cannot be removed.
     pub fn remove_founding(&self) -> Result<(), Failure> {
         FoundingFile::remove(&self.directory)
     }
 }
 
 impl Membership {
-    /// Notes that the cluster has removed this node; returns what its process ends with.
+    /// Records that the cluster has removed this node, and returns the failure to exit with.
     pub fn end(&self) -> Failure {
         // Without the note the next start finds out from the first member that it reaches.
         let _ = files::write_private(&self.directory.join(NOTE), b"");

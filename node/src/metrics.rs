@@ -1,12 +1,12 @@
-//! What a node tells of itself in numbers: `/metrics`.
+//! A node's metrics: `/metrics`.
 //!
-//! * [`catalog`] declares every metric; [`reference`](mod@reference) writes docs/metrics.md from it.
-//! * [`collect`] reads the [`meters`](crate::meters), [`hubbub_actors::meter`] and the rest of the node into a [`page`] at
-//!   each scrape.
+//! * [`catalog`] declares every metric; [`reference`](mod@reference) generates docs/metrics.md from it.
+//! * [`collect`] reads the [`meters`](crate::meters), [`hubbub_actors::meter`] and the rest of the node into a
+//!   [`page`] at each scrape.
 //!
 //! # Invariant
 //!
-//! * What is shown is declared, and the series it may have are bounded by lists that are fixed when the node starts.
+//! * Every exported metric is declared, and its series are bounded by lists that are fixed when the node starts.
 
 pub mod catalog;
 pub mod collect;
@@ -26,7 +26,7 @@ pub use self::collect::Parts;
 #[derive(Debug)]
 pub struct Metrics(Registry);
 
-/// [`Parts`] as the registry asks for them.
+/// Adapts [`Parts`] to the registry.
 struct MetricCollector {
     parts: Parts,
     descriptions: Vec<Desc>,
@@ -43,10 +43,10 @@ impl Collector for MetricCollector {
 }
 
 impl Metrics {
-    /// Those of a node with these parts.
+    /// Creates the metrics of a node with these parts.
     ///
     /// # Errors
-    /// A metric was declared wrongly; a test looks first.
+    /// A metric is declared incorrectly, which a test would catch first.
     pub fn new(parts: Parts) -> Result<Self, prometheus::Error> {
         let registry = Registry::new();
         let described = catalog::all().map(|metric| {
@@ -59,10 +59,10 @@ impl Metrics {
         Ok(Self(registry))
     }
 
-    /// All of them now, in Prometheus' text form.
+    /// The current values, in Prometheus' text format.
     ///
     /// # Errors
-    /// A name or a value cannot be written.
+    /// A name or a value cannot be encoded.
     pub fn text(&self) -> Result<Vec<u8>, prometheus::Error> {
         let mut text = Vec::new();
         TextEncoder::new().encode(&self.0.gather(), &mut text)?;

@@ -1,14 +1,14 @@
-//! Listening, accepting, and speaking HTTP on what was accepted.
+//! Listens, accepts connections and serves HTTP on them.
 //!
 //! # Failure
 //!
-//! * A client that sends no request, or half of its first, is cut after [`HEAD_WITHIN`]. Between requests it is cut
-//!   after the idle timeout, or sooner when its place is needed, see [`idle`].
-//! * A connection that begins with a PROXY header which is not to be believed is ended, see [`proxies`].
-//! * A client that is refused while it still sends a body can read its answer, see [`unread_bodies`].
+//! * A client that sends no request, or only part of its first, is disconnected after [`HEAD_WITHIN`]. Between
+//!   requests it is disconnected after the idle timeout, or sooner when its slot is needed; see [`idle`].
+//! * A connection that begins with an untrusted PROXY header is closed; see [`proxies`].
+//! * A client that is refused while still sending a body can read the response; see [`unread_bodies`].
 //! * Clients beyond the [`ConnectionLimit`] get 503.
-//! * When the process has no file descriptor left, accepting pauses and goes on by itself; the clients
-//!   wait in the backlog meanwhile.
+//! * When the process runs out of file descriptors, accepting pauses and resumes automatically; meanwhile clients
+//!   wait in the backlog.
 
 use std::{io, net::SocketAddr, pin::pin, sync::Arc, time::Duration};
 
@@ -54,21 +54,21 @@ pub use self::{
 
 /// Connections that may wait to be accepted: a reconnect storm's first second.
 const BACKLOG: u32 = 4_096;
-/// How often a client of HTTP/2 is asked whether it is still there.
+/// How often an HTTP/2 client is pinged.
 const ASKED_EVERY: Duration = Duration::from_secs(60);
 /// Requests that one HTTP/2 connection may make at once; a browser makes a dozen.
 const STREAMS_MAX: u32 = 100;
 /// How long to wait when no connection can be accepted.
 const PAUSE: Duration = Duration::from_millis(100);
-/// Connections of operators: health checks, a scraper or two, and a person.
+/// Connections to the operators' listener: health checks, a scraper or two, and a person.
 pub const ADMIN_CONNECTIONS_MAX: u64 = 64;
-/// Files with which a node can serve a community; each connection takes one.
+/// An open-file limit that is enough to serve a community; each connection takes one file.
 pub const FILES_FEW: u64 = 4_096;
 
 /// Listens on `address`.
 ///
 /// # Errors
-/// A sentence with the remedy: the address is in use, or not ours.
+/// A sentence with the remedy: the address is in use or does not belong to this machine.
 pub fn listen(address: SocketAddr) -> Result<TcpListener, Failure> {
     let bound = || {
         let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
@@ -84,8 +84,8 @@ pub fn listen(address: SocketAddr) -> Result<TcpListener, Failure> {
     })
 }
 
-/// Lets this process open as many files as its user may: each connection takes one, and many systems
-/// grant 1,024 at first. Returns how many they are.
+/// Raises the open-file limit to the user's maximum: each connection takes one file, and many systems default to
+/// 1,024. Returns the new limit.
 pub fn raise_open_files() -> Option<u64> {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
     if current == maximum {
@@ -133,13 +133,13 @@ pub async fn serve(
             }
         }
     }
-    // Whoever waits in the backlog is told at once that nobody listens.
+    // Clients waiting in the backlog are refused immediately.
     drop(listener);
     connections.close();
     connections.wait().await;
 }
 
-/// Whether an error of `accept` is of that one connection, which has gone already.
+/// Whether an `accept` error affects only one connection, which is already gone.
 fn is_of_one_connection(error: &io::Error) -> bool {
     use io::ErrorKind::{ConnectionAborted, ConnectionRefused, ConnectionReset};
     matches!(error.kind(), ConnectionAborted | ConnectionRefused | ConnectionReset)
@@ -158,7 +158,7 @@ struct Client {
 
 impl Client {
     async fn welcome(mut self, mut stream: TcpStream, tls: Option<Arc<Tls>>) {
-        // Answers are written whole; none should wait for an acknowledgement.
+        // Responses are written whole, so none should wait for an acknowledgement.
         if stream.set_nodelay(true).is_err() {
             return;
         }
@@ -174,7 +174,7 @@ impl Client {
             shaken = tls.accept(stream) => shaken,
             () = self.stopping.cancelled() => return,
         };
-        // Boxed, so that a client in the clear keeps no room for it.
+        // Boxed, so that plaintext connections do not reserve memory for the TLS future.
         if let Some(stream) = shaken {
             Box::pin(self.serve_http(stream)).await;
         }
@@ -198,12 +198,12 @@ impl Client {
         http.http2().timer(TokioTimer::new()).max_concurrent_streams(STREAMS_MAX).keep_alive_interval(ASKED_EVERY);
         let mut connection = pin!(http.serve_connection_with_upgrades(TokioIo::new(stream), service));
         tokio::select! {
-            // A client that breaks off or sends no HTTP is its own concern.
+            // A client that disconnects or sends invalid HTTP is not the node's problem.
             _ = connection.as_mut() => return,
             () = stopping.cancelled() => connection.as_mut().graceful_shutdown(),
             why = activity.unwanted(&limit) => match why {
                 Unwanted::NeverUsed => return,
-                // A request that is still being answered goes on.
+                // A request in progress is allowed to finish.
                 Unwanted::PlaceNeeded => connection.as_mut().graceful_shutdown(),
             },
         }

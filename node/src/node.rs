@@ -37,7 +37,7 @@ use crate::{
     store, store_cluster,
 };
 
-/// The node part of the ids of a node that has no others.
+/// The node part of the ids that a single node generates.
 const ONLY_SLOT: u16 = 1;
 
 /// A node whose parts have started, whether or not it listens.
@@ -69,8 +69,8 @@ impl ClusterPorts {
 }
 
 impl Node {
-    /// Starts the parts of the node whose data is in `data`, in a process that logs by `levels`. Returns for a member of
-    /// a cluster once the cluster knows of this start.
+    /// Starts the parts of the node whose data is in `data`; `levels` are the process's log levels. On a cluster
+    /// member, returns once the cluster has recorded this start.
     ///
     /// # Errors
     /// A sentence with the remedy.
@@ -134,7 +134,7 @@ impl Node {
         Ok(Self { app, data })
     }
 
-    /// Lets the cluster, if the node is in one, give it shards and pass it messages of other nodes.
+    /// Starts accepting shards and messages from the cluster, if the node is in one.
     pub fn serve_cluster(&self, stopping: &CancellationToken) {
         if let Some(member) = self.app.member.get() {
             let inbox = SearchInbox::before(self.app.hub.inbox(), self.app.search.clone());
@@ -151,8 +151,8 @@ impl Node {
         }
     }
 
-    /// Closes the parts. Clients are told to come back after about `reconnect_after`; `requests` returns when none is
-    /// being answered any more, since they use the store.
+    /// Closes the parts. Clients are told to reconnect after about `reconnect_after`. `requests` must resolve once
+    /// no request is in progress, since requests use the store.
     pub async fn close(self, reconnect_after: Duration, requests: impl Future<Output = ()>) {
         self.app.hub.drain(millis(reconnect_after)).await;
         requests.await;

@@ -19,7 +19,7 @@ use crate::failure::Failure;
 /// Why standard output was closed.
 static CLOSED: OnceLock<io::Error> = OnceLock::new();
 
-/// Lays rows out below `heads`, columns two blanks apart.
+/// Formats rows under `heads`, with two spaces between columns.
 #[must_use]
 pub fn table(heads: &[&str], rows: &[Vec<String>]) -> String {
     let heads: Vec<String> = heads.iter().map(|head| (*head).to_owned()).collect();
@@ -55,7 +55,7 @@ pub fn to_stderr(text: &str) {
 
 /// Waits until standard output has no reader, for a command that would never end.
 pub async fn until_unread() {
-    // A file is always read; the system watches pipes and terminals alone.
+    // Only pipes and terminals can be watched; a regular file never loses its reader.
     #[expect(
         deprecated,
         reason = "what replaces it is unsafe, and standard output stays open until the process ends"

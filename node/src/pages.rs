@@ -1,14 +1,14 @@
-//! Published rooms as pages of the web: small HTML without a script, made from the log when somebody asks for it.
+//! Published rooms as web pages: small HTML without scripts, rendered from the log on request.
 //!
-//! `address` says what is asked for; `cache` whether a page that was made before still holds; `source` reads what a page
-//! needs, with `paging`, `calendar`, `people` and `titles`; `by_name` finds rooms by their names alone; `room`, `lists` and
-//! `feed` write it, with the help of `document`, `message`, `shorten` and `markup`.
+//! `address` parses what is requested; `cache` decides whether a cached page is still valid; `source` reads what a
+//! page needs, with `paging`, `calendar`, `people` and `titles`; `by_name` finds rooms by name alone; `room`,
+//! `lists` and `feed` render the page, using `document`, `message`, `shorten` and `markup`.
 //!
 //! # Invariants
 //!
-//! * Whatever cannot be read on the web is answered the same, whether it exists or not.
-//! * Words of people never become markup: see [`html`].
-//! * What is deleted, edited, renamed or not published any more has no old page from then on, on any node.
+//! * Anything that is not published gets the same response, whether it exists or not.
+//! * User text never becomes markup: see [`html`].
+//! * Once something is deleted, edited, renamed or unpublished, no node serves its old page.
 
 mod address;
 mod by_name;
@@ -57,7 +57,7 @@ use self::{
 };
 use crate::{meters::PAGES, state::App, web};
 
-/// Longest that somebody waits for a page.
+/// The longest a request waits for a page.
 const WAIT_MAX: Duration = Duration::from_secs(10);
 const ROBOTS: &str = include_str!("../../web/first/robots.txt");
 const FOR_ROBOTS: HeaderName = HeaderName::from_static("x-robots-tag");
@@ -69,7 +69,7 @@ struct Pages {
     cache: Cache,
 }
 
-/// Answers what belongs to published rooms, and passes everything else to `routes`.
+/// Serves the pages of published rooms, and passes other requests to `routes`.
 pub fn around(app: &App, routes: Router) -> Router {
     let pages = Arc::new(Pages { app: app.clone(), cache: Cache::default() });
     Router::new().fallback_service(routes).layer(middleware::from_fn_with_state(pages, answer))
@@ -117,9 +117,9 @@ impl Pages {
         }
     }
 
-    /// Where the room is whose names somebody has typed.
+    /// The address of the room that `path` identifies by name.
     async fn address_of(&self, path: &str, client: Option<IpAddr>) -> Result<Option<String>, Refusal> {
-        // All published rooms are looked through.
+        // Rate-limited, because it scans all published rooms.
         if let Some(decision) = self.app.limits.page(client, self.app.now()) {
             decision.allowed()?;
         }
@@ -131,7 +131,7 @@ fn late() -> Refusal {
     Refusal::new(ErrorCode::Busy, "this took too long")
 }
 
-/// Whether an origin is made of what hosts are made of: anybody can write anything into a request's head.
+/// Whether an origin contains only characters that are valid in one: request headers are untrusted input.
 fn is_plain(origin: &str) -> bool {
     origin.len() < 300 && origin.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".:/-[]_".contains(&byte))
 }
@@ -152,7 +152,7 @@ fn text(status: StatusCode, kind: &'static str, text: String) -> Response {
     response
 }
 
-/// The page has another name by now.
+/// Redirects to a page that has been renamed.
 fn moved(path: &str, query: Option<&str>) -> Response {
     let to = query.map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"));
     let mut response = text(StatusCode::MOVED_PERMANENTLY, document::HTML, String::new());

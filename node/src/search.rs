@@ -1,26 +1,27 @@
-//! Searching messages, for clients and operators: [`SearchService`].
+//! Message search, for clients and operators: [`SearchService`].
 //!
-//! The index, and the language of searches, are those of [`hubbub_search`]. Here a search is given its scope, the rooms
-//! that its reader may read, and what was found is looked at again before it is shown.
+//! [`hubbub_search`] provides the index and the query language. This module limits a search to the rooms that its
+//! reader may read, and rechecks each hit before showing it.
 //!
-//! * [`question`] reads what a client asked.
-//! * [`reader`] is what somebody may read, and whom and what they may name.
-//! * [`answer`] turns hits into messages, and [`suggest`] tells what may follow while somebody types.
-//! * [`partitions`] says which nodes search which shards, [`spread`] asks them, and [`wire`] is what they send each other.
+//! * [`question`] parses the client's request.
+//! * [`reader`] determines what a user may read, and which people and rooms they may name.
+//! * [`answer`] turns hits into messages, and [`suggest`] offers completions while a user types.
+//! * [`partitions`] assigns shards to searching nodes, [`spread`] queries those nodes, and [`wire`] defines their
+//!   messages.
 //! * [`following`] keeps the index up to date while the node serves.
-//! * [`status`] tells operators how that goes.
+//! * [`status`] reports its progress to operators.
 //!
 //! # Invariants
 //!
-//! * Hits, counts, corrections and suggestions are made of messages that the reader may read, by the same rights as
-//!   history; each hit is checked once more when it is shown.
-//! * Where `search.enabled` is off nothing is indexed, and every search is answered that it is.
-//! * A search ends within [`ANSWER_WITHIN`], and at most [`SEARCHES_MAX`] are under way.
+//! * Hits, counts, corrections and suggestions come only from messages that the reader may read, under the same
+//!   permissions as history; each hit is checked again when it is shown.
+//! * When `search.enabled` is off, nothing is indexed and every search is told that search is off.
+//! * A search ends within [`ANSWER_WITHIN`], and at most [`SEARCHES_MAX`] run at once.
 //!
 //! # Failure
 //!
-//! The index is made of the log and can always be made again, so nothing of it keeps a node from serving: a search that
-//! could not look at everything says so, and one that could look at nothing is answered `unavailable`.
+//! The index is derived from the log and can always be rebuilt, so it never keeps a node from serving. A search
+//! that covered only part of its scope says so, and one that covered none gets `unavailable`.
 
 mod answer;
 mod following;
@@ -64,13 +65,13 @@ pub use self::{
     wire::SearchInbox,
 };
 
-/// Searches of one user: 60 at once, then 10 a second, as many as somebody types letters.
+/// Searches per user: 60 at once, then 10 a second, which keeps up with typing.
 const BY_USER: Limit = Limit { burst: 60, every_ms: 100 };
-/// Searches under way on a node, each with some hundred KB of texts.
+/// Concurrent searches on a node; each holds a few hundred KB of text.
 const SEARCHES_MAX: usize = 64;
-/// How long a search may take: the index takes 0.4 s at most, and the store is asked for each message.
+/// How long a search may take: the index takes at most 0.4 s, and each message is then read from the store.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
-/// When a client is told to search again.
+/// How long a client is told to wait before retrying.
 const RETRY_MS: u64 = 1_000;
 
 /// Searches the messages of this installation.
@@ -87,7 +88,7 @@ pub struct SearchService {
     spread: RwLock<Spread>,
 }
 
-/// How the shards are spread over the nodes that search them, as this node knows it.
+/// This node's view of how shards are assigned to the nodes that search them.
 #[derive(Debug, Clone, Default)]
 struct Spread {
     /// The nodes that search.
@@ -103,7 +104,8 @@ impl fmt::Debug for SearchService {
 }
 
 impl SearchService {
-    /// The search of the node of `hub`, which reaches others by `bus`; `limited` says whether people may ask only so often.
+    /// Creates the search service for `hub`'s node, which reaches other nodes over `bus`. `limited` turns rate
+    /// limits on.
     #[must_use]
     pub fn new(
         hub: &Hub,
@@ -122,7 +124,7 @@ impl SearchService {
             searcher: OnceLock::new(),
             spread: RwLock::default(),
         });
-        // The actors hold what searches, and the service holds the actors.
+        // A weak reference avoids a cycle: the actors hold this callback, and the service holds the actors.
         let searching = Arc::downgrade(&service);
         hub.set_search(Box::new(move |caller, question| {
             let service = searching.upgrade();
@@ -146,23 +148,23 @@ impl SearchService {
         service
     }
 
-    /// A room may have another name.
+    /// The room may have been renamed.
     fn room_changed(&self, room: RoomId) {
         if let Some(searcher) = self.searcher.get() {
             searcher.renamed(room);
         }
     }
 
-    /// A page of messages that match.
+    /// A page of matching messages.
     ///
     /// # Errors
-    /// `bad_request` with the field, and the place in it; `not_found` and `not_member` for a room or community, and
-    /// `not_found` where search is off; `rate_limited`, `busy`, `unavailable`.
+    /// `bad_request` with the field and the position in it; `not_found` and `not_member` for a room or community,
+    /// and `not_found` when search is off; `rate_limited`, `busy`, `unavailable`.
     pub async fn answer(&self, caller: Caller, asked: &SearchQuestion) -> Result<SearchAnswer, Refusal> {
         self.in_turn(caller, self.find_messages(caller, asked)).await
     }
 
-    /// What may follow while somebody types.
+    /// Completions for a partly typed search.
     ///
     /// # Errors
     /// As [`SearchService::answer`].

@@ -19,7 +19,7 @@ use crate::{
 /// How long a stopping node waits for its connections to end.
 const CONNECTIONS_END_WITHIN: Duration = Duration::from_secs(20);
 
-/// Runs a node until it is told to stop, or its cluster has no place for it any more.
+/// Runs a node until it is told to stop, or its cluster no longer accepts it.
 ///
 /// # Errors
 /// A sentence with the remedy.
@@ -31,7 +31,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     let mut signals = Signals::listen();
     let stopping = CancellationToken::new();
 
-    // They answer at once, with what the node waits for, until they are opened below.
+    // Until they are opened below, the listeners respond with what the node is waiting for.
     let listeners = Listeners::start(data_dir, config, &stopping)?;
     let startup = listeners.startup();
     let start = async {

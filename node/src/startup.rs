@@ -15,9 +15,9 @@ use crate::{
 pub struct Startup {
     /// Where its data is.
     pub data_dir: PathBuf,
-    /// How it is set.
+    /// Its configuration.
     pub config: NodeConfig,
-    /// Who a client is behind a proxy.
+    /// Identifies clients behind proxies.
     pub proxies: Arc<Proxies>,
     member: OnceLock<Arc<Member>>,
 }
@@ -29,7 +29,7 @@ impl std::fmt::Debug for Startup {
 }
 
 impl Startup {
-    /// The start of the node whose data is in `data_dir`.
+    /// The startup state of the node whose data is in `data_dir`.
     #[must_use]
     pub fn of(data_dir: &Path, config: &NodeConfig) -> Arc<Self> {
         let proxies = Proxies::of(&config.edge.trusted_proxies);
@@ -37,13 +37,13 @@ impl Startup {
         Arc::new(Self { data_dir, config, proxies, member: OnceLock::new() })
     }
 
-    /// The node has begun to take part in its cluster, and may have to wait for it.
+    /// Records that the node has started participating in its cluster, and may have to wait for it.
     pub fn set_member(&self, member: Arc<Member>) {
         // A node comes up once.
         let _ = self.member.set(member);
     }
 
-    /// The member that it is, once it takes part.
+    /// The cluster member, once the node is participating.
     #[must_use]
     pub fn member(&self) -> Option<&Arc<Member>> {
         self.member.get()

@@ -1,4 +1,4 @@
-//! What every request handler of a node can reach.
+//! The state shared by all of a node's request handlers.
 
 use std::{
     path::{Path, PathBuf},
@@ -31,14 +31,14 @@ use crate::{
     search::SearchService,
 };
 
-/// What an operator may know of how a node runs: `GET /v1/admin/settings`.
+/// The settings that an operator may see: `GET /v1/admin/settings`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub struct Settings {
     /// The product's version.
     pub version: String,
-    /// Who may make an account.
+    /// Who may create an account.
     pub registration: Registration,
-    /// Seconds an access token is good for.
+    /// The lifetime of an access token, in seconds.
     pub access_ttl_s: u64,
     /// Milliseconds between two heartbeats of a client.
     pub heartbeat_ms: u64,
@@ -46,14 +46,14 @@ pub struct Settings {
     pub rate_limits: bool,
     /// Address and port for clients.
     pub listen: String,
-    /// Whether they speak TLS there.
+    /// Whether that listener uses TLS.
     pub tls: bool,
-    /// Where the store is, without what would open it: `sqlite` or the like.
+    /// The store's location, without credentials: `sqlite` or the like.
     pub store: String,
 }
 
 impl Settings {
-    /// Those of a node that is set so.
+    /// The settings of a node with this configuration.
     #[must_use]
     pub fn of(config: &NodeConfig) -> Self {
         Self {
@@ -74,17 +74,17 @@ impl Settings {
 pub struct AppState {
     /// Where accounts, logs and the rest are kept.
     pub store: Arc<dyn Store>,
-    /// The time.
+    /// The clock.
     pub clock: Arc<dyn Clock>,
-    /// Makes ids.
+    /// Generates ids.
     pub ids: Arc<TsidGenerator>,
     /// Which node owns what.
     pub placement: Arc<dyn Placement>,
     /// Who may sign in, and how.
     pub auth: Auth,
-    /// How often anyone may ask.
+    /// Rate limits.
     pub limits: Limits,
-    /// Who a client is behind a proxy.
+    /// Identifies clients behind proxies.
     pub proxies: Arc<Proxies>,
     /// Which lines are logged.
     pub levels: Arc<Levels>,
@@ -94,14 +94,14 @@ pub struct AppState {
     pub settings: Settings,
     /// When it started.
     pub started: Timestamp,
-    /// What `doctor` looks at beside the rest.
+    /// The additional settings that `doctor` checks.
     pub doctor_settings: DoctorSettings,
     /// Backups of the store.
     pub backups: Arc<Backups>,
-    /// Held by an import, so that one follows the other: two at once would each make what neither has
-    /// found, and one whose asker has gone is still at work when the next one begins.
+    /// Serialises imports. Two at once would both create whatever neither found, and an import whose client has
+    /// disconnected may still be running when the next begins.
     pub importing: Arc<Mutex<()>>,
-    /// What this node is in a cluster, once it takes part in one.
+    /// This node's cluster member, once it is participating in a cluster.
     pub member: OnceLock<Arc<Member>>,
     /// Searches messages.
     pub search: Arc<SearchService>,
@@ -146,7 +146,7 @@ pub struct DoctorSettings {
 }
 
 impl DoctorSettings {
-    /// Those of the node over `data_dir`.
+    /// The settings of the node whose data is in `data_dir`.
     #[must_use]
     pub fn of(data_dir: &Path, config: &NodeConfig) -> Self {
         Self {

@@ -20,8 +20,8 @@ use crate::{
 
 pub use self::location::database_url;
 
-/// Refuses to begin anew where a backup was to be restored to `file` and that did not come to its end: people would find
-/// an empty installation, and whoever comes first could make its owner's account.
+/// Refuses to start with a new store if a restore to `file` did not finish: users would find an empty installation,
+/// and the first visitor could create its owner account.
 ///
 /// # Errors
 /// [`Failure::Damaged`].
@@ -63,13 +63,13 @@ pub fn open<'a>(data: &'a DataDir, config: &'a StoreConfig) -> BoxFuture<'a, Res
     })
 }
 
-/// Appenders that work side by side.
+/// The number of concurrent appenders.
 #[must_use]
 pub fn appenders(config: &StoreConfig) -> usize {
     if config.url == EMBEDDED { 1 } else { usize::from(config.lanes) }
 }
 
-/// How many connections a database is asked for.
+/// How many database connections to open.
 #[must_use]
 pub fn connections(config: &StoreConfig) -> PostgresConfig {
     PostgresConfig {

@@ -1,19 +1,19 @@
-//! Which cluster a store belongs to: one, for as long as there is the store.
+//! Binds a store to one cluster for the store's lifetime.
 //!
-//! The cluster's number is kept in the store itself. `init` writes it once; `join` only joins that cluster, and every
-//! `serve` checks it first. Two clusters over one database would take rooms from each other for ever, and a member
-//! over an empty database would serve rooms that nobody else has.
+//! The cluster's number is kept in the store itself. `init` writes it once, `join` joins only that cluster, and
+//! every `serve` checks it first. Two clusters on one database would endlessly take rooms from each other, and a
+//! member on an empty database would serve rooms that no other node has.
 //!
 //! # Invariants
 //!
-//! * The number is written once: of two clusters that are founded over one store at once, one is refused.
-//! * A store changes its cluster only by [`claim`] with the old cluster's id, which an operator types who knows that
-//!   it is gone.
-//! * No cluster is founded over a store while a node is connected to it.
+//! * The number is written once: if two clusters are founded on one store at the same time, one is refused.
+//! * A store changes cluster only through [`claim`] with the old cluster's id, typed by an operator who knows that
+//!   the old cluster is gone.
+//! * No cluster is founded on a store while a node is connected to it.
 //!
 //! # Failure
 //!
-//! One sentence, with the remedy; the store is as it was.
+//! One sentence with the remedy; the store is unchanged.
 
 use std::time::Duration;
 
@@ -30,9 +30,9 @@ use crate::{
     store,
 };
 
-/// Under which name the number is kept.
+/// The key under which the number is stored.
 pub const NAME: &str = "cluster";
-/// Begins what a cluster's number is the hash of.
+/// The prefix of the data that is hashed to derive a cluster's number.
 const CONTEXT: &[u8] = b"hubbub cluster 1";
 /// How long the server may go on listing the sessions of a node that has just stopped.
 const DISCONNECTED_WITHIN: Duration = Duration::from_secs(2);
@@ -47,7 +47,7 @@ pub async fn open_database(config: &StoreConfig) -> Result<PostgresStore, Failur
     Ok(PostgresStore::open_without_upgrade(&store::database_url(config)?, connections).await?)
 }
 
-/// [`check`], over a connection of its own.
+/// Runs [`check`] on a separate connection.
 ///
 /// # Errors
 /// As [`open_database`] and [`check`].
@@ -58,8 +58,9 @@ pub async fn check_database(config: &StoreConfig, membership: Option<&Membership
     checked
 }
 
-/// Refuses to found a cluster over a database that a node uses: that node could not start again, being no member.
-/// A database of another cluster than `instead_of` is left to [`claim`], whose refusal says more.
+/// Refuses to found a cluster on a database that a node is using: that node is not a member, so it could not
+/// restart. A database that belongs to a cluster other than `instead_of` is left to [`claim`], whose error is more
+/// specific.
 ///
 /// # Errors
 /// [`Failure::Conflict`], or the database cannot be read.
@@ -95,8 +96,8 @@ pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>)
     Ok(())
 }
 
-/// The number of the cluster that is founded in the data directory `data_dir`. The same each time, so that an `init`
-/// that was cut off can be repeated there.
+/// The number of the cluster founded in the data directory `data_dir`. It is deterministic, so that an interrupted
+/// `init` can be repeated there.
 #[must_use]
 pub fn number(data_dir: u128) -> u128 {
     let hash = Sha256::new().chain_update(CONTEXT).chain_update(data_dir.to_be_bytes()).finalize();
@@ -112,10 +113,10 @@ pub async fn of(store: &dyn Store) -> Result<Option<u128>, Failure> {
     Ok(stored.and_then(|bytes| bytes.try_into().ok()).map(u128::from_be_bytes))
 }
 
-/// Lets `store`, at `url`, belong to `cluster` from now on: one that belongs to none, or to the cluster `instead_of`.
+/// Assigns `store`, at `url`, to `cluster`. The store must belong to no cluster, or to `instead_of`.
 ///
 /// # Errors
-/// [`Failure::Conflict`]: it belongs to another one.
+/// [`Failure::Conflict`]: it belongs to another cluster.
 pub async fn claim(
     store: &dyn Store,
     url: &str,
@@ -140,7 +141,7 @@ pub async fn claim(
     )))
 }
 
-/// The cluster that a node over `store`, at `url`, can join.
+/// The cluster that a node using `store`, at `url`, can join.
 ///
 /// # Errors
 /// [`Failure::Conflict`]: there is none.
@@ -148,7 +149,7 @@ pub async fn to_join(store: &dyn Store, url: &str) -> Result<ClusterId, Failure>
     of(store).await?.map(cluster_id).ok_or_else(|| Failure::Conflict(no_cluster(url)))
 }
 
-/// Whether the node of `membership`, or one that is no member, may serve over `store`, at `url`.
+/// Checks that a node with this `membership`, or with none, may serve from `store`, at `url`.
 ///
 /// # Errors
 /// [`Failure::Conflict`].

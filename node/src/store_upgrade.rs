@@ -1,11 +1,11 @@
-//! Brings a store of an earlier release to this program's format. Only `serve` and `store upgrade` do so.
+//! Upgrades a store from an earlier release to this program's format. Only `serve` and `store upgrade` do so.
 //!
-//! Earlier releases refuse an upgraded store. So the embedded store is copied first, and for a database the log says
-//! how to make a copy.
+//! Earlier releases refuse an upgraded store, so the embedded store is copied first. For a database, the log
+//! explains how to make a copy.
 //!
 //! # Failure
 //!
-//! Without its copy the embedded store is left as it is. An interrupted upgrade is completed by the next one.
+//! If the copy fails, the embedded store is left unchanged. An interrupted upgrade is completed by the next one.
 
 pub mod upgraded_copy;
 
@@ -42,13 +42,13 @@ pub async fn before_serving(data: &DataDir, config: &StoreConfig) -> Result<(), 
         return embedded(data, schemas, true).await.map(drop);
     }
     if schemas.is_older() {
-        // A node that may not serve over this database must not lock out those that do.
+        // A node that may not use this database must not upgrade it and lock out the nodes that do.
         store_cluster::check_database(config, membership.as_ref()).await?;
     }
     database(config, schemas).await
 }
 
-/// Upgrades the embedded store if it is older. Returns the copy that was made before, if `keep_copy`.
+/// Upgrades the embedded store if it is older. With `keep_copy`, returns the copy made beforehand.
 ///
 /// # Errors
 /// A sentence with the remedy.
@@ -80,7 +80,7 @@ pub async fn embedded(data: &DataDir, schemas: Schemas, keep_copy: bool) -> Resu
     Ok(copy)
 }
 
-/// Writes `copy` whole or not at all.
+/// Writes `copy` atomically.
 async fn write_copy(file: &Path, copy: &Path) -> Result<(), String> {
     let part = disk::unfinished(copy);
     // Left by an upgrade that was killed. If it cannot be removed, the copy fails and says why.

@@ -1,4 +1,4 @@
-//! A node for tests: in memory, with a clock that stands until it is moved, asked without a socket.
+//! An in-memory node for tests, with a manual clock. Requests reach it without a socket.
 
 pub mod logged;
 pub mod status;
@@ -46,7 +46,7 @@ use crate::{
 /// A password that is long enough.
 pub const PASSWORD: &str = "correct horse battery";
 
-/// Remembers whose sockets were to be closed.
+/// Records the devices whose sockets were to be closed.
 #[derive(Debug, Default)]
 pub struct SignedOut(Mutex<Vec<DeviceId>>);
 
@@ -60,7 +60,7 @@ impl SignOut for SignedOut {
 }
 
 impl SignedOut {
-    /// Whether the sockets of `sid` were.
+    /// Whether the sockets of `sid` were to be closed.
     pub fn has(&self, sid: &str) -> bool {
         self.0.lock().iter().any(|known| known.to_string() == sid)
     }
@@ -76,7 +76,7 @@ pub struct World {
     router: Router,
 }
 
-/// An answer, read whole.
+/// A fully read response.
 #[derive(Debug)]
 pub struct Answer {
     pub status: StatusCode,
@@ -85,22 +85,22 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// The code of an error, or nothing.
+    /// The error code, or an empty string.
     pub fn code(&self) -> &str {
         self.body["error"]["code"].as_str().unwrap_or_default()
     }
 
-    /// The field of an error, or nothing.
+    /// The error's field, or an empty string.
     pub fn field(&self) -> &str {
         self.body["error"]["field"].as_str().unwrap_or_default()
     }
 
-    /// A text of the body, or nothing.
+    /// A string field of the body, or an empty string.
     pub fn text(&self, name: &str) -> &str {
         self.body[name].as_str().unwrap_or_default()
     }
 
-    /// A header, or nothing.
+    /// A header's value, or an empty string.
     pub fn header(&self, name: &str) -> &str {
         let value = self.headers.get(name).map(|value| value.to_str());
         value.and_then(Result::ok).unwrap_or_default()
@@ -195,7 +195,7 @@ impl World {
         TestRequest { world: self, request }.from(address)
     }
 
-    /// Registers someone; gives what signing in answers.
+    /// Registers a user and returns the sign-in response.
     pub async fn register(&self, name: &str) -> Value {
         let body = serde_json::json!({"name": name, "password": PASSWORD});
         let answer = self.request("POST", "/v1/auth/register").json(&body).await;
@@ -203,7 +203,7 @@ impl World {
         planted(answer.body)
     }
 
-    /// Makes an owner account; gives what signing in answers.
+    /// Creates an owner account and returns the sign-in response.
     pub async fn owner(&self, name: &str) -> Value {
         let token = self.app.auth.setup_token().await.expect("the store works");
         let body = serde_json::json!({
@@ -227,7 +227,7 @@ fn planted(signed_in: Value) -> Value {
     signed_in
 }
 
-/// A request being put together.
+/// A request builder.
 #[derive(Debug)]
 pub struct TestRequest<'a> {
     world: &'a World,
@@ -253,25 +253,25 @@ impl TestRequest<'_> {
         self
     }
 
-    /// As whoever `signed_in` is of.
+    /// Authenticates as the user of the sign-in response `signed_in`.
     pub fn by(self, signed_in: &Value) -> Self {
         let token = signed_in["access_token"].as_str().expect("a token");
         self.header("authorization", &format!("Bearer {token}"))
     }
 
-    /// With a body of any bytes, called JSON.
+    /// Sends the request with arbitrary bytes as its body, labelled as JSON.
     pub async fn raw(self, body: impl Into<Vec<u8>>) -> Answer {
         let mut this = self.header("content-type", "application/json");
         *this.request.body_mut() = Body::from(body.into());
         this.send().await
     }
 
-    /// With a JSON body.
+    /// Sends the request with a JSON body.
     pub async fn json(self, body: &Value) -> Answer {
         self.raw(body.to_string()).await
     }
 
-    /// As it is.
+    /// Sends the request as it is.
     pub async fn send(self) -> Answer {
         let response = self.world.router.clone().oneshot(self.request).await;
         let response = match response {

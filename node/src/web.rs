@@ -1,14 +1,14 @@
-//! What a browser is given: the web client, and the plain page that stands in for it.
+//! Serves browsers: the web client, and the plain fallback page.
 //!
-//! The client is embedded when a release is built on a machine with Node.js (`build.rs`). A debug build shows what
-//! `web/dist` holds at the moment. Without a client, the plain page of `web/first` takes its addresses; it is always
-//! there below `/first/`.
+//! The client is embedded when a release is built on a machine with Node.js (`build.rs`). A debug build serves the
+//! current contents of `web/dist`. Without a client, the plain page in `web/first` is served at the client's
+//! addresses; it is always available under `/first/`.
 //!
 //! # Invariants
 //!
-//! * Nothing below `/v1` is answered here.
-//! * A file whose name changes with its content may be kept for a year, every other one is asked for again.
-//! * Every answer has the headers of [`headers`], whoever made it.
+//! * Nothing under `/v1` is served here.
+//! * A file whose name changes with its content may be cached for a year; all others are revalidated.
+//! * Every response carries the headers in [`headers`], whichever handler produced it.
 
 mod asset;
 mod client;
@@ -33,7 +33,7 @@ pub(crate) use asset::Asset;
 pub use headers::with_headers;
 pub(crate) use preview::origin;
 
-/// Answers what belongs to a page of the node `app`, and passes everything else to `api`.
+/// Serves the web pages of the node `app`, and passes other requests to `api`.
 pub fn around(app: &App, api: Router) -> Router {
     let pages = Pages { app: app.clone(), client: Client::of_this_build(), first: FirstPage::new() };
     Router::new().fallback_service(api).layer(middleware::from_fn_with_state(Arc::new(pages), answer))

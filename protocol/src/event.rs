@@ -1,13 +1,12 @@
 //! The events of a room's log, which are stored, sent and applied in one form.
 //!
-//! An event's stored form is its push: the JSON object that a subscriber is sent. So history and
-//! fan-out copy bytes, and nothing is transcoded on the way. A deleted message's events keep their
-//! places and lose their text ([`redaction`]).
+//! An event is stored as its push: the JSON object sent to subscribers. History and fan-out therefore copy bytes
+//! without transcoding. A deleted message's events keep their positions and lose their text ([`redaction`]).
 //!
 //! # Invariants
 //!
 //! * `Event::decode(&event.encode()) == event` for every event, of every kind.
-//! * A kind, once numbered, keeps its number and its name for ever.
+//! * A kind's number and name never change once assigned.
 
 mod body;
 mod class;
@@ -37,7 +36,7 @@ use crate::{
 pub struct Event {
     /// The room.
     pub room: RoomId,
-    /// Its place in the room.
+    /// Its position in the room's log.
     pub seq: Seq,
     /// When the owner of the room received it.
     pub ts: Timestamp,
@@ -93,10 +92,10 @@ impl Event {
         Bytes::from(serde_json::to_vec(&push).expect("an event has string keys and no failing parts"))
     }
 
-    /// Reads a push back.
+    /// Decodes a push.
     ///
     /// # Errors
-    /// [`EventError`]: other bytes than ours, or a kind of a later version.
+    /// [`EventError`]: the bytes are not one of our events, or the kind is from a later version.
     pub fn decode(push: &[u8]) -> Result<Self, EventError> {
         let PushIn { room, seq, ts, r#type, by, key, data } = serde_json::from_slice(push)?;
         Ok(Self { room, seq, ts, by, key, body: EventBody::decode(&r#type, data.get())? })

@@ -1,14 +1,14 @@
-//! Ids and numbers, each with a type of its own so that a room can never be taken for a user.
+//! Ids and numbers, each with its own type so that a room can never be mistaken for a user.
 //!
-//! An id is a TSID: 41 bits of milliseconds since 2024-01-01, 10 bits of node, 12 bits of counter.
-//! The top bit stays 0, so an id fits a signed SQL `bigint`, and ids sort by the time they were made.
-//! In text an id is 13 characters of Crockford base32; clients treat it as opaque.
+//! An id is a TSID: 41 bits of milliseconds since 2024-01-01, 10 bits of node, 12 bits of counter. The top bit
+//! stays 0, so an id fits a signed SQL `bigint`, and ids sort by creation time. In text an id is 13 characters of
+//! Crockford base32; clients treat it as opaque.
 //!
 //! # Invariants
 //!
-//! * `T::from_str(&id.to_string()) == Ok(id)`, and no other text of 13 characters means the same id
-//!   (lower case and the look-alikes `I L O U` are refused).
-//! * One [`TsidGenerator`] never gives the same id twice, whatever its clock does.
+//! * `T::from_str(&id.to_string()) == Ok(id)`, and no other 13-character string parses to the same id (lower case
+//!   and the look-alikes `I L O U` are rejected).
+//! * A [`TsidGenerator`] never returns the same id twice, whatever its clock does.
 
 use std::{
     fmt,
@@ -60,7 +60,7 @@ macro_rules! id {
         pub struct $name(u64);
 
         impl $name {
-            /// Takes a raw TSID. The top bit is dropped, so every value is a possible id.
+            /// Wraps a raw TSID. The top bit is dropped, so every value gives a valid id.
             #[must_use]
             pub const fn from_raw(raw: u64) -> Self {
                 Self(raw & (u64::MAX >> 1))
@@ -72,13 +72,13 @@ macro_rules! id {
                 self.0
             }
 
-            /// The form a database keeps.
+            /// The database representation.
             #[must_use]
             pub const fn to_sql(self) -> i64 {
                 self.0.cast_signed()
             }
 
-            /// Back from the form a database keeps.
+            /// Converts from the database representation.
             #[must_use]
             pub const fn from_sql(raw: i64) -> Self {
                 Self::from_raw(raw.cast_unsigned())
@@ -108,7 +108,7 @@ macro_rules! id {
     };
 }
 
-/// Writes an id as text, as clients read it: JavaScript would round the number.
+/// Serializes an id as text for clients, because JavaScript would round the number.
 macro_rules! id_as_text {
     ($name:ident, $schema:literal) => {
         impl Serialize for $name {
@@ -165,8 +165,8 @@ id!(
     DeviceId
 );
 id!(
-    /// A session: what one device follows and watches, through all its connections. Nodes tell each other of it by
-    /// number; clients hold a sealed token instead.
+    /// A session: one device's subscriptions and watches, across all its connections. Nodes refer to it by number;
+    /// clients hold a sealed token instead.
     #[derive(Serialize, Deserialize)]
     #[serde(transparent)]
     SessionId
@@ -176,7 +176,7 @@ id_as_text!(RoomId, "RoomId");
 id_as_text!(UserId, "UserId");
 id_as_text!(FileId, "FileId");
 id_as_text!(CommunityId, "CommunityId");
-// The name that the published description of the API has always had.
+// Keeps the name that the published API description has always used.
 id_as_text!(DeviceId, "SessionId");
 
 impl CommunityId {
@@ -195,7 +195,7 @@ impl RoomId {
     }
 }
 
-/// Makes ids that are unique as long as no two live generators share a node number.
+/// Generates ids that are unique as long as no two live generators share a node number.
 #[derive(Debug)]
 pub struct TsidGenerator {
     node: u64,
@@ -210,8 +210,8 @@ impl TsidGenerator {
         Self { node, last: AtomicU64::new(0) }
     }
 
-    /// The next raw id at `unix_ms`. When more than 4,096 are asked for in one millisecond, or the
-    /// clock steps back, it borrows from the milliseconds to come.
+    /// The next raw id at `unix_ms`. If more than 4,096 are requested in one millisecond, or the clock steps back,
+    /// it borrows from future milliseconds.
     pub fn next(&self, unix_ms: u64) -> u64 {
         let ms = unix_ms.saturating_sub(TSID_EPOCH_UNIX_MS) & ((1 << MS_BITS) - 1);
         let tick = ms << COUNTER_BITS;
@@ -240,13 +240,13 @@ macro_rules! number {
                 Self(self.0 + 1)
             }
 
-            /// The form a database keeps; numbers beyond its range become its largest.
+            /// The database representation, saturating at its maximum.
             #[must_use]
             pub fn to_sql(self) -> i64 {
                 i64::try_from(self.0).unwrap_or(i64::MAX)
             }
 
-            /// Back from the form a database keeps.
+            /// Converts from the database representation.
             #[must_use]
             pub fn from_sql(raw: i64) -> Self {
                 Self(u64::try_from(raw).unwrap_or(0))
@@ -262,11 +262,11 @@ macro_rules! number {
 }
 
 number!(
-    /// The place of an event in its room: 1, 2, 3, … without a gap; 0 stands before the first.
+    /// An event's position in its room: 1, 2, 3, … without gaps; 0 means before the first.
     Seq
 );
 number!(
-    /// The place of an event in its shard's feed, dense from 1.
+    /// An event's position in its shard's feed, from 1 without gaps.
     ShardSeq
 );
 number!(
@@ -278,7 +278,7 @@ number!(
     NodeId
 );
 
-/// The client's own name for one message; the same key never makes a second message.
+/// The client's idempotency key for a message: the same key never creates a second message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct MessageKey(pub Uuid);

@@ -1,11 +1,12 @@
-//! A message's text as a tree of plain values, read as the web client reads it (`web/src/parts/markdown`): the rules are in
-//! `docs/markdown.md`. `protocol/tests/markdown.json` has texts with their trees, which both readers pass.
+//! Parses a message's text into a tree of plain values, as the web client does (`web/src/parts/markdown`). The
+//! rules are in `docs/markdown.md`. Both parsers are tested against the texts and trees in
+//! `protocol/tests/markdown.json`.
 //!
 //! # Invariants
 //!
-//! * No text is an error, and none panics.
-//! * Reading takes a time that grows with the text and no faster, whatever it holds.
-//! * An address in a tree begins with `http:`, `https:` or `mailto:`.
+//! * Parsing never fails or panics.
+//! * Parsing takes linear time on any input.
+//! * Every URL in a tree begins with `http:`, `https:` or `mailto:`.
 
 mod blocks;
 mod emphasis;
@@ -24,7 +25,7 @@ pub use self::{
     plain::{Named, SPOILER, emoji_named, named_in, plain_text, plain_text_of},
 };
 
-/// Reads a text.
+/// Parses a text.
 #[must_use]
 pub fn parse(text: &str) -> Vec<Block> {
     let lines: Vec<&str> = text.split('\n').map(|line| line.strip_suffix('\r').unwrap_or(line)).collect();

@@ -1,7 +1,7 @@
 //! The current state of a message: `message.created` with every later event about it applied.
 //!
-//! Rooms, history, export and the client all use this one function, so
-//! `apply(old state, events)` equals a fresh read: the promise that lets a client resume.
+//! Rooms, history, export and the client all use this one function, so `apply(old state, events)` equals a fresh
+//! read. That guarantee lets a client resume.
 
 use serde::{Deserialize, Serialize};
 
@@ -15,12 +15,12 @@ use crate::{
     time::Timestamp,
 };
 
-/// Everything that is known of one message.
+/// The full state of one message.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MessageState {
     /// The room it was sent to.
     pub room: RoomId,
-    /// Its place there.
+    /// Its position in the room.
     pub seq: Seq,
     /// When it was sent.
     pub ts: Timestamp,
@@ -28,30 +28,30 @@ pub struct MessageState {
     pub by: UserId,
     /// The author's key.
     pub key: Option<MessageKey>,
-    /// The text now; empty once deleted.
+    /// The current text; empty once deleted.
     pub text: String,
     /// When it was last edited.
     pub edited_at: Option<Timestamp>,
     /// Whether it was deleted.
     pub deleted: bool,
-    /// The message it answers.
+    /// The message it replies to.
     pub reply_to: Option<Seq>,
     /// Its files; none once deleted.
     pub files: Vec<Attachment>,
-    /// Whom the text mentions now.
+    /// The mentions in the current text.
     pub mentions: Mentions,
-    /// The same people, nobody for everyone, each with the event that has mentioned them since.
+    /// The same mentions (`None` for everyone), each with the seq of the event that introduced it.
     pub mentioned: Vec<(Option<UserId>, Seq)>,
-    /// Emoji in order of their first use, each with the people in order; nobody stands for an
-    /// archive's unnamed.
+    /// Emoji in order of first use, each with its users in order; an archive's unnamed users are only counted.
     pub reactions: Vec<EmojiReactions>,
-    /// The thread that grew out of it, and its title.
+    /// The thread started from it, and its title.
     pub thread: Option<(RoomId, String)>,
-    /// Whether that title was words of an earlier text; [`MessageState::has_named_thread`] knows of the present one, too.
+    /// Whether that title was taken from an earlier version of the text; [`MessageState::has_named_thread`] also
+    /// checks the current one.
     pub named_thread: bool,
     /// Whether it is pinned.
     pub pinned: bool,
-    /// Where it came from, for a message of an archive.
+    /// Its origin, if it was imported from an archive.
     pub imported: Option<Imported>,
 }
 
@@ -127,7 +127,7 @@ impl MessageState {
         }
     }
 
-    /// Whether the title of its thread is words of the text, or was when the thread began.
+    /// Whether its thread's title is taken from the text, as it is now or as it was when the thread began.
     #[must_use]
     pub fn has_named_thread(&self) -> bool {
         let is_taken = |title: &str| contains_words(&self.text, title) || is_beginning_of(title, &self.text);
@@ -140,7 +140,7 @@ impl MessageState {
         self.imported.as_ref().and_then(Imported::time).unwrap_or(self.ts)
     }
 
-    /// The form in which an emoji stands on this message.
+    /// The form of `emoji` already used in this message's reactions, or else `emoji` itself.
     #[must_use]
     pub fn as_reacted<'a>(&'a self, emoji: &'a Emoji) -> &'a Emoji {
         let mut known = self.reactions.iter().map(|reacted| &reacted.emoji);
@@ -166,8 +166,8 @@ impl MessageState {
         self.named_thread = false;
     }
 
-    /// The text mentions these from the event `seq` on. Who was mentioned before is so since then; whom it means by
-    /// everyone and by name is mentioned once.
+    /// Sets the mentions as of the event `seq`. Existing mentions keep their earlier seq, and a user covered both
+    /// by name and by a mention of everyone is mentioned only once.
     fn mention(&mut self, mentions: Mentions, seq: Seq) {
         let since = |whom: Option<UserId>| {
             let known = self.mentioned.iter().find(|(known, _)| *known == whom);
@@ -210,7 +210,7 @@ pub struct ReactionSummary {
     pub emoji: Emoji,
     /// How many people.
     pub count: u64,
-    /// Whether the asker is one of them.
+    /// Whether the caller is one of them.
     pub me: bool,
 }
 
@@ -227,12 +227,12 @@ pub struct ThreadSummary {
     pub last_ts: Option<Timestamp>,
 }
 
-/// A message as history answers it.
+/// A message as returned by history.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Message {
     /// The room.
     pub room: RoomId,
-    /// Its place there.
+    /// Its position in the room.
     pub seq: Seq,
     /// When it was sent.
     pub ts: Timestamp,
@@ -241,13 +241,13 @@ pub struct Message {
     /// The author's key.
     #[schema(value_type = Option<String>)]
     pub key: Option<MessageKey>,
-    /// The text now; empty when deleted.
+    /// The current text; empty when deleted.
     pub text: String,
     /// When it was last edited.
     pub edited_at: Option<Timestamp>,
     /// Whether it was deleted.
     pub deleted: bool,
-    /// The message it answers.
+    /// The message it replies to.
     pub reply_to: Option<Seq>,
     /// Its files.
     pub files: Vec<Attachment>,
@@ -255,11 +255,11 @@ pub struct Message {
     pub mentions: Mentions,
     /// Reactions, in order of first use.
     pub reactions: Vec<ReactionSummary>,
-    /// The thread that grew out of it.
+    /// The thread started from it.
     pub thread: Option<ThreadSummary>,
     /// Whether it is pinned.
     pub pinned: bool,
-    /// Where it came from, for a message of an archive.
+    /// Its origin, if it was imported from an archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub imported: Option<Imported>,
@@ -274,7 +274,7 @@ impl Message {
 }
 
 impl MessageState {
-    /// The form for `me`, with what is known of the thread.
+    /// The message as `me` sees it, with its thread's summary.
     #[must_use]
     pub fn seen_by(self, me: UserId, thread: Option<ThreadSummary>) -> Message {
         let summary = |reacted: EmojiReactions| ReactionSummary {

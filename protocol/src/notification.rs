@@ -1,4 +1,4 @@
-//! How much a user wants to be notified of in a room.
+//! A user's notification level for a room.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
-//! The requests of clients over their WebSocket.
+//! Requests that clients send over their WebSocket.
 //!
-//! A frame that names no `id` and `op` cannot be answered and closes the connection
-//! ([`MalformedFrame`]); everything else is answered, if only with a refusal that names the field.
+//! A frame without `id` and `op` cannot be answered and closes the connection ([`MalformedFrame`]). Every other
+//! frame gets a response, even if only a refusal that names the invalid field.
 //!
 //! * `read` turns a frame's fields into an [`Op`], as a node does.
 //! * `write` turns an [`Op`] into a frame's fields, as a client does.
@@ -31,12 +31,12 @@ pub use self::{intents::Intents, kind::OpKind};
 #[error("the frame is no object with a number `id` and a string `op`")]
 pub struct MalformedFrame;
 
-/// A request, with the number its answer will carry.
+/// A request, with the id that its response will carry.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Request {
-    /// The client's number.
+    /// The request id, chosen by the client.
     pub id: u32,
-    /// What is asked, or why it cannot be.
+    /// The operation, or why it is invalid.
     pub op: Result<Op, Refusal>,
 }
 
@@ -46,7 +46,7 @@ pub enum Mode {
     /// Every event.
     #[default]
     Live,
-    /// Only how far the room has got.
+    /// Only the room's newest seq.
     Unread,
 }
 
@@ -61,7 +61,7 @@ impl Mode {
     }
 }
 
-/// Which page of history is asked for.
+/// Which page of history is requested.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Page {
     /// The newest.
@@ -74,40 +74,40 @@ pub enum Page {
     Around(Seq),
 }
 
-/// Whose presence is asked for.
+/// Whose presence to watch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum WatchTarget {
     /// These people.
     Users(Vec<UserId>),
-    /// These people, and who comes to and goes from a room's member list.
+    /// These people, plus joins and leaves in a room's member list.
     UsersAndList {
         /// The people.
         users: Vec<UserId>,
         /// The room.
         room: RoomId,
     },
-    /// A stretch of a room's member list.
+    /// A range of a room's member list.
     Members {
         /// The room.
         room: RoomId,
-        /// First place, from 0.
+        /// Start position, from 0.
         from: u64,
-        /// Place after the last.
+        /// End position, exclusive.
         to: u64,
     },
 }
 
-/// What a client may ask.
+/// An operation that a client can request.
 #[derive(Debug, Clone, PartialEq)]
 #[expect(missing_docs, reason = "the fields are those of the contract, docs/protocol.md")]
 pub enum Op {
     /// Begins a session.
     Identify { token: Secret, device: String, intents: Intents },
-    /// Goes on with a session.
+    /// Resumes a session.
     Resume { token: Secret, session: Secret, cursors: Vec<(RoomId, Seq)> },
-    /// Says that the client is there.
+    /// Signals that the client is alive.
     Heartbeat,
-    /// Brings a fresh access token.
+    /// Supplies a fresh access token.
     Reauth { token: Secret },
     /// Follows a room.
     Subscribe { room: RoomId, after: Option<Seq>, mode: Mode },
@@ -115,13 +115,13 @@ pub enum Op {
     Unsubscribe { room: RoomId },
     /// Sends a message.
     Send { room: RoomId, key: MessageKey, text: String, reply_to: Option<Seq>, files: Vec<String>, retry: bool },
-    /// Changes the text of one's message.
+    /// Edits the user's own message.
     Edit { room: RoomId, seq: Seq, text: String },
     /// Deletes a message.
     Delete { room: RoomId, seq: Seq, reason: Option<String> },
     /// Reacts.
     React { room: RoomId, seq: Seq, emoji: Emoji },
-    /// Takes a reaction back.
+    /// Removes a reaction.
     Unreact { room: RoomId, seq: Seq, emoji: Emoji },
     /// Pins a message.
     Pin { room: RoomId, seq: Seq },
@@ -129,15 +129,15 @@ pub enum Op {
     Unpin { room: RoomId, seq: Seq },
     /// Reads a page of messages.
     History { room: RoomId, page: Page, limit: usize },
-    /// Begins a thread, or finds it.
+    /// Creates a thread, or returns the existing one.
     Thread { room: RoomId, seq: Seq, title: Option<String> },
     /// Says that the user is typing.
     Typing { room: RoomId },
     /// Moves the read marker.
     Read { room: RoomId, seq: Seq },
-    /// Sets one's presence.
+    /// Sets the user's presence.
     Presence { status: Status, text: Option<String>, emoji: Option<Emoji> },
-    /// Asks for the presence of people, and to be told of changes.
+    /// Fetches people's presence and subscribes to changes.
     Watch(WatchTarget),
     /// Searches messages.
     Search(Box<SearchQuestion>),

@@ -1,21 +1,21 @@
-//! How the nodes of a cluster talk: they send through [`PeerBus`] and receive through [`PeerInbox`].
+//! Communication between the nodes of a cluster: they send through [`PeerBus`] and receive through [`PeerInbox`].
 //!
-//! What is sent is an [`Envelope`]: the kind of a message, its bytes, and the version of the shard map its sender
-//! acted on. [`PeerMessage`] ties a type to its kind. An envelope is sent on a [`Stream`], whose [`Class`] is its
-//! priority, as a message, a request or, outside of all streams, a datagram.
+//! An [`Envelope`] holds a message's kind, its bytes, and the version of the shard map its sender acted on.
+//! [`PeerMessage`] ties a type to its kind. An envelope is sent as a message or a request on a [`Stream`], whose
+//! [`Class`] sets its priority, or as a datagram outside any stream.
 //!
 //! # Invariants
 //!
-//! * A stream keeps its order; different streams do not wait for each other.
-//! * Nothing is delivered twice. While a link holds, nothing is dropped; when it breaks, what was in flight is lost
-//!   and the inbox is told [`LinkState::Down`]: whoever needs more (relays, the router) reads the log.
-//! * An envelope comes with the node that its sender's certificate names.
-//! * A datagram may be lost or overtake others; nothing may depend on it.
+//! * A stream preserves order; different streams do not wait for each other.
+//! * Nothing is delivered twice. While a link is up, nothing is dropped. When it breaks, data in flight is lost and
+//!   the inbox receives [`LinkState::Down`]; components that need more (relays, the router) read the log.
+//! * An envelope is delivered with the node named in its sender's certificate.
+//! * A datagram may be lost or reordered; nothing may depend on it.
 //!
 //! # Failure
 //!
-//! Sending never waits: past a bound it returns [`SendError::Busy`]. [`RequestError::is_safe_to_retry`] says whether a
-//! request without a reply may have been carried out.
+//! Sending never waits: past a limit it returns [`SendError::Busy`]. [`RequestError::is_safe_to_retry`] says
+//! whether a request without a reply may have been carried out.
 
 mod error;
 mod no_peers;
@@ -35,7 +35,7 @@ pub use self::stream::{Class, Stream};
 pub use error::{Rejection, RequestError, SendError};
 pub use no_peers::NoPeers;
 
-/// The version of what nodes send each other. A reader takes this one alone.
+/// The version of the protocol between nodes. A receiver accepts no other.
 pub const PEER_VERSION: u8 = 1;
 
 /// Largest message between nodes, packed: 1 MiB, the most that one group commit carries.
@@ -46,7 +46,7 @@ pub type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// A type that nodes send each other.
 pub trait PeerMessage: Serialize + DeserializeOwned {
-    /// Its number on the wire, for ever.
+    /// Its number on the wire, which never changes.
     const KIND: u16;
 }
 
@@ -74,10 +74,10 @@ impl Envelope {
         })
     }
 
-    /// Opens it as an `M`.
+    /// Decodes it as an `M`.
     ///
     /// # Errors
-    /// [`Rejection::UnknownKind`] when it is something else, [`Rejection::Malformed`] when it cannot be read.
+    /// [`Rejection::UnknownKind`] if it is of another kind, [`Rejection::Malformed`] if it cannot be decoded.
     pub fn open<M: PeerMessage>(&self) -> Result<M, Rejection> {
         if self.kind != M::KIND {
             return Err(Rejection::UnknownKind);
@@ -85,7 +85,7 @@ impl Envelope {
         codec::decode::<PEER_MESSAGE_BYTES_MAX, M>(PEER_VERSION, &self.body).map_err(|_| Rejection::Malformed)
     }
 
-    /// Whether it is a well-formed `M`, which then is written and read back: see [`codec::probe`].
+    /// Whether it is a well-formed `M`; if so, it is also round-tripped. See [`codec::probe`].
     ///
     /// # Panics
     /// As [`codec::probe`].
@@ -100,19 +100,19 @@ impl Envelope {
 pub enum LinkState {
     /// There is a new link: subscribe again, ask for what was missed.
     Up,
-    /// The link is gone, with what was in flight on it.
+    /// The link is down, and anything in flight on it is lost.
     Down,
 }
 
 /// Sends to other nodes.
 pub trait PeerBus: Send + Sync + Debug {
-    /// The node this process is.
+    /// The id of this node.
     fn this_node(&self) -> NodeId;
 
-    /// Queues `envelope` for `to` on `stream`. Does not wait, nor tell whether it arrives.
+    /// Queues `envelope` for `to` on `stream`. Neither waits nor confirms delivery.
     ///
     /// # Errors
-    /// [`SendError`]; then nothing was queued.
+    /// [`SendError`]; nothing was queued.
     fn send(&self, to: NodeId, stream: Stream, envelope: Envelope) -> Result<(), SendError>;
 
     /// Queues `envelope` before it returns, in order with the stream's other messages; the future is the reply.
@@ -138,11 +138,11 @@ pub trait PeerBus: Send + Sync + Debug {
 
 /// Receives what other nodes send. Called in the order of a stream, and concurrently for different streams.
 pub trait PeerInbox: Send + Sync + Debug {
-    /// Handles a message. The stream's next one waits until the future is done: that is the backpressure.
+    /// Handles a message. The stream's next message waits until the future completes, which provides backpressure.
     fn handle_message(&self, from: NodeId, stream: Stream, envelope: Envelope) -> BoxFuture<()>;
 
-    /// Handles a request: its work begins, in the stream's order, before this returns; the future is the reply, and
-    /// replies may overtake each other. It is dropped when the requester's deadline has passed.
+    /// Handles a request. Work starts before this returns, in stream order. The future yields the reply, so replies
+    /// may be out of order; it is dropped once the requester's deadline has passed.
     fn handle_request(
         &self,
         from: NodeId,

@@ -1,12 +1,12 @@
-//! What a member may do, as a set of bits, and how the set of one member in one room comes about.
+//! A member's permissions, as a set of bits.
 //!
-//! On the wire a set is the decimal sum of its bits in a string, so that no client loses bit 40.
+//! On the wire a set is a string with the decimal sum of its bits, so that no client loses bit 40.
 
 use std::{fmt, ops::BitOr};
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-/// A set of rights.
+/// A set of permissions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub struct Permissions(pub u64);
 
@@ -14,9 +14,9 @@ macro_rules! bits {
     ($($(#[$doc:meta])* $name:ident = $bit:literal, $text:literal;)*) => {
         impl Permissions {
             $($(#[$doc])* pub const $name: Self = Self(1 << $bit);)*
-            /// Every right there is.
+            /// All permissions.
             pub const ALL: Self = Self($((1 << $bit))|*);
-            /// Each right with its name on the wire.
+            /// Each permission with its name on the wire.
             pub const NAMES: &'static [(Self, &'static str)] = &[$((Self::$name, $text)),*];
         }
     };
@@ -27,7 +27,7 @@ bits! {
     VIEW = 0, "view";
     /// Send messages.
     SEND = 1, "send";
-    /// Read what was said before.
+    /// Read message history.
     HISTORY = 2, "history";
     /// React to messages.
     REACT = 3, "react";
@@ -39,19 +39,19 @@ bits! {
     MENTION_EVERYONE = 6, "mention_everyone";
     /// Pin messages.
     PIN = 7, "pin";
-    /// Delete messages of others.
+    /// Delete other people's messages.
     MANAGE_MESSAGES = 8, "manage_messages";
     /// Send without waiting in slow mode.
     BYPASS_SLOW_MODE = 9, "bypass_slow_mode";
-    /// Begin threads.
+    /// Create threads.
     CREATE_THREAD = 10, "create_thread";
     /// Send in threads.
     SEND_IN_THREADS = 11, "send_in_threads";
-    /// Archive and rename threads of others.
+    /// Archive and rename other people's threads.
     MANAGE_THREADS = 12, "manage_threads";
-    /// Make, change and delete rooms.
+    /// Create, edit and delete rooms.
     MANAGE_ROOM = 13, "manage_room";
-    /// Make, change and give roles.
+    /// Create, edit and assign roles.
     MANAGE_ROLES = 14, "manage_roles";
     /// Remove members.
     KICK = 15, "kick";
@@ -59,21 +59,21 @@ bits! {
     BAN = 16, "ban";
     /// Silence members for a time.
     TIMEOUT = 17, "timeout";
-    /// Make invites.
+    /// Create invites.
     INVITE = 18, "invite";
-    /// See and revoke invites of others.
+    /// View and revoke other people's invites.
     MANAGE_INVITES = 19, "manage_invites";
     /// Read the community's own log.
     VIEW_AUDIT = 20, "view_audit";
     /// Change the community.
     MANAGE_COMMUNITY = 21, "manage_community";
-    /// Make and delete custom emoji.
+    /// Create and delete custom emoji.
     MANAGE_EMOJI = 22, "manage_emoji";
-    /// Make and delete webhooks.
+    /// Create and delete webhooks.
     MANAGE_WEBHOOKS = 23, "manage_webhooks";
-    /// Use commands of bots.
+    /// Use bot commands.
     USE_COMMANDS = 24, "use_commands";
-    /// Begin polls.
+    /// Create polls.
     CREATE_POLL = 25, "create_poll";
     /// Change one's own name in the community.
     CHANGE_NAME = 26, "change_name";
@@ -83,12 +83,12 @@ bits! {
     MOVE_MESSAGES = 28, "move_messages";
     /// Send in announcement rooms.
     PUBLISH = 29, "publish";
-    /// Everything, whatever else is said.
+    /// Every permission, regardless of other settings.
     ADMINISTRATOR = 40, "administrator";
 }
 
 impl Permissions {
-    /// What every member of a community may do unless somebody says otherwise.
+    /// The default permissions of a community's members.
     pub const MEMBER: Self = Self(
         Self::VIEW.0
             | Self::SEND.0
@@ -103,7 +103,7 @@ impl Permissions {
             | Self::CREATE_POLL.0
             | Self::CHANGE_NAME.0,
     );
-    /// What the people of a direct or group conversation may do in it.
+    /// The permissions of participants in a direct or group conversation.
     pub const CONVERSATION: Self = Self(
         Self::VIEW.0
             | Self::SEND.0
@@ -114,24 +114,24 @@ impl Permissions {
             | Self::PIN.0
             | Self::MENTION_EVERYONE.0,
     );
-    /// The rights that a member keeps during a timeout.
+    /// The permissions that a member keeps during a timeout.
     pub const TIMED_OUT: Self = Self(Self::VIEW.0 | Self::HISTORY.0);
     /// None.
     pub const NONE: Self = Self(0);
 
-    /// Whether every right of `wanted` is here; an administrator has them all.
+    /// Whether the set includes all of `wanted`; always true for an administrator.
     #[must_use]
     pub const fn has(self, wanted: Self) -> bool {
         self.0 & Self::ADMINISTRATOR.0 != 0 || self.0 & wanted.0 == wanted.0
     }
 
-    /// The rights that are also in `other`.
+    /// The intersection with `other`.
     #[must_use]
     pub const fn within(self, other: Self) -> Self {
         Self(self.0 & other.0)
     }
 
-    /// These without those of `other`.
+    /// This set minus `other`.
     #[must_use]
     pub const fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)

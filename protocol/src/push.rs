@@ -1,4 +1,4 @@
-//! Pushes that have no place in a log: ephemeral ones, which may be dropped, and those that steer.
+//! Pushes that are not logged: ephemeral ones, which may be dropped, and control messages.
 
 use std::collections::BTreeMap;
 
@@ -14,19 +14,19 @@ use crate::{
     time::Timestamp,
 };
 
-/// Whether somebody is there.
+/// A user's presence status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
-    /// Here.
+    /// Connected.
     Online,
-    /// Here, but not looking.
+    /// Connected but inactive.
     Idle,
-    /// Not to be disturbed.
+    /// Do not disturb.
     Dnd,
-    /// Here, but shown as offline. Never sent to others.
+    /// Connected but shown as offline. Never sent to others.
     Invisible,
-    /// Not here. Never set by a client.
+    /// Not connected. Never set by a client.
     Offline,
 }
 
@@ -51,7 +51,7 @@ pub struct Presence {
     pub user: UserId,
     /// `online`, `idle`, `dnd` or `offline`.
     pub status: Status,
-    /// A line of the user's own.
+    /// The user's custom status text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub text: Option<String>,
@@ -91,20 +91,20 @@ impl Default for Limits {
 pub enum NotifyReason {
     /// Mentioned by name.
     Mention,
-    /// Answered.
+    /// Replied to.
     Reply,
-    /// Written to directly.
+    /// Sent a direct message.
     Dm,
-    /// A word the user asked for.
+    /// One of the user's keywords matched.
     Keyword,
 }
 
-/// Every push but that of a room's event.
+/// Any push other than a room event.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(tag = "ev", rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the fields are those of the contract, docs/protocol.md")]
 pub enum Push {
-    /// The server's first word.
+    /// The server's first frame.
     Hello {
         protocol: u32,
         node: String,
@@ -112,7 +112,8 @@ pub enum Push {
         time: Timestamp,
         heartbeat_ms: u64,
         limits: Limits,
-        /// When the store was last restored from a backup. A client that knew another time drops what it remembers.
+        /// When the store was last restored from a backup. A client that last saw a different time discards its
+        /// cached state.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[schema(nullable = false)]
         restored_at: Option<Timestamp>,
@@ -121,18 +122,18 @@ pub enum Push {
     Typing { room: RoomId, users: Vec<UserId>, more: u64 },
     /// Presence of watched people changed.
     Presence { users: Vec<Presence> },
-    /// People came to and went from the member list of a room that is watched.
+    /// People joined or left a watched room's member list.
     Members { room: RoomId, joined: Vec<UserId>, left: Vec<UserId> },
-    /// A room followed in mode `unread` has got further.
+    /// A room followed in `unread` mode has new events.
     Unread { room: RoomId, head: Seq, mentions: u64 },
-    /// One's own read marker moved on another device.
+    /// The user's read marker moved on another device.
     Read { room: RoomId, seq: Seq },
-    /// One's own account changed.
+    /// The user's account changed.
     User {
         #[serde(flatten)]
         changed: Map<String, Value>,
     },
-    /// A community of one's own changed, or one was removed from it.
+    /// One of the user's communities changed, or the user was removed from it.
     Community {
         community: CommunityId,
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -140,15 +141,15 @@ pub enum Push {
         #[serde(flatten)]
         changed: Map<String, Value>,
     },
-    /// A message wants the user's attention.
+    /// A message triggered a notification for the user.
     Notify { room: RoomId, seq: Seq, reason: NotifyReason },
     /// The user has set a room's notification level; `null` is the default level.
     NotificationLevel { room: RoomId, level: Option<NotificationLevel> },
     /// Events `from` to `to` were not sent; fetch them.
     Gap { room: RoomId, from: Seq, to: Seq },
-    /// Connect anew after this long.
+    /// Reconnect after this delay.
     Reconnect { after_ms: u64 },
-    /// All that was missed has been sent.
+    /// Everything the client missed has been sent.
     Resumed,
 }
 
@@ -173,7 +174,7 @@ pub struct RoomState {
     pub mentions: u64,
     /// How the user follows it: `live` or `unread`.
     pub mode: String,
-    /// For a thread, the message it grew out of.
+    /// For a thread, the message it was started from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub parent: Option<Parent>,
@@ -188,12 +189,12 @@ pub struct ReadMarker {
     pub mentions: u64,
 }
 
-/// What became of one room of a `resume`.
+/// The result of a `resume` for one room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct ResumedRoom {
     /// Its newest seq.
     pub head: Seq,
-    /// Events that follow.
+    /// The number of events that will be replayed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub replay: Option<u64>,
@@ -209,7 +210,7 @@ pub struct Resumed {
     pub session: String,
     /// By room.
     pub rooms: BTreeMap<RoomId, ResumedRoom>,
-    /// How far each of these rooms is read; other devices may have read meanwhile.
+    /// Each room's read marker, which other devices may have moved in the meantime.
     #[serde(default)]
     pub markers: BTreeMap<RoomId, ReadMarker>,
     /// Threads with unread mentions of the user, newest first.

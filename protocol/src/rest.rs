@@ -1,6 +1,6 @@
-//! The shapes of REST: what is posted, what is answered.
+//! REST request and response bodies.
 //!
-//! Bodies of `POST`, `PUT` and `PATCH` refuse unknown fields.
+//! Unknown fields in `POST`, `PUT` and `PATCH` bodies are rejected.
 
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,7 @@ use crate::{
     time::Timestamp,
 };
 
-/// What a thread is called that has no name of its own, or has lost it with the words that it was made of.
+/// The name of a thread that has none of its own, or whose name was removed along with the text it came from.
 pub const THREAD_NAME: &str = "thread";
 
 /// What a room is for.
@@ -17,17 +17,17 @@ pub const THREAD_NAME: &str = "thread";
 pub enum RoomKind {
     /// Members talk.
     Text,
-    /// Some talk, all read.
+    /// Everyone reads; only some may post.
     Announcement,
     /// A place for threads.
     Forum,
-    /// Grew out of one message of another room.
+    /// Started from a message in another room.
     Thread,
     /// Two people.
     Dm,
     /// A few people.
     Group,
-    /// Not a room to talk in: the log of a community.
+    /// A community's log, not a chat room.
     Community,
 }
 
@@ -57,16 +57,16 @@ impl RoomKind {
     }
 }
 
-/// The message a thread grew out of.
+/// The message a thread was started from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Parent {
     /// The room of the message.
     pub room: RoomId,
-    /// Its place there.
+    /// Its position in that room.
     pub seq: Seq,
 }
 
-/// A room, as REST answers it.
+/// A room, as returned by REST.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Room {
     /// The room's id.
@@ -77,11 +77,11 @@ pub struct Room {
     pub kind: RoomKind,
     /// Its name; empty for conversations.
     pub name: String,
-    /// A line about it.
+    /// Its topic.
     pub topic: String,
     /// Whether only its own members see it.
     pub private: bool,
-    /// For a thread, the message it grew out of.
+    /// For a thread, the message it was started from.
     pub parent: Option<Parent>,
     /// The category it is listed under.
     pub category: Option<String>,
@@ -89,7 +89,7 @@ pub struct Room {
     pub position: i64,
     /// Seconds a member waits between two sends; 0 for none.
     pub slow_mode_s: u32,
-    /// Whether it takes no more messages.
+    /// Whether it is closed to new messages.
     pub archived: bool,
     /// Whether anyone may read it on the web, as long as its community is open to everybody and it is not archived.
     #[serde(default)]
@@ -97,9 +97,9 @@ pub struct Room {
     pub published: bool,
     /// The seq of its newest event; 0 when there is none.
     pub head: Seq,
-    /// When it was made.
+    /// When it was created.
     pub created_at: Timestamp,
-    /// The caller's rights in it. Absent if the caller has just lost access to it.
+    /// The caller's permissions in it. Absent if the caller has just lost access to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>, nullable = false)]
     pub permissions: Option<Permissions>,

@@ -1,21 +1,21 @@
-//! From a text to the tokens by which it is found.
+//! Turns a text into search tokens.
 //!
 //! | text | found by |
 //! |---|---|
-//! | words | their stem, in the language of the text; as written in phrases and by their beginning |
+//! | words | their stem, in the text's language; as written, for phrase and prefix searches |
 //! | `readFile`, `read_file` | the whole, `readfile`, and each part |
 //! | `Wi-Fi` | each word, and `wifi` |
-//! | Chinese, Japanese, Korean and others that write no blanks | each pair of neighbouring characters |
+//! | Chinese, Japanese, Korean and other scripts without spaces | each pair of adjacent characters |
 //! | 🎉 | itself and its names: `party`, `popper`, `tada` |
-//! | `<@ID>`, `<#ID>` | itself; a search puts it in for the name |
+//! | `<@ID>`, `<#ID>` | itself; a search substitutes it for the name |
 //!
-//! Case, accents and ways of writing one letter make no difference.
-//! Texts and searches are read by the same code, so what one finds depends on nothing else.
+//! Case, accents and variant forms of a letter are ignored. The same code analyses texts and queries, so it alone
+//! determines what matches.
 //!
 //! # Invariants
 //!
-//! * Positions never go down; a phrase is tokens at successive positions.
-//! * It takes time in proportion to the text, whatever the text is.
+//! * Positions never decrease; a phrase is tokens at successive positions.
+//! * Analysis takes linear time on any input.
 
 mod emoji;
 mod fold;
@@ -37,18 +37,18 @@ use self::{
 
 pub(crate) use self::language::{Language, is_function_word};
 
-/// Something by which a text is found.
+/// A searchable term of a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Token {
-    /// As it is written, but for case and accents; empty for what nobody has written so: a further stem of the word before,
-    /// or two words as one.
+    /// The word as written, with case and accents folded. Empty for a derived token: an extra stem of the previous
+    /// word, or two words joined.
     pub(crate) word: Box<str>,
-    /// What all forms of the word have in common, behind a letter for its language; empty when only phrases and
-    /// beginnings find it.
+    /// The stem shared by all forms of the word, prefixed with a letter for its language; empty if only phrase and
+    /// prefix searches match the token.
     pub(crate) stem: Arc<str>,
-    /// Its place among the words of the text.
+    /// Its word position in the text.
     pub(crate) position: u32,
-    /// The characters that it stands for.
+    /// The characters that it covers.
     pub(crate) at: Range<u32>,
 }
 
@@ -61,7 +61,7 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
     let mut tokens = Vec::with_capacity(units.len());
     for unit in units {
         let stem = stems.of(&unit, language);
-        // Many write `resume` for `résumé`, and a stemmer makes another word of that.
+        // Many people write `resume` for `résumé`, and the two have different stems.
         let plain = unit.without_accents().map(|plain| stems.of(&plain, language)).filter(|plain| *plain != stem);
         let word = if unit.source == Source::Compound { Box::default() } else { unit.word.into() };
         let (position, at) = (unit.position, unit.at);
@@ -76,7 +76,7 @@ pub(crate) fn mention_stem(mention: &str) -> String {
     language::as_it_is(mention)
 }
 
-/// The person whom a word of the index mentions, if it is a mention of one.
+/// The user that an indexed word mentions, if it is a user mention.
 pub(crate) fn person_of(word: &str) -> Option<UserId> {
     word.strip_prefix("<@")?.strip_suffix('>')?.parse().ok()
 }
@@ -86,18 +86,18 @@ pub fn people_in(text: &str) -> impl Iterator<Item = UserId> {
     text.split("<@").skip(1).filter_map(|rest| rest.split_once('>')?.0.parse().ok())
 }
 
-/// What is typed into a search, as its words.
+/// Query text, split into words.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct TypedText {
     /// Words and pairs of characters.
     pub(crate) words: Vec<Typed>,
-    /// A single character of a script without blanks: it is looked for at the beginning of pairs.
+    /// A single character of a script without spaces, matched as a prefix of character pairs.
     pub(crate) character: Option<String>,
     /// The language it seems to be in.
     pub(crate) language: Language,
 }
 
-/// Reads a part of a search.
+/// Analyses part of a query.
 pub(crate) fn typed(text: &str) -> TypedText {
     let units = units(text);
     let language = language_of(&units);
@@ -109,7 +109,7 @@ pub(crate) fn typed(text: &str) -> TypedText {
                 word.stems.append(&mut compound);
                 words.push(word);
             }
-            // Either of its words is there where it is written as one.
+            // The joined form matches either of its words.
             Source::Compound => {
                 compound = unit.typed().stems;
                 words.last_mut().into_iter().for_each(|word| word.stems.extend(compound.iter().cloned()));
@@ -230,7 +230,7 @@ mod tests {
             assert!(finds(search, "done 🎉"), "{search}");
         }
         assert!(finds("👍", "👍🏽") && finds("rocket", "🚀🚀"));
-        // Who quotes a name means the word: a text with `:pencil2:` has no "pencil".
+        // A shortcode is indexed as a plain word, so "pencil" does not find `:pencil2:`.
         assert!(finds("tada", "done :tada:") && !finds("pencil", "done :pencil2:"));
         assert_eq!(words("std::hash::Hash"), ["std", "hash", "hash"]);
     }

@@ -1,7 +1,8 @@
-//! Where a page of hits ended, so that the next one neither skips a message nor repeats one.
+//! Where a page of hits ended, so that the next page neither skips nor repeats a message.
 //!
-//! By time that is the last message. By relevance the order may change between two pages, as messages come in: so the
-//! cursor holds what was shown, four bytes a hit, and the next page has the best of all others. Any node can go on.
+//! When sorting by time, the cursor is the last message. When sorting by relevance, new messages can change the
+//! order between pages, so the cursor lists the hits already shown (four bytes each) and the next page has the best
+//! of the rest. Any node can continue the search.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use hubbub_protocol::{
@@ -20,11 +21,11 @@ use crate::{
 pub enum Cursor {
     /// At this message; the next page has older ones.
     Time(Timestamp, RoomId, Seq),
-    /// These messages were shown, by [`mark`].
+    /// The messages already shown, each as its [`mark`].
     Shown(Vec<u32>),
 }
 
-/// Four bytes that stand for a message. Of 1,000 shown messages one in four million others is taken for one of them.
+/// A four-byte hash of a message. With 1,000 messages shown, one in four million others collides with one of them.
 fn mark(room: RoomId, seq: Seq) -> u32 {
     let mixed = (room.raw() ^ seq.0.rotate_left(32)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
     let mixed = (mixed ^ (mixed >> 29)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -32,7 +33,7 @@ fn mark(room: RoomId, seq: Seq) -> u32 {
 }
 
 impl Cursor {
-    /// The cursor behind a page that came after `before` and showed `page`; `None` when nothing can follow.
+    /// The cursor after `page`, which was fetched with the cursor `before`; `None` when nothing can follow.
     #[must_use]
     pub fn behind(before: Option<Self>, page: &[Hit], order: Sort) -> Option<Self> {
         match order {
@@ -48,7 +49,7 @@ impl Cursor {
         }
     }
 
-    /// Whether a page after this one may have that message.
+    /// Whether a later page may include the given message.
     pub(crate) fn admits(&self, room: RoomId, seq: Seq, ts: Timestamp) -> bool {
         match self {
             Self::Time(last_ts, last_room, last_seq) => (ts, room, seq) < (*last_ts, *last_room, *last_seq),
@@ -56,8 +57,8 @@ impl Cursor {
         }
     }
 
-    /// The form for a client. `search` is all that the client asked for, as it was written: the cursor holds for the same
-    /// search alone.
+    /// Encodes the cursor for a client. `search` is the client's whole query, verbatim: the cursor is valid only
+    /// for that search.
     #[must_use]
     pub fn encode(&self, search: &str) -> String {
         let mut bytes = vec![0; 4];
@@ -78,10 +79,10 @@ impl Cursor {
         URL_SAFE_NO_PAD.encode(bytes)
     }
 
-    /// Reads a cursor of the same `search`; `None` for any other text.
+    /// Decodes a cursor issued for the same `search`; `None` for any other text.
     #[must_use]
     pub fn decode(text: &str, search: &str) -> Option<Self> {
-        // The sum, the kind and what was shown, in base64.
+        // The checksum, the kind and the hits shown, in base64.
         if text.len() > (5 + 4 * HITS_MAX) * 4 / 3 + 4 {
             return None;
         }
@@ -108,8 +109,8 @@ impl Cursor {
     }
 }
 
-/// Tells a cursor of this search from a damaged one and from those of others. It protects nothing: what a reader may see
-/// is decided anew for each page.
+/// A checksum that detects damaged cursors and cursors from other searches. It is not a security measure: access is
+/// checked again for each page.
 fn sum(content: &[u8], search: &str) -> u32 {
     let mut hasher = crc32fast::Hasher::new();
     hasher.update(search.as_bytes());

@@ -6,7 +6,7 @@ use hubbub_protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// Most hits of one answer; the second ranking looks at so many.
+/// Maximum hits per response, and the number that the second ranking considers.
 pub const HITS_MAX: usize = 1_000;
 
 /// A message that matches.
@@ -14,7 +14,7 @@ pub const HITS_MAX: usize = 1_000;
 pub struct Hit {
     /// Its room.
     pub room: RoomId,
-    /// Its place there.
+    /// Its position in the room.
     pub seq: Seq,
     /// The room whose members may read it.
     pub scope: RoomId,
@@ -22,6 +22,6 @@ pub struct Hit {
     pub ts: Timestamp,
     /// Its author.
     pub by: UserId,
-    /// How well it matches, against the other hits of this answer; 0 when the newest come first.
+    /// Its relevance relative to the other hits in this response; 0 when sorting by newest.
     pub score: f32,
 }

@@ -1,7 +1,7 @@
-//! The index on disk: one for all shards of a node. Whatever is wrong with it, it can be made again from the logs.
+//! The index on disk: one for all shards of a node. It can always be rebuilt from the logs.
 //!
-//! With each commit goes how far the shards are in it ([`Watermarks`]), so the index is always the state of the logs up to
-//! there, whenever the node ends.
+//! Each commit stores how far each shard is indexed ([`Watermarks`]), so whenever the node stops, the index
+//! reflects the logs up to that point.
 
 mod columns;
 mod details;
@@ -39,23 +39,23 @@ pub(crate) use self::{
     writer::Writer,
 };
 
-/// A segment with fewer messages is the work of one commit or of a few.
+/// A segment with fewer messages comes from only one or a few commits.
 const UNMERGED_BELOW: u32 = 50_000;
-/// What an index is called while it is removed.
+/// The name of an index while it is being removed.
 const REMOVED: &str = "old";
 
 fn unless_missing(done: io::Result<()>) -> io::Result<()> {
     done.or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) })
 }
 
-/// The indexes in `folder`, of any format. The folder may be a disk of its own, with things that are none of ours.
+/// The indexes in `folder`, in any format. The folder may be a separate disk that also holds unrelated files.
 fn indexes_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let is_number = |name: &OsStr| name.to_str().is_some_and(|name| name.parse::<u32>().is_ok());
     let is_ours = |entry: &DirEntry| is_number(&entry.file_name()) || entry.file_name() == REMOVED;
     Ok(fs::read_dir(folder)?.flatten().filter(is_ours).map(|entry| entry.path()).collect())
 }
 
-/// How far each shard is in the index.
+/// How far each shard is indexed.
 pub(crate) type Watermarks = BTreeMap<ShardId, Watermark>;
 
 /// The index, open for searching.
@@ -67,7 +67,7 @@ pub(crate) struct Index {
     pace: Arc<Pace>,
 }
 
-/// What a commit holds, as it can be searched.
+/// The searchable contents of a commit.
 #[derive(Debug)]
 pub(crate) struct Segments {
     searcher: Searcher,
@@ -78,13 +78,13 @@ pub(crate) struct Segments {
 /// What a commit changes.
 #[derive(Debug, Default)]
 pub(crate) struct Batch {
-    /// Shards of which nothing stays.
+    /// Shards to remove entirely.
     pub(crate) dropped: BTreeSet<ShardId>,
     /// Messages.
     pub(crate) changes: Vec<(Key, Change)>,
-    /// Rooms of which nothing stays, not even what `changes` has.
+    /// Rooms to remove entirely, including their entries in `changes`.
     pub(crate) deleted_rooms: BTreeSet<RoomId>,
-    /// How far the shards are with these changes.
+    /// The shards' watermarks after these changes.
     pub(crate) watermarks: Watermarks,
 }
 
@@ -101,7 +101,7 @@ impl Segments {
 }
 
 impl Index {
-    /// Opens the index in `folder`, or makes an empty one where there is none or an older one.
+    /// Opens the index in `folder`, or creates an empty one if it is missing or in an older format.
     pub(crate) fn open(folder: &Path, pace: Arc<Pace>) -> tantivy::Result<Self> {
         let current = folder.join(schema::FORMAT.to_string());
         fs::create_dir_all(&current)?;
@@ -110,7 +110,7 @@ impl Index {
             fs::remove_dir_all(other)?;
         }
         let (schema, fields) = Fields::schema();
-        // Those that come with it: fields without text ask for one, too.
+        // Keep the built-in tokenizers: non-text fields need one too.
         let tokenizers = TokenizerManager::default();
         tokenizers.register(schema::TOKENIZER, schema::Prepared);
         let settings = IndexSettings { docstore_compress_dedicated_thread: false, ..IndexSettings::default() };
@@ -120,7 +120,7 @@ impl Index {
         Ok(Self { folder: current, index, reader, fields, pace })
     }
 
-    /// Removes the index in `folder`. The folder stays: a disk of its own cannot be removed.
+    /// Removes the index in `folder`. The folder stays, because a mount point cannot be removed.
     pub(crate) fn remove(folder: &Path) -> io::Result<()> {
         let removed = folder.join(REMOVED);
         unless_missing(fs::remove_dir_all(&removed))?;
@@ -129,7 +129,7 @@ impl Index {
         unless_missing(indexes_in(folder).and_then(|indexes| indexes.iter().try_for_each(fs::remove_dir_all)))
     }
 
-    /// How far the shards were at the last commit.
+    /// The shards' watermarks at the last commit.
     pub(crate) fn watermarks(&self) -> tantivy::Result<Watermarks> {
         let payload = self.index.load_metas()?.payload.unwrap_or_default();
         let read: Result<Vec<(ShardId, Watermark)>, _> = serde_json::from_str(&payload);
@@ -140,7 +140,7 @@ impl Index {
         }
     }
 
-    /// Names the files whose contents are not as they were written. Reads all of them.
+    /// Lists the corrupted files. Reads every file.
     pub(crate) fn damaged_files(&self) -> tantivy::Result<Vec<PathBuf>> {
         Ok(self.index.validate_checksum()?.into_iter().collect())
     }

@@ -1,9 +1,10 @@
-//! What matches: a search as conditions on tokens, judged for one text in memory. The index answers the same.
+//! Expresses a search as conditions on tokens and evaluates them for one text in memory. The index gives the same
+//! results.
 //!
-//! * Words on their own are weighed. By relevance a message with one of them matches, and those with more of them, and with
-//!   rarer ones, come first. By time all are wanted, but for small ones such as *the*.
-//! * Phrases, beginnings of words, and what stands on both sides of `OR` are wanted in any case.
-//! * What is excluded must not be there.
+//! * Standalone words are scored. When sorting by relevance, any one of them makes a message match, and messages
+//!   with more or rarer words come first. When sorting by time, all are required except stop words such as *the*.
+//! * Phrases, prefixes and `OR` groups are always required.
+//! * Excluded terms must be absent.
 
 mod aliases;
 mod matcher;
@@ -23,43 +24,43 @@ use crate::{
 pub use self::aliases::{ALIASES_MAX, Sought};
 pub(crate) use self::matcher::Matcher;
 
-/// Most words that are weighed. A line of a log that is pasted has more; its first ones tell it from others.
+/// Maximum words scored. A pasted log line has more, but its first words are enough to identify it.
 const WORDS_MAX: usize = 40;
-/// A word in another form than it was typed in counts so much less.
+/// The penalty for a word that occurs in a form other than the one typed.
 const OTHER_FORM: f32 = 0.5;
-/// What a word counts that was searched for in place of another.
+/// The weight of a spelling correction.
 const CORRECTED_WEIGHT: f32 = 0.8;
 
-/// A search as it is carried out.
+/// The execution plan of a search.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Plan {
-    /// The words that are weighed.
+    /// The words that are scored.
     pub(crate) words: Vec<Word>,
-    /// Of each of these, one must match.
+    /// Each group must have at least one match.
     pub(crate) wanted: Vec<Vec<Matcher>>,
     /// None of these may match.
     pub(crate) excluded: Vec<Matcher>,
-    /// Whether every needed word must be there, rather than one.
+    /// Whether all needed words must occur, rather than any one.
     pub(crate) all_words: bool,
-    /// What each stem is there for.
+    /// The purpose of each stem.
     stems: FxHashMap<String, Purpose>,
-    /// The words as they were typed, with their places in [`Plan::words`].
+    /// The words as typed, with their indexes in [`Plan::words`].
     typed: FxHashMap<String, usize>,
 }
 
-/// What a stem is looked for.
+/// The role of a stem in a search.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Purpose {
-    /// The word that it is a form of, by its place in [`Plan::words`].
+    /// The index in [`Plan::words`] of the word that it is a form of.
     pub(crate) word: usize,
-    /// What it counts for that.
+    /// Its weight for that word.
     pub(crate) weight: f32,
     /// Whether a message with it matches.
     pub(crate) is_needed: bool,
 }
 
 impl Plan {
-    /// How `query` is carried out, with `corrections` for words that nobody has written.
+    /// Plans `query`, with `corrections` for words that occur in no message.
     pub(crate) fn of(query: &Query, corrections: &[Correction]) -> Self {
         let mut plan = Self { all_words: query.order() == Sort::Newest, ..Self::default() };
         let (mut small, is_small) = (Vec::new(), small_words(query));
@@ -68,7 +69,7 @@ impl Plan {
             match &clause.any_of[..] {
                 terms if clause.excluded => plan.excluded.extend(terms.iter().filter_map(Matcher::of)),
                 [Term::Word(text)] => {
-                    // Whoever talks about `parse_config` also writes its words apart.
+                    // People who discuss `parse_config` also write its words separately.
                     let parts = text.split('_').filter(|part| !all_words && (2..text.len()).contains(&part.len()));
                     for text in iter::once(&**text).chain(parts).map(typed) {
                         match text.character {
@@ -88,7 +89,7 @@ impl Plan {
                 }
             }
         }
-        // A single character cannot be weighed. So among words it is wanted by time alone.
+        // A single character cannot be scored, so alongside words it is required only when sorting by time.
         if all_words {
             plan.wanted.extend(characters.into_iter().map(|character| vec![character]));
         } else if plan.words.is_empty() && plan.wanted.is_empty() && !characters.is_empty() {
@@ -121,7 +122,8 @@ impl Plan {
         self.words.is_empty() && self.wanted.is_empty() && self.excluded.is_empty()
     }
 
-    /// Adds what was typed as one word: several, when it has signs in it. Small words go to `small`, as they say little.
+    /// Adds one typed word, which punctuation may split into several. Stop words go to `small`, as they carry
+    /// little meaning.
     fn add_word(&mut self, text: TypedText, is_small: &dyn Fn(&str) -> bool, small: &mut Vec<Word>) {
         if self.all_words && text.words.iter().any(|word| word.is_pair) {
             self.wanted.extend(Matcher::phrase(&text).map(|phrase| vec![phrase]));
@@ -133,7 +135,7 @@ impl Plan {
         }
     }
 
-    /// Weighs the words of a term that is wanted anyway.
+    /// Adds the words of an already required term for scoring.
     fn weigh(&mut self, term: &Term) {
         let (Term::Word(text) | Term::Phrase(text)) = term else { return };
         for word in typed(text).words {
@@ -144,7 +146,7 @@ impl Plan {
     fn correct(&mut self, correction: &Correction) {
         let index = self.words.iter().position(|word| word.typed == correction.word);
         let Some(index) = index else { return };
-        // The likeliest one is what was meant to be typed.
+        // Treat the likeliest correction as the typed form.
         self.typed.extend(correction.instead.first().map(|meant| (meant.clone(), index)));
         let word = &mut self.words[index];
         for (stem, weight) in
@@ -179,17 +181,17 @@ impl Plan {
         self.stems.get(&*token.stem).copied()
     }
 
-    /// The stems that are weighed.
+    /// The stems that are scored.
     pub(crate) fn stems(&self) -> impl Iterator<Item = (&str, Purpose)> {
         self.stems.iter().map(|(stem, purpose)| (&**stem, *purpose))
     }
 
-    /// The words as they were typed, with their places in [`Plan::words`].
+    /// The words as typed, with their indexes in [`Plan::words`].
     pub(crate) fn typed(&self) -> impl Iterator<Item = (&str, usize)> {
         self.typed.iter().map(|(word, index)| (&**word, *index))
     }
 
-    /// The words that are there in any form, by their places in [`Plan::words`].
+    /// The indexes in [`Plan::words`] of the words that occur in any form.
     pub(crate) fn words_in(&self, tokens: &[Token]) -> impl Iterator<Item = usize> + use<> {
         const { assert!(WORDS_MAX <= 64) };
         let found = tokens
@@ -199,7 +201,7 @@ impl Plan {
         (0..WORDS_MAX).filter(move |word| found & 1 << word != 0)
     }
 
-    /// How often each word is there; parts of identifiers, and other forms than the typed one, count less.
+    /// Each word's frequency. Identifier parts and forms other than the typed one count less.
     pub(crate) fn frequencies(&self, tokens: &[Token]) -> Vec<f32> {
         let mut counts = vec![(0.0, 0.0); self.words.len()];
         for token in tokens {
@@ -213,7 +215,7 @@ impl Plan {
         counts.into_iter().map(|(in_any_form, as_typed)| frequency(in_any_form, as_typed)).collect()
     }
 
-    /// The characters that match, in order and apart from each other.
+    /// The matching character ranges, sorted and disjoint.
     pub(crate) fn marks(&self, tokens: &[Token]) -> Vec<Range<u32>> {
         let is_needed = |token: &&Token| self.purpose_of(token).is_some_and(|purpose| purpose.is_needed);
         let mut marks: Vec<Range<u32>> = tokens.iter().filter(is_needed).map(|token| token.at.clone()).collect();
@@ -233,13 +235,13 @@ impl Plan {
     }
 }
 
-/// What a word counts that is there so often in any form, and so often as it was typed.
+/// A word's weighted frequency, from its counts in any form and as typed.
 pub(crate) fn frequency(in_any_form: f32, as_typed: f32) -> f32 {
     in_any_form - OTHER_FORM * (in_any_form - as_typed).max(0.0)
 }
 
-/// Tells the small words of `query`: those of English, and those of another language when it has two of them. One alone
-/// may well be meant: *MIT*, *die*.
+/// Recognises the stop words of `query`: English ones always, and another language's if the query has at least two.
+/// A single one may well be a real search term: *MIT*, *die*.
 fn small_words(query: &Query) -> impl Fn(&str) -> bool + use<> {
     let words =
         query.clauses.iter().filter(|clause| !clause.excluded).filter_map(|clause| match &clause.any_of[..] {

@@ -1,8 +1,7 @@
-//! The second ranking: puts the best candidates of the index in order.
+//! The second ranking: reorders the index's best candidates.
 //!
-//! A chat message is short, and says little by itself. So how often a word is repeated and how long the message is counts
-//! less than in the formula of the index, and the messages around it count too: an answer to "how do I mount a disk" may
-//! name the disk alone.
+//! A chat message is short and says little by itself. So word repetition and message length count less than in the
+//! index's scoring, and nearby messages count too: an answer to "how do I mount a disk" may mention only the disk.
 
 use hubbub_protocol::ids::RoomId;
 use tantivy::fieldnorm::FieldNormReader;
@@ -15,19 +14,19 @@ use crate::{
     request::order,
 };
 
-/// How soon a repeated word counts no more; 1.2 is usual for long texts.
+/// BM25's saturation of repeated words; 1.2 is usual for long texts.
 const K1: f32 = 0.3;
-/// How much a long message has to say more to count the same; 0.75 is usual for long texts.
+/// BM25's length normalisation; 0.75 is usual for long texts.
 const B: f32 = 0.5;
-/// How much it counts that all words are there, rather than some of them often.
+/// How strongly matching all words is favoured over repeating some of them.
 const COVERAGE: f32 = 0.25;
-/// What a word in the messages around counts against one in the message itself.
+/// The weight of a word in nearby messages, relative to one in the message itself.
 const AROUND: f32 = 0.5;
-/// Messages of a thread that stand so many places apart still have to do with each other.
+/// The maximum distance, in seqs, between related messages in a thread.
 const THREAD_REACH: u64 = 30;
-/// In a room one conversation follows another, so fewer do,
+/// The same for a room; smaller, because one conversation there follows another.
 const ROOM_REACH: u64 = 10;
-/// and only those that were sent so soon after one another.
+/// The maximum time between related messages in a room.
 const ROOM_REACH_MS: u64 = 30 * 60 * 1_000;
 
 /// A message that matches.
@@ -35,16 +34,16 @@ const ROOM_REACH_MS: u64 = 30 * 60 * 1_000;
 pub(crate) struct Candidate {
     /// The message.
     pub(crate) hit: Hit,
-    /// The room where its conversation goes on.
+    /// The room where its conversation continues.
     pub(crate) conversation: RoomId,
-    /// How often it has each word of the search.
+    /// The frequency of each query word in it.
     pub(crate) frequencies: Vec<f32>,
     /// How many tokens it has.
     pub(crate) length: f32,
 }
 
 impl Candidate {
-    /// A message that is not in the index yet, as the index would have it.
+    /// A candidate for a message that is not indexed yet, with the values that the index would give it.
     pub(crate) fn of(document: &Document, plan: &Plan) -> Self {
         let ((room, seq), ts, by) = (document.key, document.ts, document.by);
         let length = FieldNormReader::fieldnorm_to_id(document.length());
@@ -57,10 +56,10 @@ impl Candidate {
     }
 }
 
-/// What all messages have to do with the order.
+/// Statistics over all messages that affect the ranking.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Weights {
-    /// What each word of the search tells: much when it is rare.
+    /// The weight of each query word: the rarer, the higher.
     pub(crate) words: Vec<f32>,
     /// How many tokens a message has on average.
     pub(crate) average_length: f32,
@@ -86,7 +85,7 @@ pub(crate) fn rank(mut candidates: Vec<Candidate>, weights: &Weights) -> Vec<Hit
     hits
 }
 
-/// BM25 of a message, by how much of what was asked for it has.
+/// A message's BM25 score, scaled by how much of the query it covers.
 fn score(candidate: &Candidate, weights: &Weights) -> f32 {
     let length = 1.0 - B + B * candidate.length / weights.average_length.max(1.0);
     let (mut score, mut found, mut all) = (0.0, 0.0, f32::MIN_POSITIVE);
@@ -98,13 +97,13 @@ fn score(candidate: &Candidate, weights: &Weights) -> f32 {
     score * (found / all).powf(COVERAGE)
 }
 
-/// How many messages around each candidate have each word, near ones counting more.
+/// For each candidate and word, how many nearby messages contain the word, with closer ones counting more.
 fn words_around(candidates: &[Candidate]) -> Vec<Vec<f32>> {
     let mut places: Vec<(RoomId, u64, usize)> = Vec::with_capacity(candidates.len());
     for (index, candidate) in candidates.iter().enumerate() {
         let Hit { room, seq, .. } = candidate.hit;
         places.push((room, seq.0, index));
-        // What began a thread stands before its first message.
+        // A thread's parent message is placed before the thread's first message.
         if candidate.conversation != room {
             places.push((candidate.conversation, 0, index));
         }
@@ -128,8 +127,7 @@ fn words_around(candidates: &[Candidate]) -> Vec<Vec<f32>> {
     around
 }
 
-/// What the words of one message count for another that stands so many places later; `None` when they have nothing to do
-/// with each other.
+/// The weight of one message's words for another that is `apart` positions later; `None` if the two are unrelated.
 fn nearness(one: &Hit, later: &Hit, apart: u64) -> Option<f32> {
     let places = apart.max(1) as f32;
     if later.scope != later.room {

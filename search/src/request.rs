@@ -1,4 +1,4 @@
-//! What a node is asked to search for and what it answers: plain data that nodes send each other.
+//! Search requests and responses: plain data that nodes send each other.
 
 use std::{cmp::Ordering, collections::BTreeMap, ops::Range, sync::Arc};
 
@@ -15,12 +15,13 @@ use crate::{
     query::{Query, Sort},
 };
 
-/// Matches are counted up to here. More is `total: 10000` and takes no longer.
+/// Counting stops here. More matches are reported as `total: 10000` and take no longer.
 pub const TOTAL_MAX: u64 = 10_000;
 /// Most rooms and authors in [`Counts`].
 pub const COUNTS_MAX: usize = 20;
 
-/// The rooms whose messages somebody may read now. A thread is read by those who read its parent's room, and is not named.
+/// The rooms whose messages a user may currently read. Threads are not listed: they inherit access from their
+/// parent's room.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Scope(Arc<[RoomId]>);
 
@@ -52,13 +53,14 @@ impl Scope {
 pub struct Request {
     /// What is searched for.
     pub query: Query,
-    /// What may be found.
+    /// The rooms that may be searched.
     pub scope: Scope,
-    /// Only messages of rooms in these ranges of shards; all that the node follows when there are none.
+    /// Restricts the search to rooms in these shard ranges; if empty, all shards that the node follows are
+    /// searched.
     pub shards: Vec<Range<u32>>,
-    /// Most hits that are wanted, at most [`HITS_MAX`].
+    /// Maximum hits to return, up to [`HITS_MAX`].
     pub limit: usize,
-    /// Where the page before ended.
+    /// Where the previous page ended.
     pub after: Option<Cursor>,
     /// Whether matches are counted by room and author, too.
     pub counts: bool,
@@ -79,26 +81,26 @@ pub struct Found {
     pub hits: Vec<Hit>,
     /// How many messages match, counted up to [`TOTAL_MAX`].
     pub total: u64,
-    /// The same by room and author, when that was asked for.
+    /// Match counts by room and author, if requested.
     pub counts: Option<Counts>,
-    /// Words that no message has, and those that were searched for instead.
+    /// Words that occur in no message, with their corrections.
     pub corrections: Vec<Correction>,
-    /// Whether every message that was acknowledged before the search was searched.
+    /// Whether the search covered every message acknowledged before it began.
     pub complete: bool,
-    /// How far the shards are searched that hold newer messages: the time of the newest one that was.
+    /// For each lagging shard, the time of the newest message that the search covered.
     pub indexed_through: BTreeMap<ShardId, Timestamp>,
 }
 
-/// How many messages match, by room and author; the most first, at most [`COUNTS_MAX`] each.
+/// Match counts by room and by author, highest first, at most [`COUNTS_MAX`] each.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Counts {
-    /// By the room whose members may read them: those of threads count for the room they began in.
+    /// By the room whose members may read them: matches in a thread count towards its parent's room.
     pub rooms: Vec<(RoomId, u64)>,
     /// By author.
     pub authors: Vec<(UserId, u64)>,
 }
 
-/// A word that no message has, and similar ones that some have.
+/// A word that occurs in no message, and similar words that do occur.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Correction {
     /// As it was typed.
@@ -118,7 +120,7 @@ pub fn order(sort: Sort, one: &Hit, other: &Hit) -> Ordering {
 }
 
 impl Found {
-    /// One answer from those of several nodes, each of which searched other shards.
+    /// Merges the responses of several nodes, each of which searched different shards.
     #[must_use]
     pub fn merge(parts: impl IntoIterator<Item = Self>, sort: Sort, limit: usize) -> Self {
         let mut merged = Self { complete: true, ..Self::default() };
@@ -152,7 +154,7 @@ impl Found {
 }
 
 impl Counts {
-    /// Counts of `rooms` and `authors`, the most first.
+    /// Counts of `rooms` and `authors`, highest first.
     #[must_use]
     pub fn of(
         rooms: impl IntoIterator<Item = (RoomId, u64)>,
@@ -168,7 +170,7 @@ impl Counts {
     }
 }
 
-/// The most frequent of those counted, with the counts of equal ones taken together.
+/// The most frequent items, after summing the counts of duplicates.
 fn most<T: Ord + Copy>(counted: impl IntoIterator<Item = (T, u64)>) -> Vec<(T, u64)> {
     let mut sums: BTreeMap<T, u64> = BTreeMap::new();
     for (what, count) in counted {

@@ -1,4 +1,4 @@
-//! What a node holds: follows the logs and answers searches.
+//! A node's search service: follows the logs and answers searches.
 
 use std::{
     collections::BTreeSet,
@@ -29,24 +29,25 @@ use crate::{
 
 /// How long a search waits for the newest messages to be read.
 const CATCH_UP_WITHIN: Duration = Duration::from_millis(150);
-/// How long it may look for matches; what is found by then is answered.
+/// How long a search may run; it then returns what it has found.
 const SEARCH_WITHIN: Duration = Duration::from_millis(250);
 /// How long it waits for its turn.
 const TURN_WITHIN: Duration = Duration::from_millis(200);
 
-/// How searching is set.
+/// Search settings.
 #[derive(Debug, Clone)]
 pub struct Settings {
     /// Where the index is kept. It can be deleted while no node runs.
     pub folder: PathBuf,
-    /// How often messages are put into the index on disk while people search. Before that they are found, too.
+    /// How often messages are committed to the index on disk while people search. They are searchable before that,
+    /// too.
     pub commit_every: Duration,
-    /// Searches that are carried out at the same time; the others wait a moment and are refused then.
+    /// Maximum concurrent searches; others wait briefly and are then refused.
     pub searches_max: usize,
 }
 
 impl Settings {
-    /// The usual ones, with the index in `folder`.
+    /// The default settings, with the index in `folder`.
     #[must_use]
     pub fn in_folder(folder: PathBuf) -> Self {
         let processors = std::thread::available_parallelism().map_or(1, usize::from);
@@ -54,10 +55,10 @@ impl Settings {
     }
 }
 
-/// Why a search is not answered.
+/// Why a search failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SearchError {
-    /// Too many others are under way; the same search may be answered a moment later.
+    /// Too many searches are running; a retry may succeed shortly.
     #[error("too many searches are under way")]
     Busy,
     /// The index cannot be read.
@@ -65,10 +66,10 @@ pub enum SearchError {
     Unavailable(String),
 }
 
-/// What an operator may want to know.
+/// Search status, for operators.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Status {
-    /// What it does.
+    /// The current state.
     pub state: State,
     /// Messages that can be found.
     pub documents: u64,
@@ -76,19 +77,19 @@ pub struct Status {
     pub bytes: u64,
     /// Shards that are searched.
     pub shards: u32,
-    /// Events of their logs that are not searched yet.
+    /// Events in their logs that are not searchable yet.
     pub behind: u64,
-    /// The share of events that is searched, from 0 to 1.
+    /// The fraction of events that are searchable, from 0 to 1.
     pub progress: f64,
-    /// Why nothing is indexed, if nothing is.
+    /// Why indexing is failing, if it is.
     pub failure: Option<String>,
 }
 
-/// What the search of a node does.
+/// The state of a node's search.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// Everything is searched, and what comes is soon.
+    /// Everything is searchable, and new messages become so promptly.
     Following,
     /// Older messages are still to be indexed.
     CatchingUp,
@@ -114,8 +115,8 @@ impl fmt::Debug for Searcher {
 }
 
 impl Searcher {
-    /// Opens the index, or begins a new one, and follows the logs of `store`. An index that cannot be opened is no error: it
-    /// is tried again and again, see [`Searcher::status`].
+    /// Opens or creates the index and follows the logs of `store`. Failure to open the index is not an error: it is
+    /// retried indefinitely; see [`Searcher::status`].
     pub async fn open(settings: Settings, store: Arc<dyn Store>, bits: ShardBits) -> Self {
         let follower = Follower::open(settings.folder, settings.commit_every, store, bits).await;
         let task = Mutex::new(Some(tokio::spawn(follower.clone().run())));
@@ -127,19 +128,19 @@ impl Searcher {
         self.0.follower.follow(&BTreeSet::from_iter(shards));
     }
 
-    /// A room has another name: to be called on every node, since the message that has a thread's title may be searched on
-    /// another one than the thread.
+    /// Reports that a room was renamed. Call it on every node: the message that carries a thread's title may be
+    /// indexed on a different node from the thread.
     pub fn renamed(&self, room: RoomId) {
         self.0.follower.renamed(room);
     }
 
-    /// An account has changed, and may have another name: to be called on every node.
+    /// Reports that an account has changed, possibly its name. Call it on every node.
     pub fn account_changed(&self, user: UserId) {
         self.0.follower.people.lock().changed(user);
     }
 
-    /// Finds messages, including every one that was acknowledged before. The names of mentioned people are added to the
-    /// query's aliases here; those of rooms depend on the reader, and are the caller's to add.
+    /// Searches messages, including all those acknowledged before the call. Adds the names of mentioned people to
+    /// the query's aliases; the caller must add room names, which depend on the reader.
     ///
     /// # Errors
     /// [`SearchError`].
@@ -152,8 +153,8 @@ impl Searcher {
         Ok(Found { complete: found.complete && is_read, ..found })
     }
 
-    /// Words that begin so and stand in messages of `scope`, the most frequent first. Who was answered that a message is
-    /// deleted is told no word of it.
+    /// Words with this prefix that occur in messages in `scope`, the most frequent first. Once a message's deletion
+    /// has been acknowledged, none of its words are suggested from it.
     ///
     /// # Errors
     /// [`SearchError`].
@@ -165,7 +166,7 @@ impl Searcher {
     ) -> Result<Vec<String>, SearchError> {
         let beginning = beginning.to_owned();
         let request = Request::new(Query::default(), scope, limit);
-        // One that takes longer is not waited for: somebody is typing.
+        // Do not wait for a slower round: the user is typing.
         self.0.follower.rounds.next(CATCH_UP_WITHIN).await;
         self.look(move |inner| {
             let (plan, conditions) = (Plan::default(), Conditions::of(&request, inner.bits));
@@ -178,7 +179,7 @@ impl Searcher {
         .await
     }
 
-    /// Looks into the index on a thread that may block.
+    /// Queries the index on a thread that may block.
     async fn look<T: Send + 'static>(
         &self,
         look: impl FnOnce(&Inner) -> tantivy::Result<T> + Send + 'static,
@@ -187,7 +188,7 @@ impl Searcher {
         let Ok(Ok(turn)) = turn else { return Err(SearchError::Busy) };
         let inner = self.0.clone();
         let looked = tokio::task::spawn_blocking(move || {
-            // Who gives up waiting does not end the search, so the turn ends with it.
+            // The search keeps running if the caller gives up, so it holds the permit until it ends.
             let _turn = turn;
             look(&inner)
         });
@@ -201,7 +202,7 @@ impl Searcher {
         Err(SearchError::Unavailable("the search index cannot be read now".into()))
     }
 
-    /// What it does now.
+    /// The current status.
     #[must_use]
     pub fn status(&self) -> Status {
         let follower = &self.0.follower;
@@ -217,7 +218,8 @@ impl Searcher {
         Status { state, documents, bytes: follower.bytes(), shards, behind, progress, failure }
     }
 
-    /// Forgets the index and reads the logs from their beginning. Returns at once; [`Searcher::status`] tells how far it is.
+    /// Discards the index and rereads the logs from the beginning. Returns at once; [`Searcher::status`] reports
+    /// progress.
     pub fn rebuild(&self) {
         self.0.follower.begin_anew();
     }
@@ -245,7 +247,7 @@ impl Inner {
         let (conditions, mut plan) = (Conditions::of(request, self.bits), Plan::of(&request.query, &[]));
         let has_words = !plan.is_empty();
         if !has_words && request.query.filters.is_empty() {
-            // Nothing but signs was typed.
+            // The query contains only punctuation.
             return Ok(nothing(request));
         }
         let until = Instant::now() + SEARCH_WITHIN;
@@ -276,10 +278,10 @@ impl Inner {
     }
 }
 
-/// Removes the index in `folder`, of whatever release. No [`Searcher`] may have it open. Blocks.
+/// Removes the index in `folder`, whichever release wrote it. No [`Searcher`] may have it open. Blocks.
 ///
 /// # Errors
-/// Those of the file system.
+/// File system errors.
 pub fn remove_index(folder: &Path) -> io::Result<()> {
     Index::remove(folder)
 }

@@ -1,13 +1,13 @@
-//! What every store promises, as cases: each store passes all of them, unchanged.
+//! Conformance cases for the storage contract: every store passes all of them, unchanged.
 //!
-//! A case gets an empty store and acts as owners, nodes and handlers do. It knows only the traits, so
-//! it says what the product relies on and nothing about how a store comes by it.
-//! [`conformance_tests!`](crate::conformance_tests) makes one test of each case.
+//! A case gets an empty store and uses it as owners, nodes and handlers do. It knows only the traits, so it
+//! specifies what the product relies on, not how a store implements it.
+//! [`conformance_tests!`](crate::conformance_tests) generates one test per case.
 //!
 //! # Invariants
 //!
-//! * A case uses no clock and no dice but its own, and nothing that another case left.
-//! * Where the traits leave a choice (equal times in a list, say), no case looks.
+//! * A case uses only its own clock and randomness, and no state left by another case.
+//! * No case checks behaviour that the traits leave unspecified, such as the order of equal times in a list.
 
 pub mod accounts;
 pub mod append;
@@ -31,8 +31,8 @@ pub mod sessions;
 pub mod threads;
 mod world;
 
-/// Makes a test of every case, for a store that `$fresh` makes: an `async fn` beside the call that
-/// returns an empty store as `Arc<dyn Store>`, and whatever has to live as long as the store does.
+/// Generates a test for every case. `$fresh` is an `async fn` next to the call that returns an empty store as
+/// `Arc<dyn Store>`, plus anything that must live as long as the store.
 ///
 /// ```text
 /// async fn fresh() -> (Arc<dyn Store>, tempfile::TempDir) { ... }
@@ -201,7 +201,7 @@ macro_rules! conformance_tests {
 
 #[cfg(test)]
 mod tests {
-    /// Each file with cases, as text.
+    /// The source text of each file of cases.
     const FILES: &[(&str, &str)] = &[
         ("fence", include_str!("conformance/fence.rs")),
         ("race", include_str!("conformance/race.rs")),

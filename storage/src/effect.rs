@@ -1,8 +1,7 @@
-//! Changes of facts, as values: applied alone by [`EffectStore::apply`], or in the same
-//! transaction as the events that tell of them.
+//! Changes to facts, as values. They are applied on their own by [`EffectStore::apply`], or in the same transaction
+//! as the events that report them.
 //!
-//! Every effect is idempotent: applying it twice leaves what applying it once leaves. Nodes send effects
-//! to a room's owner as JSON, so a field is only ever added with a default.
+//! Every effect is idempotent. Nodes send effects to a room's owner as JSON, so any new field must have a default.
 
 use std::fmt::Debug;
 
@@ -18,55 +17,55 @@ use crate::{
     facts::{Community, Invite, Member, Room, User},
 };
 
-/// One change of facts.
+/// One change to the facts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Effect {
-    /// Makes or replaces an account's public part (see [`User`]); a new name must be free.
+    /// Creates or replaces an account's public part (see [`User`]); a new name must not be taken.
     PutUser(Box<User>),
-    /// Makes or replaces a community.
+    /// Creates or replaces a community.
     PutCommunity(Box<Community>),
-    /// Forgets a community, its rooms, members and invites. Logs stay.
+    /// Deletes a community with its rooms, members and invites. Logs are kept.
     DeleteCommunity(CommunityId),
-    /// Makes or replaces a room.
+    /// Creates or replaces a room.
     PutRoom(Box<Room>),
-    /// Forgets a room and its members. Its log stays.
+    /// Deletes a room and its memberships. Its log is kept.
     DeleteRoom(RoomId),
     /// Makes a user a member of a community, or replaces the membership.
     PutMember(Member),
-    /// Ends a membership, and those in the community's rooms of own membership.
+    /// Removes a user from a community and from those of its rooms that have their own membership.
     RemoveMember {
         /// The community.
         community: CommunityId,
         /// The user.
         user: UserId,
     },
-    /// Makes a user a member of a room of own membership.
+    /// Adds a user to a room that has its own membership.
     PutRoomMember {
         /// The room.
         room: RoomId,
         /// The user.
         user: UserId,
     },
-    /// Ends it.
+    /// Removes a user from a room that has its own membership.
     RemoveRoomMember {
         /// The room.
         room: RoomId,
         /// The user.
         user: UserId,
     },
-    /// Makes or replaces an invite.
+    /// Creates or replaces an invite.
     PutInvite(Box<Invite>),
     /// Revokes an invite.
     DeleteInvite(String),
-    /// Takes its name from a thread, if it has this one still: it was called by words of a message that is deleted.
+    /// Clears a thread's name if it is still `name`, because the name came from a message that has been deleted.
     ForgetName {
         /// The room.
         room: RoomId,
         /// The name.
         name: String,
     },
-    /// Replaces a thread's title that was taken from its message: in the thread's room and in the `thread.created` event,
-    /// in each only if it is still `from`.
+    /// Replaces a thread title that was taken from the parent message. Updates the thread's room and the
+    /// `thread.created` event, each only if its title is still `from`.
     RetitleThread {
         /// The thread's room.
         thread: RoomId,
@@ -77,52 +76,53 @@ pub enum Effect {
         /// The new title.
         to: String,
     },
-    /// Notes that a message mentions `user`; `None` stands for everyone, but for whom [`but_for`] is noted beside.
+    /// Records that a message mentions `user`. `None` means everyone, except a user whose [`but_for`] id is also
+    /// recorded.
     AddMention {
         /// Who is mentioned.
         user: Option<UserId>,
         /// The room.
         room: RoomId,
-        /// The event that does: the message, or its edit.
+        /// The event with the mention: the message or an edit of it.
         seq: Seq,
     },
-    /// Takes such a note back.
+    /// Removes a recorded mention.
     RemoveMention {
         /// Who was mentioned.
         user: Option<UserId>,
         /// The room.
         room: RoomId,
-        /// The event that did.
+        /// The event with the mention.
         seq: Seq,
     },
     /// Moves a read marker forward; an older seq changes nothing.
     PutMarker {
-        /// Whose.
+        /// The user.
         user: UserId,
         /// The room.
         room: RoomId,
         /// The newest seq read.
         seq: Seq,
     },
-    /// Lets the members of a community begin to read at an event of a room, unless they have read there or have been its
-    /// members: it was opened to them.
+    /// Sets the initial read markers of a community's members when a room is opened to them. Skips those who
+    /// already have a marker there or were members of the room.
     StartMarkers {
         /// The community.
         community: CommunityId,
         /// The room.
         room: RoomId,
-        /// What was said up to here is no news.
+        /// Events up to here count as read.
         seq: Seq,
     },
-    /// Notes what a name of an archive became here.
+    /// Maps a name in an archive to its local id.
     PutImported {
         /// The community it was imported into.
         community: CommunityId,
         /// What kind of name.
         kind: ImportKind,
-        /// The archive's name.
+        /// The name in the archive.
         ext: String,
-        /// The raw id it became: of the room of a message or thread, or of a user.
+        /// The raw local id: the room's for a message or thread, or the user's.
         id: u64,
         /// The seq, for a message; else 0.
         seq: Seq,
@@ -139,7 +139,7 @@ pub trait EffectStore: Send + Sync + Debug {
     async fn apply(&self, effects: &[Effect]) -> Result<(), StoreError>;
 }
 
-/// What kind of thing an archive's name names. The SQL stores use the number 5 for `sql/imported_spans.rs`.
+/// What a name in an archive refers to. The SQL stores use the number 5 for `sql/imported_spans.rs`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[repr(u8)]
 pub enum ImportKind {
@@ -149,12 +149,12 @@ pub enum ImportKind {
     User = 2,
     /// A thread (`room` LF `thread`) → the thread's room.
     Thread = 3,
-    /// A title for a thread that has not been met yet.
+    /// The title of a thread that the import has not reached yet.
     Title = 4,
 }
 
-/// Stands for a mention of everyone that does not count for `user`, who made it. Ids sort by time, so this is one that
-/// no account will have for decades.
+/// A placeholder id that exempts `user` from their own mention of everyone. Ids sort by time, so no account will
+/// have this one for decades.
 #[must_use]
 pub const fn but_for(user: UserId) -> UserId {
     UserId::from_raw(i64::MAX.cast_unsigned().saturating_sub(user.raw()))

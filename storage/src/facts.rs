@@ -18,27 +18,27 @@ pub struct User {
     pub id: UserId,
     /// Its unique name, 3–32 of `a-z 0-9 _ . -`.
     pub name: String,
-    /// What others see.
+    /// Its display name.
     pub display: String,
     /// A mail address, if given.
     pub email: Option<String>,
     /// File id of a picture, if any.
     pub avatar: Option<String>,
-    /// Whether it is an owner of this installation: may use `/v1/admin`.
+    /// Whether it owns this installation and so may use `/v1/admin`.
     pub owner: bool,
     /// Whether it may no longer sign in.
     pub disabled: bool,
-    /// Whether it was made for an archive's author.
+    /// Whether it was created for an author in an imported archive.
     pub imported: bool,
     /// Whether pages of published rooms leave its name out.
     #[serde(default)]
     pub unnamed_on_web: bool,
-    /// When it was made.
+    /// When it was created.
     pub created_at: Timestamp,
 }
 
 impl User {
-    /// An ordinary account that is displayed by its name.
+    /// An ordinary account whose display name is its name.
     #[must_use]
     pub fn new(id: UserId, name: impl Into<String>, created_at: Timestamp) -> Self {
         let name = name.into();
@@ -62,25 +62,25 @@ impl User {
 pub struct Session {
     /// The family's id, `sid` in access tokens.
     pub id: DeviceId,
-    /// Whose.
+    /// The user.
     pub user: UserId,
-    /// What the client said it is.
+    /// The client's description of itself.
     pub device: String,
-    /// SHA-256 of the refresh token in force.
+    /// SHA-256 of the current refresh token.
     pub refresh_hash: [u8; 32],
-    /// SHA-256 of the one before, and when it was replaced.
+    /// SHA-256 of the previous refresh token, and when it was replaced.
     pub previous: Option<([u8; 32], Timestamp)>,
     /// When it began.
     pub created_at: Timestamp,
     /// When it was last refreshed.
     pub used_at: Timestamp,
-    /// When its refresh token ends.
+    /// When its refresh token expires.
     pub expires_at: Timestamp,
     /// When it was signed out, if it was.
     pub ended_at: Option<Timestamp>,
     /// The address it was last signed in or refreshed from, if that is known.
     pub address: Option<String>,
-    /// Whether it is a token that was made for a program, with an end of its own.
+    /// Whether it is a token created for a program, with its own expiry.
     pub token: bool,
 }
 
@@ -117,7 +117,7 @@ pub struct Community {
     pub id: CommunityId,
     /// Its name.
     pub name: String,
-    /// A line about it.
+    /// A short description.
     pub description: String,
     /// Who owns it.
     pub owner: UserId,
@@ -125,12 +125,12 @@ pub struct Community {
     pub public: bool,
     /// What every member may do.
     pub member_permissions: Permissions,
-    /// When it was made.
+    /// When it was created.
     pub created_at: Timestamp,
 }
 
 impl Community {
-    /// An invite-only community whose members have the usual rights.
+    /// An invite-only community whose members have the default permissions.
     #[must_use]
     pub fn new(id: CommunityId, name: impl Into<String>, owner: UserId, created_at: Timestamp) -> Self {
         Self {
@@ -152,9 +152,9 @@ pub struct Member {
     pub community: CommunityId,
     /// The user.
     pub user: UserId,
-    /// Rights on top of the community's.
+    /// Permissions in addition to the community's.
     pub extra_permissions: Permissions,
-    /// Since when.
+    /// When the user joined.
     pub joined_at: Timestamp,
     /// The end of a timeout. Until then the member may only read.
     #[serde(default)]
@@ -162,7 +162,7 @@ pub struct Member {
 }
 
 impl Member {
-    /// A member with the community's usual rights.
+    /// A member with the community's default permissions.
     #[must_use]
     pub const fn new(community: CommunityId, user: UserId, joined_at: Timestamp) -> Self {
         Self { community, user, extra_permissions: Permissions::NONE, joined_at, timed_out_until: None }
@@ -180,11 +180,11 @@ pub struct Room {
     pub kind: RoomKind,
     /// Its name.
     pub name: String,
-    /// A line about it.
+    /// Its topic.
     pub topic: String,
     /// Whether only its own members see it.
     pub private: bool,
-    /// For a thread, the message it grew out of.
+    /// For a thread, the message it was started from.
     pub parent: Option<Parent>,
     /// The category it is listed under.
     pub category: Option<String>,
@@ -192,12 +192,12 @@ pub struct Room {
     pub position: i64,
     /// Seconds between two sends of one member; 0 for none.
     pub slow_mode_s: u32,
-    /// Whether it takes no more messages.
+    /// Whether it is closed to new messages.
     pub archived: bool,
     /// Whether its community's owner lets anyone read it on the web.
     #[serde(default)]
     pub published: bool,
-    /// When it was made.
+    /// When it was created.
     pub created_at: Timestamp,
 }
 
@@ -235,22 +235,22 @@ impl Room {
     }
 }
 
-/// A way into a community.
+/// An invite to a community.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invite {
-    /// What is passed around.
+    /// The code to share.
     pub code: String,
-    /// Where it leads.
+    /// The community it invites to.
     pub community: CommunityId,
-    /// Who made it.
+    /// Who created it.
     pub by: UserId,
-    /// How often it may be used; none for no limit.
+    /// How many times it may be used; none for no limit.
     pub max_uses: Option<u32>,
-    /// How often it was.
+    /// How many times it has been used.
     pub uses: u32,
-    /// When it ends; none for never.
+    /// When it expires, if ever.
     pub expires_at: Option<Timestamp>,
-    /// When it was made.
+    /// When it was created.
     pub created_at: Timestamp,
 }
 
@@ -262,14 +262,15 @@ impl Invite {
     }
 }
 
-/// What a client session needs to go on after its node is gone: written behind, about once a second.
+/// The state that a client session needs to resume after its node is gone. Written asynchronously, about once a
+/// second.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ResumeState {
     /// The session.
     pub session: SessionId,
-    /// Whose.
+    /// The user.
     pub user: UserId,
-    /// Subscriptions and modes, in a form of the session's own.
+    /// Subscriptions and modes, in the session's own encoding.
     pub state: Vec<u8>,
     /// When it was written.
     pub saved_at: Timestamp,
@@ -282,7 +283,7 @@ pub struct MentionedThread {
     pub user: UserId,
     /// The thread's room.
     pub thread: RoomId,
-    /// The room that it grew out of.
+    /// The room that the thread was started from.
     pub parent: RoomId,
     /// The newest mention.
     pub seq: Seq,

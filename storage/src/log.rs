@@ -42,9 +42,9 @@ pub enum Activation {
 pub struct StoredEvent {
     /// The room.
     pub room: RoomId,
-    /// Its place there.
+    /// Its position in the room.
     pub seq: Seq,
-    /// Its place in the shard's feed.
+    /// Its position in the shard's feed.
     pub shard_seq: ShardSeq,
     /// Its kind.
     pub kind: EventKind,
@@ -57,28 +57,28 @@ pub struct StoredEvent {
     pub push: Bytes,
 }
 
-/// The newest message of a room that is neither deleted nor imported, with what it takes to tell whether a user has read
-/// everything.
+/// A room's newest message that is neither deleted nor imported, with the data needed to tell whether a user has
+/// read everything.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NewestMessage {
     /// Its seq; 0 when there is none.
     pub seq: Seq,
     /// Its author.
     pub by: UserId,
-    /// The newest message by any other author; 0 when none of the last [`NewestMessage::REACH`] events is one.
+    /// The newest message by any other author; 0 if there is none in the last [`NewestMessage::REACH`] events.
     pub by_others: Seq,
 }
 
 impl Default for NewestMessage {
-    /// Of a room without messages. No account has the id 0.
+    /// The value for a room without messages. No account has the id 0.
     fn default() -> Self {
         Self { seq: Seq(0), by: UserId::from_raw(0), by_others: Seq(0) }
     }
 }
 
 impl NewestMessage {
-    /// How many events before the newest message are searched for one by another author. Whoever has written everything
-    /// since has certainly seen what was before.
+    /// How many events before the newest message are searched for one by another author. A user who wrote
+    /// everything since then has certainly seen the earlier messages.
     pub const REACH: u64 = 1_000;
 
     /// The newest message that `user` did not write.
@@ -101,17 +101,17 @@ impl NewestMessage {
 /// The idempotency key of a recent message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RecentKey {
-    /// Whose.
+    /// The author.
     pub by: UserId,
     /// The key.
     pub key: MessageKey,
-    /// The message it became.
+    /// The message that it created.
     pub seq: Seq,
     /// When.
     pub ts: Timestamp,
 }
 
-/// Which messages of a room are asked for. Seqs beyond the log's range are no error.
+/// Which messages of a room to read. Seqs outside the log's range are not an error.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Window {
     /// The newest.
@@ -136,10 +136,11 @@ pub struct MessagePage {
 }
 
 impl MessagePage {
-    /// Messages that are compared to date a room whose newest message was imported out of order.
+    /// How many messages are compared to find a room's latest date when its newest message was imported out of
+    /// order.
     pub(crate) const DATED_BY: usize = 100;
 
-    /// When the latest of its messages that are not deleted was written.
+    /// When the page's latest undeleted message was written.
     pub(crate) fn last_written_at(&self) -> Option<Timestamp> {
         self.messages.iter().filter(|message| !message.deleted).map(MessageState::written_at).max()
     }
@@ -154,8 +155,8 @@ pub trait LogStore: Send + Sync + Debug {
     /// [`StoreError::Read`].
     async fn fences(&self, shards: &[ShardId]) -> Result<Vec<(Epoch, ShardSeq)>, StoreError>;
 
-    /// Whether the store can write, for health: asks only when the last write failed, by a write that
-    /// changes nothing.
+    /// Health check of whether the store can write. Probes with a no-op write, which SQLite skips unless the last
+    /// write failed.
     ///
     /// # Errors
     /// [`StoreError::Write`] with the reason.
@@ -171,7 +172,7 @@ pub trait LogStore: Send + Sync + Debug {
         Ok(StoreInfo { durability: Durability::Memory, clock: None, schema: 0, schema_known: 0 })
     }
 
-    /// One write that takes as long as that of a message and changes nothing.
+    /// Performs a no-op write that takes as long as writing a message.
     ///
     /// # Errors
     /// [`StoreError::Write`] with the reason.
@@ -194,12 +195,11 @@ pub trait LogStore: Send + Sync + Debug {
     /// [`StoreError::Write`]: no fence was changed.
     async fn activate(&self, shards: &[(ShardId, Epoch)], owner: NodeId) -> Result<Vec<Activation>, StoreError>;
 
-    /// Appends a batch; returns one outcome per entry of `batch.shards`, in order, once all that is
-    /// `Committed` is on disk.
+    /// Appends a batch. Returns one outcome per entry of `batch.shards`, in order, once everything `Committed` is
+    /// on disk.
     ///
     /// # Errors
-    /// [`StoreError::Append`]: nothing is known of any shard of the batch; call
-    /// [`LogStore::resolve`].
+    /// [`StoreError::Append`]: the outcome is unknown for every shard in the batch; call [`LogStore::resolve`].
     async fn append(&self, batch: &AppendBatch) -> Result<Vec<AppendOutcome>, StoreError>;
 
     /// Finds out the outcome of a batch whose append failed or was `Ambiguous`. Never returns
@@ -278,8 +278,9 @@ pub trait LogStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<(UserId, MessageKey)>, StoreError>;
 
-    /// Looks for the message of `by` with `key` among all of `room` sent at `since` or later. Times of one room go back
-    /// only after one that was too late, so bisection finds the first such event, or one before it.
+    /// Finds the message by `by` with `key` among those sent in `room` at `since` or later. A room's timestamps
+    /// decrease only after one that was dated in the future, so bisection finds the first such event or an earlier
+    /// one.
     ///
     /// # Errors
     /// [`StoreError::Read`].
@@ -291,8 +292,8 @@ pub trait LogStore: Send + Sync + Debug {
         since: Timestamp,
     ) -> Result<Option<RecentKey>, StoreError>;
 
-    /// For each room, how many messages it has that are not deleted, and when the latest of them was written (an imported
-    /// one has its own date); in the order asked.
+    /// For each room, in the order given: the number of undeleted messages, and when the latest of them was written
+    /// (for an imported message, its original date).
     ///
     /// # Errors
     /// [`StoreError::Read`].

@@ -1,17 +1,17 @@
-//! A store in memory, for tests and simulation: the contract of the traits and nothing else.
+//! An in-memory store for tests and simulation. It implements the contract of the traits and nothing else.
 //!
-//! Everything is in ordered maps behind one lock, without a clock or random numbers, so the same calls in the same order
-//! give the same results. Faults of disk and network are injected: see [`Faults`].
+//! All data is in ordered maps behind one lock, with no clock or random numbers, so the same calls in the same
+//! order give the same results. Disk and network faults can be injected: see [`Faults`].
 //!
 //! # Invariants
 //!
-//! * An append and its effects happen under one hold of the lock: nobody sees half of them.
-//! * A batch that would leave a hole in a room or in a feed, or fork one, is an error and changes
-//!   nothing; other stores may be less strict with an owner that counts wrongly.
+//! * An append and its effects are applied under a single lock acquisition, so they are never partly visible.
+//! * A batch that would leave a gap in a room or a feed, or fork one, is an error and changes nothing. Other stores
+//!   may be less strict with an owner that miscounts.
 //!
 //! # Failure
 //!
-//! Only as [`Faults`] asks, apart from that error. Nothing outlives the process.
+//! Apart from that error, calls fail only as configured in [`Faults`]. Nothing outlives the process.
 
 mod accounts;
 mod communities;
@@ -69,7 +69,8 @@ impl MemStore {
         &self.faults
     }
 
-    /// What a room's log holds after `after`, for whoever checks the store from outside: at once, whatever is injected.
+    /// The events in a room's log after `after`, for external checkers. Returns immediately and ignores injected
+    /// faults.
     #[must_use]
     pub fn events_now(&self, room: RoomId, after: Seq, limit: usize) -> Vec<StoredEvent> {
         self.state.lock().log.rooms.get(&room).map_or_else(Vec::new, |log| log.after(after, limit))

@@ -1,25 +1,25 @@
-//! The store of a cluster: one PostgreSQL database that all nodes share.
+//! The cluster store: one PostgreSQL database shared by all nodes.
 //!
 //! # Durability
 //!
-//! An append returns after its commit record is on the server's disk, and on its synchronous standby's
-//! when it has one: sessions raise `synchronous_commit` to `on` where the server says less.
+//! An append returns once its commit record is on the server's disk, and on the synchronous standby's disk if there
+//! is one. Sessions raise `synchronous_commit` to `on` if the server's setting is weaker.
 //!
 //! # Invariants
 //!
-//! * An append is one statement, or one transaction when facts other than mentions come with it. It
-//!   locks the fences of its shards in the order of their numbers, so appends do not wait in a circle.
-//! * Every session reads at READ COMMITTED. The head that an activation returns is the fence row's own,
-//!   read again after a lock was waited for; at a higher level, or from another table, it would be stale.
-//! * Work on a connection runs to its end in its own task, so a cancelled caller leaves no transaction
-//!   open. `Pool::begin` of the driver is never used.
+//! * An append is one statement, or one transaction if it carries facts other than mentions. It locks its shards'
+//!   fences in shard order, so appends cannot deadlock.
+//! * Every session reads at READ COMMITTED. An activation returns the head from the fence row itself, which is
+//!   re-read after a lock wait. At a higher isolation level, or from another table, the head would be stale.
+//! * Work on a connection runs to completion in its own task, so a cancelled caller leaves no transaction open. The
+//!   driver's `Pool::begin` is never used.
 //!
 //! # Failure
 //!
-//! A failed connection is replaced. A lane first ends the old session on the server, or waits for it, so that no append
-//! can land after [`resolve`](crate::LogStore::resolve) has said that there was none.
-//! Reads that meet a server which is restarting are tried again for a moment; appends and writes are
-//! not, since what became of them has to be found out first.
+//! A failed connection is replaced. A lane first terminates the old session on the server, or waits for it to end,
+//! so that no append can commit after [`resolve`](crate::LogStore::resolve) has reported that it did not. Reads are
+//! retried briefly while the server restarts. Appends and writes are not, because their outcome has to be
+//! determined first.
 
 mod activate;
 mod append;
@@ -71,7 +71,7 @@ pub struct PostgresConfig {
 }
 
 impl Default for PostgresConfig {
-    /// 16 connections: a server takes 100 unless it is told otherwise, so six nodes fit.
+    /// 16 connections: a server accepts 100 by default, so six nodes fit.
     fn default() -> Self {
         Self { lanes: 4, readers: 8, writers: 4 }
     }
@@ -84,13 +84,13 @@ pub struct PostgresStore {
     readers: Pool,
     writers: Pool,
     pages: Arc<PageCoalescer>,
-    /// When and why the server refused the last append; none when it did not.
+    /// When and why the server refused the last append; `None` if it did not.
     refused: Arc<Mutex<Option<(Instant, String)>>>,
 }
 
 impl PostgresStore {
-    /// The lane that a batch goes by: that of its first shard. An appender that keeps to the shards of
-    /// one lane so never waits for another.
+    /// The lane for a batch, chosen by its first shard. An appender that uses only one lane's shards therefore
+    /// never waits for another.
     fn lane(&self, batch: &AppendBatch) -> &Pool {
         let shard = batch.shards.first().map_or(0, |part| part.shard.0);
         &self.lanes[shard as usize % self.lanes.len()]

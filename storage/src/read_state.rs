@@ -32,7 +32,7 @@ pub trait ReadStateStore: Send + Sync + Debug {
     }
     /// The seqs of the events behind those mentions, in order.
     async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError>;
-    /// Threads with an unread mention of one of `users`, by name or by `@everyone` in one of their communities; each once, in
-    /// order. Does not check whether the user may see the thread or wrote the mention.
+    /// Threads with an unread mention of one of `users`, by name or by `@everyone` in one of their communities,
+    /// sorted and without duplicates. Does not check whether the user may see the thread or wrote the mention.
     async fn mentioned_threads(&self, users: &[UserId]) -> Result<Vec<MentionedThread>, StoreError>;
 }

@@ -7,13 +7,13 @@ use parking_lot::Mutex;
 
 use crate::{Aftermath, ErrorChain, StoreError};
 
-/// What a client is told to wait when the store does not answer.
+/// The retry delay sent to clients when the store does not respond.
 const UNAVAILABLE_RETRY_MS: u64 = 1_000;
 
-/// How often failures are logged while one follows the other: a store that is away fails every request.
+/// How often repeated failures are logged: an unavailable store fails every request.
 const LOGGED_EVERY: Duration = Duration::from_secs(10);
 
-/// Which failures are logged.
+/// Decides which failures are logged.
 #[derive(Debug)]
 struct FailureLog {
     last: Option<Instant>,
@@ -21,7 +21,7 @@ struct FailureLog {
 }
 
 impl FailureLog {
-    /// Counts a failure; returns how many were left out since the last one in the log, if this one is to be logged.
+    /// Counts a failure. If it should be logged, returns how many were suppressed since the last logged one.
     pub(crate) fn count(&mut self, now: Instant) -> Option<u64> {
         if self.last.is_some_and(|last| now.duration_since(last) < LOGGED_EVERY) {
             self.left_out += 1;
@@ -34,14 +34,14 @@ impl FailureLog {
 
 static FAILURES: Mutex<FailureLog> = Mutex::new(FailureLog { last: None, left_out: 0 });
 
-/// A failure of the store as clients are told of it; logs it, since it is handled here.
+/// Converts a store failure into the refusal sent to clients. Also logs it, since it is handled here.
 #[must_use]
 pub fn store_refusal(error: &StoreError) -> Refusal {
     if let StoreError::Taken { what } = error {
         return Refusal::new(ErrorCode::Conflict, format!("{what} is taken"));
     }
     let aftermath = error.aftermath();
-    // What a person has to repair is logged each time.
+    // Failures that need manual repair are always logged.
     let due = if aftermath == Aftermath::NeedsRepair { Some(0) } else { FAILURES.lock().count(Instant::now()) };
     if let Some(left_out) = due {
         tracing::warn!(error = %ErrorChain(error), left_out, "a request failed at the store");
@@ -52,7 +52,7 @@ pub fn store_refusal(error: &StoreError) -> Refusal {
     }
 }
 
-/// What a client is told when the store cannot be asked.
+/// The refusal sent to clients when the store is unavailable.
 #[must_use]
 pub fn store_unavailable() -> Refusal {
     Refusal::new(ErrorCode::Unavailable, "the store does not answer").after_ms(UNAVAILABLE_RETRY_MS)

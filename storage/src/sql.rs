@@ -1,7 +1,7 @@
-//! The code that the two SQL stores share: statements for all facts, and the conversion of rows into values.
+//! Code shared by the two SQL stores: statements for all facts, and conversion of rows into values.
 //!
-//! A store implements [`Database`], and gets the trait of every subject from the file of that name here. Statements and
-//! rows are plain values, so nothing in this module opens a connection.
+//! A store implements [`Database`] and gets each subject's trait from the file named after that subject. Statements
+//! and rows are plain values, so nothing in this module opens a connection.
 
 mod accounts;
 pub(crate) mod columns;
@@ -37,7 +37,7 @@ use crate::{
     error::StoreError,
 };
 
-/// What a list bound to a parameter holds.
+/// The element type of a list parameter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ListOf {
     Numbers,
@@ -56,19 +56,19 @@ pub(crate) struct WriteResult<Row> {
 /// A database that executes our statements.
 #[async_trait]
 pub(crate) trait Database: Send + Sync + Debug {
-    /// Its type of a row.
+    /// The database's row type.
     type Row: Columns;
 
-    /// The list bound to a parameter, as a table `wanted` of one column `value`.
+    /// Exposes a list parameter as a table `wanted` with one column, `value`.
     fn list(parameter: usize, of: ListOf) -> String;
 
-    /// What follows a table's name to force this index, for a database that needs it.
+    /// The hint after a table name that forces this index, for databases that need one.
     fn by_index(_index: &str) -> String {
         String::new()
     }
 
-    /// The pairs bound from a parameter on by [`Database::bind_pairs`], as a table `wanted` of the columns `value` and
-    /// `other`.
+    /// Exposes the pairs that [`Database::bind_pairs`] binds, starting at the given parameter, as a table `wanted`
+    /// with the columns `value` and `other`.
     fn pairs(parameter: usize) -> String;
 
     /// Binds pairs of numbers.

@@ -35,7 +35,7 @@ pub(crate) use blank::blank;
 pub use migrations::SCHEMA_VERSION;
 pub(crate) use open::open_failed;
 
-/// How long a failed write is reported, unless another one succeeds before.
+/// How long a failed write is reported, unless another write succeeds first.
 const REMEMBER_FAILURE: Duration = Duration::from_secs(10);
 
 /// The embedded store. Clones share it.
@@ -67,8 +67,8 @@ impl SqliteStore {
         }
     }
 
-    /// After a failed write, checks with one that changes nothing whether writes work again. It is small and may fit where
-    /// a message does not, so a failure is remembered for a while.
+    /// After a failed write, tests with a no-op write whether writes work again. The probe is small and may fit
+    /// where a message does not, so a failure is remembered for a while.
     async fn check(&self) -> Result<(), StoreError> {
         let Some((at, why)) = self.failed.lock().clone() else { return Ok(()) };
         self.write("a probe", Probe).await?;
@@ -93,7 +93,7 @@ impl SqliteStore {
         self.readers.acquire().await
     }
 
-    /// A reading connection of the caller's own.
+    /// A dedicated read connection for the caller.
     pub(crate) async fn detached_reader(&self) -> Result<SqliteConnection, sqlx::Error> {
         Ok(self.reader().await?.detach())
     }
@@ -105,13 +105,13 @@ impl SqliteStore {
         if let Some(mut writer) = writer {
             // Without this the file still opens: its mark matches its inode.
             let _ = copy_guard::unmark(writer.connection().await).await;
-            // A journal that could not be merged is found by the next start.
+            // If the journal cannot be merged, the next start picks it up.
             let _ = writer.connection.close().await;
         }
     }
 }
 
-/// Writes the schema version again: a page of the journal, and no change.
+/// Rewrites the schema version, which writes a journal page without changing anything.
 struct Probe;
 
 impl AsyncWork<()> for Probe {
@@ -123,14 +123,14 @@ impl AsyncWork<()> for Probe {
 
 /// Why a transaction was rolled back.
 pub(crate) enum WorkError {
-    /// It was refused, for a reason that the caller gets.
+    /// The work was refused; the reason is passed to the caller.
     Refused(StoreError),
     /// The database failed.
     Failed(sqlx::Error),
 }
 
 impl WorkError {
-    /// The error for the caller of a write of `what`.
+    /// The error returned to the caller when writing `what` fails.
     fn into_write_error(self, what: &'static str) -> StoreError {
         match self {
             Self::Refused(error) => error,
@@ -147,7 +147,7 @@ impl From<sqlx::Error> for WorkError {
 
 /// Work inside a transaction.
 pub(crate) trait AsyncWork<T>: Send + 'static {
-    /// Does it.
+    /// Runs the work.
     fn run(self, connection: &mut SqliteConnection) -> impl Future<Output = Result<T, WorkError>> + Send;
 }
 
@@ -165,7 +165,7 @@ impl Writer {
         Self { connection, busy: false }
     }
 
-    /// The connection, without a transaction.
+    /// The connection, with no transaction open.
     async fn connection(&mut self) -> &mut SqliteConnection {
         if std::mem::take(&mut self.busy) {
             rollback(&mut self.connection).await;
@@ -182,7 +182,7 @@ impl Writer {
     }
 }
 
-/// Work in a transaction that ends with it: committed if it went well, else rolled back.
+/// Runs work in its own transaction, which is committed on success and rolled back otherwise.
 struct Transaction<F>(F);
 
 impl<T: Send, F: AsyncWork<T>> AsyncWork<T> for Transaction<F> {
@@ -202,7 +202,7 @@ impl<T: Send, F: AsyncWork<T>> AsyncWork<T> for Transaction<F> {
     }
 }
 
-/// Rolls back. SQLite does so by itself after some failures, and then says that there is nothing to do.
+/// Rolls back. After some failures SQLite has already done so, and reports that there is nothing to roll back.
 async fn rollback(connection: &mut SqliteConnection) {
     let _ = sqlx::query("ROLLBACK").execute(connection).await;
 }

@@ -1,4 +1,4 @@
-//! The sum of all subjects: what a node needs from its database.
+//! All subjects combined: everything a node needs from its database.
 
 use crate::{
     accounts::AccountStore, communities::CommunityStore, effect::EffectStore, imports::ImportStore,

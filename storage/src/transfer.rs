@@ -1,13 +1,14 @@
-//! Moves all rows of a store into an empty one: from the embedded store to PostgreSQL here, through a file in
-//! [`backup`].
+//! Moves all rows of a store into an empty one: directly from the embedded store to PostgreSQL here, or through a
+//! file in [`backup`].
 //!
 //! # Order of effects
 //!
-//! All is written in one transaction. Before it commits, every row is read back and compared with the
-//! source by a digest, room by room for messages. Whatever ends it before leaves the target as empty as
-//! it was, so a transfer that was broken off is simply begun anew.
+//! Everything is written in one transaction. Before it commits, every row is read back and compared with the source
+//! by digest, per room for messages. Any earlier failure leaves the target empty, so an interrupted transfer can
+//! simply be restarted.
 //!
-//! The source is read and not changed. Nobody may write to it meanwhile: the caller holds its directory.
+//! The source is only read. Nothing may write to it during the transfer: the caller holds the lock on its
+//! directory.
 
 pub mod backup;
 mod cell;
@@ -54,7 +55,7 @@ fn transfer<'a>(
 ) -> BoxFuture<'a, Result<TransferSummary, TransferError>> {
     // Boxed so that it is compiled, and optimised, in this crate.
     Box::pin(async move {
-        // Makes the tables, and looks whether the server is fit.
+        // Creates the tables and checks that the server is suitable.
         PostgresStore::open(to, PostgresConfig::default()).await?.close().await;
         let mut rows = StoreConnection::Sqlite(from.detached_reader().await.map_err(source)?);
         let shapes = shapes();
@@ -74,21 +75,21 @@ fn transfer<'a>(
         }
         let moved = compare(&shapes, &written, &mut into, &mut step).await?;
         into.run("COMMIT").await.map_err(target)?;
-        // Without statistics the first pages would be planned blindly.
+        // Without statistics the first page queries would be planned blindly.
         into.run("ANALYZE").await.map_err(target)?;
         into.close().await.map_err(target)?;
         Ok(moved)
     })
 }
 
-/// Begins the transaction that fills the database at `to`, whose tables are there and empty.
+/// Begins the transaction that fills the database at `to`, whose tables must exist and be empty.
 pub(crate) async fn begin(to: &PostgresUrl, shapes: &[Shape]) -> Result<StoreConnection, TransferError> {
     let mut into = PgConnection::connect_with(to.options()).await.map_err(target)?;
     into.execute("SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '5s'")
         .await
         .map_err(target)?;
     into.execute("BEGIN").await.map_err(target)?;
-    // Takes the tables for ourselves, and looks whether there is anything in them.
+    // Lock the tables and check that they are empty.
     for shape in shapes {
         let lock = format!("LOCK TABLE {} IN EXCLUSIVE MODE", shape.name);
         into.execute(sqlx::raw_sql(AssertSqlSafe(lock))).await.map_err(target)?;

@@ -1,4 +1,4 @@
-//! Conversations outside communities: of two people, or of a few.
+//! Direct and small group conversations outside communities.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -13,10 +13,10 @@ use super::Communities;
 use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
 
 impl Communities {
-    /// Begins a conversation, or finds the one of these two people.
+    /// Starts a conversation, or returns the existing one between two users.
     ///
     /// # Errors
-    /// `bad_request` for nobody or too many, `not_found` for people one shares nothing with,
+    /// `bad_request` for no users or too many, `not_found` for users with whom the caller shares nothing,
     /// `unavailable`.
     pub async fn create_dm(&self, caller: Caller, users: Vec<UserId>) -> Result<Room, Refusal> {
         let mut others: Vec<UserId> = users.into_iter().filter(|user| *user != caller.user).collect();
@@ -31,7 +31,7 @@ impl Communities {
                 return Err(Refusal::not_found("user"));
             }
         }
-        // The same lock for both of a pair, so that two who begin at once find one conversation.
+        // Both users of a pair take the same lock, so concurrent requests yield one conversation.
         let first = others.iter().copied().chain([caller.user]).min().unwrap_or(caller.user);
         let _lock = self.deps.user_locks.lock(first).await;
         if let [other] = others[..]
@@ -78,7 +78,7 @@ impl Communities {
             match self.room(caller, room.id).await {
                 Ok(room) => shown.push(room),
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
-                // It was left a moment ago.
+                // The caller has just left it.
                 Err(_) => {}
             }
         }

@@ -1,4 +1,4 @@
-//! Invites: ways into a community.
+//! Invites to a community.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -16,7 +16,7 @@ use crate::{
     caller::Caller,
 };
 
-/// Longest life of an invite that ends: a year, in seconds.
+/// Maximum lifetime of an expiring invite: a year, in seconds.
 const EXPIRES_IN_S_MAX: u64 = 366 * 24 * 3_600;
 
 fn rest_invite(invite: facts::Invite) -> rest::Invite {
@@ -32,7 +32,7 @@ fn rest_invite(invite: facts::Invite) -> rest::Invite {
 }
 
 impl Communities {
-    /// Makes an invite under `code`, which the caller drew at random.
+    /// Creates an invite with `code`, which the caller generated at random.
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
@@ -67,8 +67,8 @@ impl Communities {
         Ok(rest_invite(invite))
     }
 
-    /// Invites of a community, newest first, at most `limit` of those that come `after` the one made then and of that
-    /// code: all for those who manage invites, else the caller's own.
+    /// Up to `limit` invites of a community, newest first, starting after the creation time and code in `after`.
+    /// Callers who manage invites see all of them, others only their own.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
@@ -86,7 +86,7 @@ impl Communities {
         Ok(invites.or_unavailable()?.into_iter().map(rest_invite).collect())
     }
 
-    /// Revokes an invite: one's own, or any for those who manage invites.
+    /// Revokes an invite. Callers who manage invites may revoke any, others only their own.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
@@ -113,22 +113,22 @@ impl Communities {
         read.filter(open).ok_or_else(|| Refusal::not_found("invite"))
     }
 
-    /// Where an invite leads, for anyone who has its code.
+    /// Previews an invite, for anyone who has its code.
     ///
     /// # Errors
-    /// `not_found` for one that is unknown, used up or over; `unavailable`.
+    /// `not_found` if it is unknown, used up or expired; `unavailable`.
     pub async fn preview_invite(&self, code: &str) -> Result<InvitePreview, Refusal> {
         let invite = self.open_invite(code).await?;
         let community = self.rest_community(&*self.facts(invite.community).await?).await?;
         Ok(InvitePreview { code: invite.code, community })
     }
 
-    /// Joins by an invite. Who is a member already uses nothing up.
+    /// Joins with an invite. An existing member does not consume a use.
     ///
     /// # Errors
-    /// `not_found` for one that is unknown, used up or over; `unavailable`.
+    /// `not_found` if it is unknown, used up or expired; `unavailable`.
     pub async fn accept_invite(&self, caller: Caller, code: &str) -> Result<rest::Joined, Refusal> {
-        // A task of its own: a caller who stops waiting must not leave a use that let nobody in.
+        // Runs in its own task, so that a cancelled request cannot consume a use without admitting anyone.
         let (communities, code) = (self.clone(), code.to_owned());
         let joining = tokio::spawn(async move { communities.accept(caller, &code).await });
         joining.await.unwrap_or_else(|_| Err(unavailable()))
@@ -147,8 +147,8 @@ impl Communities {
         self.add_by_invite(caller, &invite).await
     }
 
-    /// Joins by an invite that has been used for the caller already, at registration. A use that lets
-    /// nobody in is given back.
+    /// Joins with an invite that was already redeemed when the caller registered. The use is refunded if it admits
+    /// nobody.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.
@@ -157,7 +157,7 @@ impl Communities {
         self.add_by_invite(caller, invite).await
     }
 
-    /// [`Communities::admit_by`], for who holds the caller's lock.
+    /// [`Communities::admit_by`], with the caller's lock already held.
     async fn add_by_invite(&self, caller: Caller, invite: &facts::Invite) -> Result<rest::Joined, Refusal> {
         let joined = self.add_member(caller, invite.community).await;
         if joined.is_err() {
@@ -166,12 +166,11 @@ impl Communities {
         joined
     }
 
-    /// Gives a use back unless the caller is a member after all: an error may hide that, and then the
-    /// use is well spent. What cannot be found out is taken for used, so that no invite lets in more
-    /// than it may.
+    /// Refunds a use, unless the caller became a member despite the error. If that cannot be determined, the use
+    /// stays consumed, so that no invite exceeds its limit.
     async fn give_back(&self, caller: Caller, invite: &facts::Invite) {
         let deps = &self.deps;
-        // After this, whatever the log of the community took in is on disk or never will be.
+        // After this, everything the community's log has accepted is either on disk or never will be.
         deps.appenders.of(deps.env.shard_of(invite.community.log())).barrier().await;
         let given = match deps.env.store.member(invite.community, caller.user).await {
             Ok(None) => deps.env.store.give_back_invite(&invite.code).await,

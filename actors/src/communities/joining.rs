@@ -1,7 +1,7 @@
 //! Joining a community.
 //!
-//! What the answer needs is read before the membership is stored, so that no failed read turns a success into an error:
-//! the caller would try again, and find the invite used up.
+//! The data for the response is read before the membership is stored, so that a failed read cannot turn a success
+//! into an error: the caller would retry and find the invite used up.
 
 use hubbub_protocol::{
     error::Refusal, event::EventBody, ids::CommunityId, permissions::Permissions, rest, room::Room,
@@ -20,19 +20,19 @@ impl Communities {
     /// Joins a public community.
     ///
     /// # Errors
-    /// `not_found` for one that is not public, `unavailable`.
+    /// `not_found` if it is not public, `unavailable`.
     pub async fn join(&self, caller: Caller, id: CommunityId) -> Result<rest::Joined, Refusal> {
         self.rights(caller, id).await?;
         self.admit(caller, id).await
     }
 
-    /// Makes the caller a member, if it is none, and tells what it has joined.
+    /// Makes the caller a member, unless they already are one, and returns what they joined.
     pub(super) async fn admit(&self, caller: Caller, id: CommunityId) -> Result<rest::Joined, Refusal> {
         let _lock = self.deps.user_locks.lock(caller.user).await;
         self.add_member(caller, id).await
     }
 
-    /// [`Communities::admit`], for who holds the caller's lock.
+    /// [`Communities::admit`], with the caller's lock already held.
     pub(super) async fn add_member(&self, caller: Caller, id: CommunityId) -> Result<rest::Joined, Refusal> {
         let community = self.facts(id).await?;
         if self.deps.directory.member(id, caller.user).await?.is_some() {

@@ -1,4 +1,4 @@
-//! Tells the devices of people of communities and rooms that are new to them, or have changed.
+//! Notifies users' devices of communities and rooms that are new to them or have changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,7 +36,7 @@ impl Communities {
             match fact {
                 Fact::RoomMember { user, .. } => _ = private.entry((community, *room)).or_default().insert(*user),
                 _ if known.kind == RoomKind::Community => {}
-                // Who owns the community sees it without being a member of it.
+                // The community's owner sees the room without being a member of it.
                 _ if known.private => {
                     for user in self.deps.notifier.connected_users(Some(community)).await {
                         if self.deps.directory.access(user, *room).await.is_ok() {

@@ -1,10 +1,10 @@
-//! Whose a community is, and handing it over.
+//! Community ownership and its transfer.
 //!
 //! # Order of effects
 //!
-//! The next owner is a member before the community is theirs. Once that is stored, every node forgets whose it was, and takes
-//! the former owner out where only an owner may look; then it is answered. So the next event of every room is judged by
-//! the new facts.
+//! The new owner becomes a member before the transfer. Once the transfer is stored, every node invalidates its
+//! cached owner and removes the former owner from rooms that only ownership gave access to; then the response is
+//! sent. The next event in every room is therefore checked against the new facts.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -19,15 +19,16 @@ use super::{Communities, rest_community_with};
 use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
 
 impl Communities {
-    /// Hands the caller's community over to another member.
+    /// Transfers the caller's community to another member.
     ///
     /// # Errors
-    /// `forbidden` for who does not own it, `conflict` for who is no member or cannot sign in, `not_found`, `unavailable`.
+    /// `forbidden` if the caller is not the owner, `conflict` if the recipient is not a member or cannot sign in,
+    /// `not_found`, `unavailable`.
     pub async fn hand_over(&self, caller: Caller, id: CommunityId, to: UserId) -> Result<rest::Community, Refusal> {
         self.rights(caller, id).await?;
         let community = self.facts(id).await?;
         if community.owner == to {
-            // A repeat, since the answer was lost.
+            // A retry after a lost response.
             return self.get(caller, id).await;
         }
         if community.owner != caller.user {
@@ -43,10 +44,11 @@ impl Communities {
         Ok(self.with_rights(caller, shown).await)
     }
 
-    /// Hands any community over for an operator, who is `by` if it is an account; the next owner becomes a member.
+    /// Transfers any community on behalf of an operator; `by` is the operator's account, if any. The new owner
+    /// becomes a member.
     ///
     /// # Errors
-    /// `conflict` for who cannot sign in, `not_found`, `unavailable`.
+    /// `conflict` if the recipient cannot sign in, `not_found`, `unavailable`.
     pub async fn hand_over_for(
         &self,
         by: Option<UserId>,
@@ -55,7 +57,7 @@ impl Communities {
     ) -> Result<facts::Community, Refusal> {
         let owner = self.facts(id).await?.owner;
         self.check_can_own(to).await?;
-        // No session asks for this one.
+        // A placeholder device: this request does not come from a session.
         self.admit(Caller { user: to, device: DeviceId::from_raw(0) }, id).await?;
         Ok(self.change_owner(by.unwrap_or(owner), id, to, None).await?.0)
     }
@@ -70,7 +72,7 @@ impl Communities {
         Ok(())
     }
 
-    /// Makes `to` the owner, if `from` still is or nobody is named. Gives the number of members, too.
+    /// Makes `to` the owner, provided that `from` is `None` or still the owner. Also returns the member count.
     async fn change_owner(
         &self,
         by: UserId,

@@ -2,9 +2,9 @@
 //!
 //! # Invariants
 //!
-//! * Only those who may see a private room are sent anything of it. Who loses sight of a room that turns private is told
-//!   that, and no more.
-//! * A room that turns private has one member, who made it private; members from an earlier time are removed.
+//! * Nothing about a private room is sent to users who may not see it. A user who loses access when a room becomes
+//!   private is told only that.
+//! * A room that becomes private has one member, the user who made it private; earlier members are removed.
 
 use std::sync::Arc;
 
@@ -66,7 +66,7 @@ impl Communities {
         rest_room_with(room, head, room.archived, self.rights_in(caller, room.id).await)
     }
 
-    /// The same for a room that the caller has just changed, and that was `before`.
+    /// Likewise for a room that the caller has just changed; `before` is its previous state.
     async fn rest_changed_room(&self, caller: Caller, room: &facts::Room, before: &Room) -> Room {
         let head = self.deps.rooms.head(room.id).await.unwrap_or(before.head);
         let archived = self.deps.directory.is_archived(room).await.unwrap_or(room.archived);
@@ -77,7 +77,7 @@ impl Communities {
         self.deps.directory.access(caller.user, room).await.ok().map(|access| access.permissions)
     }
 
-    /// The rooms of a community that the caller may see, threads aside.
+    /// The rooms of a community that the caller may see, excluding threads.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.
@@ -94,7 +94,7 @@ impl Communities {
         Ok(shown)
     }
 
-    /// Makes a room.
+    /// Creates a room.
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
@@ -205,8 +205,8 @@ impl Communities {
         Ok(self.rest_changed_room(caller, &after, &shown).await)
     }
 
-    /// Changes a room that stands in the list of its community. Its followers are told once the new rights hold, so that
-    /// nobody who has lost sight of it learns of what it became.
+    /// Updates a room in its community's room list. Followers are notified only once the new permissions apply, so
+    /// that users who lost access do not see the new settings.
     pub(super) async fn update_listed_room(
         &self,
         caller: Caller,
@@ -264,7 +264,8 @@ impl Communities {
         Ok(after)
     }
 
-    /// Tells the threads of a room that it was archived or restored. `known` are the threads if the store cannot be read.
+    /// Tells a room's threads that it was archived or restored. Falls back to the threads in `known` if the store
+    /// cannot be read.
     async fn archive_threads(&self, room: RoomId, known: Vec<RoomId>) {
         for thread in self.with_threads(room).await.unwrap_or(known) {
             if let Some(facts) = self.deps.directory.room(thread).await.ok().flatten().filter(|_| thread != room) {
@@ -273,7 +274,8 @@ impl Communities {
         }
     }
 
-    /// Pushes a change to the devices of those who may see the room. Members who knew of it and have lost it are told that.
+    /// Pushes a change to the devices of users who may see the room. Members who have lost access to it are told
+    /// so.
     async fn push_room_change(
         &self,
         community: CommunityId,
@@ -298,7 +300,7 @@ impl Communities {
         self.deps.notifier.push(&lost_it, &gone, None);
     }
 
-    /// Every member that a room has of its own.
+    /// All explicit members of a room.
     async fn own_members(&self, room: RoomId) -> Result<Vec<UserId>, Refusal> {
         let mut members: Vec<UserId> = Vec::new();
         loop {
@@ -312,8 +314,8 @@ impl Communities {
         }
     }
 
-    /// Takes everyone out of a room and its threads who is connected and may no longer see it.
-    /// `known` are the room and its threads if the store cannot be read.
+    /// Removes connected users who may no longer see a room from it and its threads. Falls back to the room and
+    /// threads in `known` if the store cannot be read.
     async fn revoke_outsiders(&self, room: RoomId, known: Vec<RoomId>) {
         let mut outsiders = Vec::new();
         for user in self.deps.notifier.connected_users(None).await {
@@ -325,7 +327,7 @@ impl Communities {
         self.deps.invalidator.revoke(outsiders, rooms, None).await;
     }
 
-    /// A room and the threads that grew out of it.
+    /// A room and its threads.
     pub(super) async fn with_threads(&self, room: RoomId) -> Result<Vec<RoomId>, Refusal> {
         let Some(facts) = self.deps.directory.room(room).await? else { return Ok(vec![room]) };
         let Some(community) = facts.community else { return Ok(vec![room]) };
@@ -334,7 +336,7 @@ impl Communities {
         Ok(threads.map(|thread| thread.id).chain([room]).collect())
     }
 
-    /// Deletes a room. Its log stays in the store, out of reach.
+    /// Deletes a room. Its log stays in the store but becomes inaccessible.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
@@ -353,7 +355,7 @@ impl Communities {
                 saw_it.push(user);
             }
         }
-        // Words of a message must not outlive its edit or deletion in the community's log.
+        // The community's log must not retain a message's text after the message is edited or deleted.
         let message = match facts.parent {
             Some(parent) => self.deps.env.store.message(parent.room, parent.seq).await.or_unavailable()?,
             None => None,

@@ -1,4 +1,4 @@
-//! A cache that counts how often what was asked for was there.
+//! A cache that counts hits and misses.
 
 use std::{
     hash::Hash,
@@ -8,20 +8,20 @@ use std::{
 
 use crate::bounded_cache::BoundedCache;
 
-/// How one cache has done since the start.
+/// One cache's statistics since startup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CacheStatus {
-    /// What it keeps.
+    /// What it caches.
     pub name: &'static str,
-    /// How often what was asked for was there.
+    /// Lookups served from the cache.
     pub hits: u64,
-    /// How often it had to be read from the store.
+    /// Lookups that had to read the store.
     pub misses: u64,
-    /// How many facts it holds, about.
+    /// Approximate number of entries.
     pub entries: u64,
 }
 
-/// A cache with its counts. What is asked of the cache itself is not counted.
+/// A cache with its counters. Direct access to the inner cache is not counted.
 pub(super) struct CountedCache<K, V> {
     cache: BoundedCache<K, V>,
     hits: AtomicU64,
@@ -51,7 +51,7 @@ where
         BoundedCache::new(entries).into()
     }
 
-    /// Looks for a fact, and counts whether it was there.
+    /// Looks up a fact and counts the hit or miss.
     pub(super) fn find(&self, key: &K) -> Option<V> {
         let found = self.cache.get(key);
         let count = if found.is_some() { &self.hits } else { &self.misses };

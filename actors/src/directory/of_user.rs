@@ -1,4 +1,4 @@
-//! What a user belongs to and sees, so that a client that signs in costs no query.
+//! A user's memberships and visible rooms, cached so that signing in needs no query.
 
 use std::sync::{Arc, atomic::Ordering};
 
@@ -22,8 +22,8 @@ impl Directory {
         self.cached(&self.memberships, user, read).await
     }
 
-    /// Reads what many users belong to, so that asking for each of them costs no query. What cannot be read now is read,
-    /// or told of, when it is asked for.
+    /// Prefetches the memberships of many users, so that looking each one up needs no query. If the read fails, the
+    /// later lookup retries it or reports the error.
     pub async fn read_ahead(&self, users: &[UserId]) {
         let unknown: Vec<UserId> =
             users.iter().copied().filter(|user| !self.memberships.contains_key(user)).collect();
@@ -46,13 +46,14 @@ impl Directory {
         Ok(one.communities.iter().any(|member| other.of(member.community).is_some()))
     }
 
-    /// The same as far as memory tells.
+    /// The same, using only the cache.
     pub(crate) fn is_known_to_share_a_community(&self, one: UserId, other: UserId) -> Option<bool> {
         let (one, other) = (self.memberships.get(&one)?, self.memberships.get(&other)?);
         Some(one.communities.iter().any(|member| other.of(member.community).is_some()))
     }
 
-    /// Whether a user may know who looks at a room: in a conversation, where everybody shares a community with them.
+    /// Whether a user may know who is viewing a room. In a conversation, every participant must share a community
+    /// with the user.
     ///
     /// # Errors
     /// `unavailable`.
@@ -100,7 +101,7 @@ impl Directory {
         Ok(communities)
     }
 
-    /// The rooms of own membership that a user is a member of, by age.
+    /// The rooms in which a user is an explicit member, by age.
     ///
     /// # Errors
     /// `unavailable`.
@@ -112,8 +113,8 @@ impl Directory {
         Ok(rooms)
     }
 
-    /// The rooms a user may see, threads aside: those of the user's communities and those of the user's
-    /// own.
+    /// The rooms a user may see, excluding threads: community rooms and rooms in which the user is an explicit
+    /// member.
     ///
     /// # Errors
     /// `unavailable`.

@@ -1,4 +1,4 @@
-//! What a member may do, from facts alone.
+//! Computes a member's permissions from facts alone.
 
 use hubbub_protocol::{ids::UserId, permissions::Permissions, room::RoomKind, time::Timestamp};
 use hubbub_storage::facts::{Community, Member, Room};
@@ -27,8 +27,8 @@ pub(super) fn rights_change_at(member: &Member, now: Timestamp) -> Option<Timest
     member.timed_out_until.filter(|until| *until > now)
 }
 
-/// The rights in one room of someone who has `rights` in its community; `in_room` says whether the
-/// user is one of the members of a room, or its thread's room, that has its own.
+/// The room permissions of a user who has `rights` in the community. `in_room` says whether the user is on the
+/// member list of the room (for a thread, its parent), if it has one.
 #[must_use]
 pub fn room_rights(room: &Room, rights: Permissions, in_room: bool) -> Permissions {
     if !in_room && !rights.has(Permissions::ADMINISTRATOR) {
@@ -44,7 +44,7 @@ pub fn room_rights(room: &Room, rights: Permissions, in_room: bool) -> Permissio
     }
 }
 
-/// The rights in one room: of somebody with these `rights` in its community, or of the people of a conversation.
+/// The room permissions of a user with these `rights` in the community, or of a participant in a conversation.
 pub(super) fn permissions_in(room: &Room, rights: Option<Permissions>, in_room: bool) -> Permissions {
     match rights {
         Some(rights) => room_rights(room, rights, in_room),
@@ -53,13 +53,13 @@ pub(super) fn permissions_in(room: &Room, rights: Option<Permissions>, in_room: 
     }
 }
 
-/// Whether somebody with `rights` in its community sees a room without being one of the room's own members.
+/// Whether a user with `rights` in the community sees a room without being an explicit member.
 #[must_use]
 pub fn is_listed(room: &Room, rights: Permissions) -> bool {
     room.kind != RoomKind::Community && room_rights(room, rights, !room.own_membership()).has(Permissions::VIEW)
 }
 
-/// Whether anyone may read a room on the web. What hides it from anyone else hides it there, too.
+/// Whether a room is publicly readable on the web. A setting that hides it from any user also hides it there.
 #[must_use]
 pub fn is_published(room: &Room, community: &Community) -> bool {
     let is_open = community.public && !room.private && !room.archived;

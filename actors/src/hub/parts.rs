@@ -1,4 +1,4 @@
-//! The parts of a node, made in the order in which they need each other.
+//! The parts of a node, created in dependency order.
 
 use std::{sync::Arc, time::Instant};
 
@@ -33,11 +33,11 @@ use crate::{
 /// Every part of a node. Only the hub sees them all.
 #[derive(Debug)]
 pub(super) struct Parts {
-    /// The store, the ports, the settings, counts and times.
+    /// The store, ports, settings, counters and timings.
     pub(super) env: Arc<Env>,
     /// The shards that this node owns.
     pub(super) shards: Arc<LocalShards>,
-    /// What actors are linked to.
+    /// The supervisors that actors are linked to.
     pub(super) supervisors: Arc<Supervisors>,
     /// The appenders.
     pub(super) appenders: Arc<Appenders>,
@@ -47,19 +47,19 @@ pub(super) struct Parts {
     pub(super) users: Users,
     /// Sessions, connected or waiting for their client to come back.
     pub(super) sessions: Arc<SessionRegistry>,
-    /// What sessions are resumed from.
+    /// Snapshots for resuming sessions.
     pub(super) snapshots: Arc<Snapshots>,
     /// Sends to users, wherever they are.
     pub(super) notifier: Arc<Notifier>,
-    /// Makes every node act on changed facts.
+    /// Propagates changed facts to every node.
     pub(super) invalidator: Arc<Invalidator>,
     /// Facts and rights, cached.
     pub(super) directory: Arc<Directory>,
-    /// One thing at a time per user.
+    /// Serialises each user's operations.
     pub(super) user_locks: Arc<UserLocks>,
-    /// Read markers of the users who are here.
+    /// Read markers of the users on this node.
     pub(super) markers: Arc<Markers>,
-    /// Who looks at lists of members here.
+    /// Viewers of member lists on this node.
     pub(super) member_lists: Arc<MemberLists>,
     /// The other nodes.
     pub(super) peers: Peers,
@@ -67,11 +67,11 @@ pub(super) struct Parts {
     pub(super) rooms: Rooms,
     /// The relays of this node.
     pub(super) relays: Relays,
-    /// Sends what happens in rooms between nodes.
+    /// Carries room activity between nodes.
     pub(super) links: Arc<RoomLinks>,
-    /// What the rest of the node has the actors call.
+    /// Callbacks that the rest of the node registers with the actors.
     pub(super) callbacks: Arc<Callbacks>,
-    /// What rooms cost this node.
+    /// The load that each room puts on this node.
     pub(super) hot: Arc<HotRooms>,
     /// The newest events of rooms ordered here, for the cache.
     pub(super) tails: Arc<Tails>,

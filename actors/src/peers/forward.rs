@@ -1,14 +1,15 @@
-//! Requests to rooms that another node orders, or that nobody orders for a moment.
+//! Requests to rooms that another node orders, or that briefly have no owner.
 //!
-//! For each such room there is one queue and one task, which has one batch under way at a time: so requests reach the
-//! room in the order in which they were made, whatever becomes of owners and links. What the owner did not take, or
-//! gave back, is sent again, to whoever orders the room then, for up to [`WAIT_MAX`].
+//! Each such room has one queue and one task, with one batch in flight at a time, so requests reach the room in
+//! their original order whatever happens to owners and links. Requests that the owner did not accept, or handed
+//! back, are resent to the current owner for up to [`WAIT_MAX`].
 //!
 //! # Invariants
 //!
-//! * While a room has a queue here, everything that is asked of it goes through it, also once the room is here.
-//! * What an actor here had not begun with when the room moved is sent before anything that came later.
-//! * What may have been carried out is sent again only if that does no harm; else it is answered `unavailable`.
+//! * While a room has a queue on this node, all its requests go through that queue, even after the room has moved
+//!   here.
+//! * Requests that a local actor had not started when the room moved are sent before any later ones.
+//! * A request that may have been executed is resent only if that is safe; otherwise it fails with `unavailable`.
 
 use std::time::Duration;
 
@@ -31,20 +32,20 @@ use crate::{
     },
 };
 
-/// How long a request waits for somebody to order its room: a failover takes 3 s, 5 s when it takes the leader too.
+/// How long a request waits for its room to have an owner: a failover takes 3 s, or 5 s if the leader is lost too.
 pub const WAIT_MAX: Duration = Duration::from_secs(8);
-/// How long one batch waits for its replies: a store that does not answer is given up after 5 s.
+/// How long a batch waits for its replies: an unresponsive store times out after 5 s.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(6);
 /// Pause before sending again, unless the map changes sooner.
 const PAUSE: Duration = Duration::from_millis(50);
-/// Pause between two looks whether an actor has given back what it had not begun with, which takes it one message.
+/// Polling interval while an actor hands back its unstarted requests, which takes one message.
 const GIVEN_BACK_CHECK: Duration = Duration::from_millis(2);
 
-/// Has each queue emptied by a task of its own.
+/// Arranges for each queue to be drained by its own task.
 pub(crate) fn empty_queues(rooms: &Rooms) {
     let weak = rooms.downgrade();
     rooms.shared().deps.queues.emptied_by(Box::new(move |room| {
-        // Who waits for a node that has ended is answered `unavailable`.
+        // If the node has shut down, waiting callers get `unavailable`.
         if let Some(rooms) = Rooms::upgrade(&weak) {
             tokio::spawn(run(rooms, room));
         }
@@ -58,8 +59,8 @@ async fn run(rooms: Rooms, room: RoomId) {
     }
 }
 
-/// Builds an archive for the seq that the owner says is next. When somebody else is faster it is refused, and begun anew by
-/// who imports it.
+/// Builds an archive for the next seq that the owner reports. If another write gets there first, the archive is
+/// refused and the importer retries.
 async fn build_archive(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) -> Vec<Queued> {
     let Some((RoomRequest::ImportNext(builder), _)) = batch.first() else { return batch };
     let builder = builder.clone();
@@ -77,7 +78,7 @@ async fn build_archive(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) -> V
     }
 }
 
-/// What became of a try.
+/// The outcome of an attempt.
 enum Tried {
     Replied(Vec<Result<RoomReply, Refusal>>),
     /// Nothing was done.
@@ -94,7 +95,7 @@ async fn settle(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) {
         let mut map_changes = shared.shards.map_changes();
         let owner = env.ownership_of(room).owner;
         let is_here = owner == env.this_node();
-        // What was asked of an actor here comes first: it may be of the same sessions.
+        // Requests already sent to a local actor go first: they may come from the same sessions.
         let is_given_back = if is_here { !shared.deps.slots.is_leaving(room) } else { rooms.release(room) };
         if !is_given_back && Instant::now() < until {
             sleep(GIVEN_BACK_CHECK).await;
@@ -135,12 +136,12 @@ async fn settle(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) {
             batch.into_iter().for_each(|(_, answer)| answer.give(Err(moving())));
             return;
         }
-        // The map that says where the room is now may be on its way.
+        // A map with the room's new owner may be about to arrive.
         let _ = timeout(PAUSE, map_changes.changed()).await;
     }
 }
 
-/// Hands replies on; gives the requests that the room was released before it began with.
+/// Delivers the replies, and returns the requests that the room had not started when it was released.
 fn answer(
     rooms: &Rooms,
     room: RoomId,
@@ -155,7 +156,7 @@ fn answer(
                 if let (RoomRequest::Post { caller, .. }, Ok(RoomReply::Sent { seq, repeat: false, .. })) =
                     (&request, &reply)
                 {
-                    // An author who is here has read what was just sent.
+                    // An author on this node has read their own message.
                     rooms.shared().markers.sent(caller.user, room, *seq);
                 }
                 answer.give(reply);
@@ -166,8 +167,9 @@ fn answer(
     again
 }
 
-/// Sends to the room's owner on another node. Once the room has another owner, the reply of the last one is on its way if
-/// the link stands; what may be repeated does not wait for it for long, and nothing does once that node is down.
+/// Sends to the room's owner on another node. If ownership changes, the previous owner's reply is still on its way
+/// as long as the link is up. Requests that are safe to retry wait for it only briefly, and none wait once that
+/// node is down.
 async fn send(rooms: &Rooms, room: RoomId, owner: NodeId, requests: Vec<RoomRequest>) -> Tried {
     let (shared, env) = (rooms.shared(), &rooms.shared().deps.env);
     let (count, may_repeat) = (requests.len(), requests.iter().all(RoomRequest::may_repeat));

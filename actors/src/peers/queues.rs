@@ -20,28 +20,28 @@ use crate::{
     },
 };
 
-/// Requests of one batch: as many as one commit takes.
+/// Requests per batch: as many as fit in one commit.
 pub const BATCH_REQUESTS_MAX: usize = 256;
-/// Bytes of one batch, but for a single larger request: half of what one message between nodes may have.
+/// Bytes per batch, unless a single request is larger: half the size limit for a message between nodes.
 const BATCH_BYTES_MAX: usize = 512 * 1024;
 /// Requests that may wait for all rooms together: at 1 KiB each, 64 MiB.
 const WAITING_MAX: usize = 65_536;
 
-/// A request, and who waits for the reply.
+/// A request and its reply handle.
 pub(super) type Queued = (RoomRequest, Answer<RoomReply>);
 /// Starts the task that empties a room's queue.
 pub(super) type Start = Box<dyn Fn(RoomId) + Send + Sync>;
 
-/// See the module.
+/// The request queues, one per room.
 #[derive(Default)]
 pub struct RequestQueues {
     rooms: Mutex<HashMap<RoomId, VecDeque<Queued>>>,
-    /// What rooms that were released had not begun with; it goes ahead of what is in the queue.
+    /// Requests that released rooms had not started; they go ahead of the queue.
     given_back: Mutex<HashMap<RoomId, Vec<Queued>>>,
-    /// Rooms with a queue, to be read without the lock.
+    /// The number of rooms with a queue, readable without the lock.
     count: AtomicUsize,
     waiting: AtomicUsize,
-    /// Called when a room has a queue that it had not before.
+    /// Called when a queue is created for a room.
     start: OnceLock<Start>,
 }
 
@@ -52,7 +52,7 @@ impl fmt::Debug for RequestQueues {
 }
 
 impl RequestQueues {
-    /// Sets who empties the queues; the first call counts.
+    /// Sets the callback that drains the queues. Only the first call takes effect.
     pub(super) fn emptied_by(&self, start: Start) {
         let _ = self.start.set(start);
     }
@@ -66,7 +66,7 @@ impl RequestQueues {
         self.count.load(Ordering::Acquire) > 0 && self.rooms.lock().contains_key(&room)
     }
 
-    /// Rooms that have a queue, and requests that wait in them.
+    /// The number of rooms with a queue, and of queued requests.
     #[must_use]
     pub fn counts(&self) -> (usize, usize) {
         (self.count.load(Ordering::Relaxed), self.waiting.load(Ordering::Relaxed))
@@ -111,12 +111,12 @@ impl RequestQueues {
         self.start(room);
     }
 
-    /// Whether something was given back for `room` that has not been sent again.
+    /// Whether `room` has handed-back requests that have not been resent.
     pub(crate) fn has_given_back(&self, room: RoomId) -> bool {
         self.count.load(Ordering::Acquire) > 0 && self.given_back.lock().contains_key(&room)
     }
 
-    /// What was given back for a room; archives among it are refused, and begun anew by who imports them.
+    /// Takes a room's handed-back requests. Archives among them are refused, and the importer retries them.
     pub(super) fn take_given_back(&self, room: RoomId) -> Vec<Queued> {
         let mut given_back = self.given_back.lock();
         let requests = if given_back.is_empty() { None } else { given_back.remove(&room) };
@@ -127,8 +127,8 @@ impl RequestQueues {
         others
     }
 
-    /// The next batch of a room; `None` when there is none, and then the queue is gone. An archive that is yet to be built
-    /// is a batch of its own.
+    /// A room's next batch. If there is none, removes the queue and returns `None`. An archive that is not built
+    /// yet forms its own batch.
     pub(super) fn take(&self, room: RoomId) -> Option<Vec<Queued>> {
         let mut rooms = self.rooms.lock();
         let queue = rooms.get_mut(&room)?;

@@ -1,4 +1,4 @@
-//! One of each message between actors, made up: what older nodes sent, for tests and for `fuzz/`.
+//! A sample of each message between actors, as older nodes sent it, for tests and for `fuzz/`.
 
 use std::time::Duration;
 

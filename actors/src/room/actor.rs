@@ -1,14 +1,15 @@
 //! Runs one room: mailbox → rules → appender → relay.
 //!
-//! The rules are in [`super::core`] and [`super::change`]; the actor moves data between them and the world. What becomes
-//! of a message is in `posting.rs`, from the decision to the answer. A handler never waits for the store: what must be
-//! read is read by a task that reports back.
+//! The rules are in [`super::core`] and [`super::change`]; the actor moves data between them and the outside.
+//! `posting.rs` handles a message from the decision to the response. A handler never waits for the store: reads run
+//! in a task that reports back.
 //!
 //! # Failure
 //!
-//! A refusal is an answer, and the actor carries on. A failed append ends the actor with an error: its state ran ahead of
-//! the disk. All that waited is answered `unavailable`; the next message starts a successor, which loads once everything
-//! handed in before is settled; the authors' repeats carry the same keys, so none can post twice.
+//! A refusal is a normal response, and the actor carries on. A failed append stops the actor with an error, because
+//! its state is ahead of the disk. All waiting requests fail with `unavailable`. The next message starts a
+//! successor, which loads once all earlier appends have settled. Retries carry the same keys, so nothing is posted
+//! twice.
 
 mod loader;
 mod loading;
@@ -46,13 +47,13 @@ use super::{
 };
 use crate::{answer::Answer, hot::CostCounter, meter::Stamp, permit::Permit, relay::RelayMessage};
 
-/// How often an idle room asks itself whether to leave memory.
+/// How often an idle room checks whether to unload itself.
 const IDLE_CHECK: Duration = Duration::from_secs(60);
 
-/// A request that waits for something to be read; it keeps its place among those that are queued.
+/// A request that is waiting for a read; it still counts as queued.
 type QueuedRequest = (Permit, Box<PendingRequest>);
 
-/// The reply that is due once an event is on disk, if somebody waits for one.
+/// The reply to send once an event is on disk, if a caller is waiting.
 type PendingReply = Option<(Answer<RoomReply>, RoomReply)>;
 
 /// An event on its way to the disk.
@@ -61,24 +62,24 @@ struct InFlight {
     event: Event,
     frame: Arc<Frame>,
     reply: PendingReply,
-    /// Repeats of the same post that came meanwhile.
+    /// Retries of the same post that arrived in the meantime.
     repeats: Vec<Answer<RoomReply>>,
     handed_in: Stamp,
 }
 
-/// What subscriber nodes were told of how many people follow elsewhere.
+/// The counts of followers on other nodes that were reported to subscriber nodes.
 #[derive(Debug, Default)]
 struct PeopleCounts {
     sent: BTreeMap<NodeId, u64>,
-    /// Whether they are told again soon.
+    /// Whether another report is scheduled.
     timer: bool,
 }
 
-/// See the module.
+/// The actor that runs one room.
 #[derive(Debug)]
 pub struct RoomActor;
 
-/// What a room's actor is started with.
+/// Startup arguments for a room's actor.
 #[derive(Debug)]
 pub struct RoomArguments {
     /// What all rooms share.
@@ -105,10 +106,10 @@ pub struct RoomState {
     /// Set once an append of this activation has failed, or the activation is over.
     failed: Arc<AtomicBool>,
     in_flight: VecDeque<InFlight>,
-    /// Whether senders have waited for the room to be loaded: then their batch does not linger on top of it.
+    /// Whether senders already waited for the room to load; if so, their batch does not linger as well.
     has_waited: bool,
     waiting_for_load: VecDeque<QueuedRequest>,
-    /// Posts of authors for whose oldest one something is being read.
+    /// Queued posts of authors whose oldest post is waiting for a read.
     waiting_posts: HashMap<UserId, VecDeque<QueuedRequest>>,
     /// Requests about messages that are being read.
     waiting_for_message: HashMap<Seq, Vec<QueuedRequest>>,
@@ -116,15 +117,15 @@ pub struct RoomState {
     messages: HashMap<Seq, MessageState>,
     relay: Option<ActorRef<RelayMessage>>,
     subscriber_nodes: BTreeSet<NodeId>,
-    /// Those of them that missed events, and have to be sent the newest seq.
+    /// Subscriber nodes that missed events and must be sent the newest seq.
     nodes_behind: BTreeSet<NodeId>,
     people_counts: PeopleCounts,
     /// Replies to nodes that subscribed before the log was read.
     subscribing_nodes: Vec<oneshot::Sender<Seq>>,
-    /// Set once the room takes nothing more, with who waits for its end.
+    /// Set once the room stops accepting requests; holds the sender to notify when it has stopped, if any.
     releasing: Option<Option<oneshot::Sender<()>>>,
-    /// In a community's log, the last event after which its rooms may stand otherwise. None until somebody asks: then
-    /// anything that was stored before may have changed them.
+    /// In a community's log, the last event that may have changed its rooms. None until first needed, when any
+    /// earlier event is assumed to have changed them.
     rooms_changed: Option<Seq>,
     /// Settings that came before the log was read.
     new_rules: Option<Rules>,
@@ -211,7 +212,7 @@ impl Actor for RoomActor {
 }
 
 impl RoomState {
-    /// Carries a request out, or has it wait for what must be read first.
+    /// Executes a request, or queues it until the data it needs has been read.
     fn request(&mut self, (permit, pending): QueuedRequest) {
         self.used_at = self.deps.env.now();
         if self.releasing.is_some() {
@@ -239,7 +240,7 @@ impl RoomState {
         }
     }
 
-    /// Does `work`, and counts the time it takes as the room's.
+    /// Runs `work` and attributes its duration to the room.
     fn at_work(&mut self, work: impl FnOnce(&mut Self)) {
         let begun = Instant::now();
         work(self);
@@ -249,7 +250,7 @@ impl RoomState {
         }
     }
 
-    /// Takes changed settings. While the log is being read they are kept for the first request.
+    /// Applies changed settings. While the log is loading, they are kept for the first request.
     const fn set_rules(&mut self, rules: Rules) {
         match &mut self.core {
             Some(core) => core.set_rules(rules),
@@ -279,7 +280,7 @@ impl RoomState {
 }
 
 impl Drop for RoomState {
-    /// Whatever is still in flight belongs to an activation that is over.
+    /// Anything still in flight belongs to an activation that has ended.
     fn drop(&mut self) {
         self.failed.store(true, Ordering::Release);
     }

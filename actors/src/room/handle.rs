@@ -1,5 +1,5 @@
-//! [`Rooms`]: what the edge and the sessions hold. Checks the caller's rights, and hands requests to the room's actor, which
-//! is started when needed, or to the queue of a room that another node orders.
+//! [`Rooms`], the handle held by the edge and the sessions. Checks the caller's permissions and passes requests to
+//! the room's actor, which is started on demand, or to the room's queue if another node orders it.
 
 mod entering;
 mod remote;
@@ -46,18 +46,18 @@ use crate::{
 #[derive(Clone)]
 pub struct Rooms(Arc<Shared>);
 
-/// [`Rooms`], for what must not keep them in memory.
+/// A weak reference to [`Rooms`].
 pub(crate) type WeakRooms = Weak<Shared>;
 
-/// What the handle uses.
+/// The handle's shared state.
 pub(crate) struct Shared {
-    /// What the rooms' actors use.
+    /// The room actors' dependencies.
     pub(crate) deps: Arc<Dependencies>,
     pub(crate) shards: Arc<LocalShards>,
     supervisors: Arc<Supervisors>,
     pub(crate) markers: Arc<Markers>,
     pub(crate) peers: Peers,
-    /// Rooms with a relay here that is subscribing at their owner, and whether it has to do so once more.
+    /// Rooms whose local relay is subscribing to their owner, and whether it must subscribe again.
     subscribing: Mutex<HashMap<RoomId, bool>>,
 }
 
@@ -86,7 +86,7 @@ impl Rooms {
         Arc::downgrade(&self.0)
     }
 
-    /// What the handle uses, for the tasks between nodes.
+    /// The shared state, for the tasks that communicate with other nodes.
     pub(crate) fn shared(&self) -> &Shared {
         &self.0
     }
@@ -108,7 +108,7 @@ impl Rooms {
         self.0.shards.is_local(room)
     }
 
-    /// Asks, and waits for the reply.
+    /// Sends a request and waits for the reply.
     async fn ask(&self, room: RoomId, request: RoomRequest, access: Option<Access>) -> Result<RoomReply, Refusal> {
         let (answer, wait) = Answer::awaited();
         self.request(room, PendingRequest { request, access, answer });
@@ -166,14 +166,14 @@ impl Rooms {
         self.ask(room, request, Some(access)).await?.changed()
     }
 
-    /// An edit may change the title of a thread, and the room's actor cannot wait for the names in it.
+    /// An edit may change a thread's title, and the room's actor cannot wait for the names in it to be loaded.
     async fn read_names_for(&self, request: &RoomRequest) {
         if let RoomRequest::Change { change: Change::Edit(text), .. } = request {
             self.directory().read_names(text).await;
         }
     }
 
-    /// Changes the text of one's message.
+    /// Edits the text of the caller's message.
     ///
     /// # Errors
     /// The refusals of `edit`.
@@ -203,7 +203,7 @@ impl Rooms {
         self.change(caller, room, seq, Change::React(emoji)).await
     }
 
-    /// Takes a reaction back.
+    /// Removes a reaction.
     ///
     /// # Errors
     /// The refusals of `unreact`.
@@ -227,7 +227,7 @@ impl Rooms {
         self.change(caller, room, seq, Change::Unpin).await
     }
 
-    /// Begins the thread of a message, or finds it.
+    /// Starts a thread from a message, or returns the existing one.
     ///
     /// # Errors
     /// `not_found`, `forbidden`, `bad_request` for a message in a thread or conversation.
@@ -265,7 +265,7 @@ impl Rooms {
         self.ask(room, request, Some(access)).await?.thread()
     }
 
-    /// The facts of a thread that is about to grow out of message `seq` of `room`.
+    /// The facts for a new thread on message `seq` of `room`.
     #[must_use]
     pub fn new_thread(&self, room: &facts::Room, seq: Seq, title: String) -> facts::Room {
         facts::Room {
@@ -291,14 +291,14 @@ impl Rooms {
         Ok(())
     }
 
-    /// Moves the caller's read marker on this node; gives where it stands if it moved.
+    /// Moves the caller's read marker on this node; returns the new position if it moved.
     pub(crate) async fn move_marker(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Option<Seq>, Refusal> {
         self.access(caller, room).await?;
         let seq = seq.min(self.head(room).await?);
         Ok(self.0.markers.read(caller.user, room, seq).then_some(seq))
     }
 
-    /// The newest seq of a room, whoever asks.
+    /// The newest seq of a room, without a permission check.
     ///
     /// # Errors
     /// `unavailable`.
@@ -306,7 +306,7 @@ impl Rooms {
         Ok(self.directory().heads(&[room]).await?.first().copied().unwrap_or_default())
     }
 
-    /// Stores one event that the caller has judged, and facts with it, all or nothing.
+    /// Atomically stores an event that the caller has validated, together with its facts.
     ///
     /// # Errors
     /// `busy`, `unavailable`.
@@ -331,8 +331,8 @@ impl Rooms {
         self.ask(room, request, None).await?.seq()
     }
 
-    /// Stores events of an archive with facts, all or nothing; `build` makes them from the seq that
-    /// the first will have. Returns that seq.
+    /// Atomically stores archive events and their facts. `build` creates them given the first event's seq, which is
+    /// also returned.
     ///
     /// # Errors
     /// `busy`, `unavailable`.
@@ -344,9 +344,9 @@ impl Rooms {
         self.ask(room, RoomRequest::ImportNext(ImportBuilder::new(build)), None).await?.seq()
     }
 
-    /// To be called after a room's settings changed, or those of the room it grew out of.
+    /// Call after the settings of a room or its parent have changed.
     pub async fn settings_changed(&self, room: &facts::Room) {
-        // What cannot be read now is read when the room is next loaded.
+        // If this read fails, the value is read when the room is next loaded.
         let archived = self.directory().is_archived(room).await.unwrap_or(room.archived);
         let facts = Fact::Room { room: room.id, community: room.community };
         let rules = Fact::Rules { room: room.id, archived, slow_mode_s: room.slow_mode_s };

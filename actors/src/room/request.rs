@@ -1,10 +1,10 @@
-//! What is asked of a room, and what it replies: the same whether the room is ordered here or on another node.
+//! A room's requests and replies, which are the same whether this node or another orders the room.
 //!
 //! # Invariants
 //!
-//! * Nodes send each other these types: the order of variants and fields stays, and new ones go to the end.
-//! * A post that is sent again under its key is stored once. Nothing else [may be repeated](RoomRequest::may_repeat) when
-//!   nobody knows what became of it.
+//! * These types are sent between nodes: variants and fields keep their order, and new ones go at the end.
+//! * A post that is resent with the same key is stored once. No other request [may be
+//!   retried](RoomRequest::may_repeat) when its outcome is unknown.
 
 use std::{fmt, sync::Arc};
 
@@ -24,20 +24,21 @@ use serde::{Deserialize, Serialize};
 use super::json::{AsJson, Json};
 use crate::{answer::unavailable, caller::Caller};
 
-/// What is asked of a room. The reply comes once it is on disk.
+/// A request to a room. The reply is sent once the change is on disk.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum RoomRequest {
     /// Send a message.
     Post { caller: Caller, post: NewPost },
     /// Change a message.
     Change { caller: Caller, seq: Seq, change: Change },
-    /// Begin a thread at a message, or find it.
+    /// Start a thread from a message, or return the existing one.
     Thread { by: UserId, seq: Seq, thread: Json<Box<NewThread>> },
-    /// Store an event that somebody else has judged, with facts.
+    /// Store an event that was validated elsewhere, with its facts.
     Record { record: Json<Record>, effects: Json<Vec<Effect>> },
-    /// Store events of an archive from the seq `first` on, or refuse as `busy`; with no events, only tell the next seq.
+    /// Store archive events starting at seq `first`, or refuse with `busy`. With no events, only return the next
+    /// seq.
     Import { first: Seq, events: Vec<Json<ImportedEvent>>, effects: Json<Vec<Effect>> },
-    /// Store events of an archive, made for the seq that the first will have. Sent as `Import` once that is known.
+    /// Store archive events that are built from the first event's seq. Sent as `Import` once that seq is known.
     #[serde(skip)]
     ImportNext(ImportBuilder),
 }
@@ -53,7 +54,7 @@ pub enum RoomReply {
     Thread { room: RoomId, created: bool },
     /// To a record or an archive: the seq of the first event.
     Seq(Seq),
-    /// A refusal, as it is sent; on one node it is an `Err`.
+    /// A refusal in wire form; within a node it is an `Err`.
     Refused(Json<Refusal>),
 }
 
@@ -62,9 +63,9 @@ pub enum RoomReply {
 pub struct NewPost {
     /// The client's key.
     pub key: MessageKey,
-    /// The text, not yet judged.
+    /// The text, not yet validated.
     pub text: String,
-    /// The message it answers.
+    /// The message it replies to.
     pub reply_to: Option<Seq>,
     /// Ids of files.
     pub files: Vec<String>,
@@ -96,13 +97,13 @@ impl AsJson for Box<NewThread> {
 /// A change of one message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
-    /// Another text.
+    /// Replace the text.
     Edit(String),
     /// Delete it.
     Delete(Option<String>),
     /// React.
     React(Emoji),
-    /// Take a reaction back.
+    /// Remove a reaction.
     Unreact(Emoji),
     /// Pin it.
     Pin,
@@ -110,7 +111,7 @@ pub enum Change {
     Unpin,
 }
 
-/// An event that somebody else has judged.
+/// An event that was validated elsewhere.
 #[derive(Debug, Clone)]
 pub struct Record {
     /// Who did it.
@@ -121,7 +122,7 @@ pub struct Record {
     pub as_of: Seq,
 }
 
-/// An event of an archive, with the time it had there.
+/// An event from an archive, with its original timestamp.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ImportedEvent {
     /// Who did it.
@@ -136,7 +137,7 @@ pub struct ImportedEvent {
 
 type Build = dyn Fn(Seq) -> (Vec<ImportedEvent>, Vec<Effect>) + Send + Sync;
 
-/// Makes the events of an archive, and the facts that go with them, from the seq that the first will have.
+/// Builds an archive's events and their facts, given the first event's seq.
 #[derive(Clone)]
 pub struct ImportBuilder(Arc<Build>);
 
@@ -167,7 +168,7 @@ impl RoomRequest {
         Self::import(Seq(0), (Vec::new(), Vec::new()))
     }
 
-    /// Whose rights in the room it needs.
+    /// The user whose room permissions the request needs.
     pub(crate) const fn author(&self) -> Option<UserId> {
         match self {
             Self::Post { caller, .. } | Self::Change { caller, .. } => Some(caller.user),
@@ -176,12 +177,12 @@ impl RoomRequest {
         }
     }
 
-    /// Whether asking again does no harm when the first time may have been carried out.
+    /// Whether a retry is safe even if the first attempt was executed.
     pub(crate) const fn may_repeat(&self) -> bool {
         matches!(self, Self::Post { .. })
     }
 
-    /// The same in the form in which it is sent.
+    /// Converts the request to wire form.
     pub(crate) fn encoded(self) -> Self {
         match self {
             Self::Thread { by, seq, thread } => Self::Thread { by, seq, thread: thread.encoded() },
@@ -196,7 +197,7 @@ impl RoomRequest {
         }
     }
 
-    /// About how many bytes it takes when it is sent.
+    /// Approximate size on the wire, in bytes.
     pub(crate) fn bytes(&self) -> usize {
         let content = match self {
             Self::Post { post, .. } => {
@@ -216,12 +217,12 @@ impl RoomRequest {
 }
 
 impl RoomReply {
-    /// The reply as it is sent.
+    /// Converts a reply to wire form.
     pub(crate) fn to_send(reply: Result<Self, Refusal>) -> Self {
         reply.unwrap_or_else(|refusal| Self::Refused(Json::Value(refusal)))
     }
 
-    /// The reply as it was before it was sent.
+    /// Converts a reply back from wire form.
     pub(crate) fn received(self) -> Result<Self, Refusal> {
         match self {
             Self::Refused(refusal) => Err(refusal.open().unwrap_or_else(|unreadable| unreadable)),
@@ -232,7 +233,8 @@ impl RoomReply {
     /// The reply to a post.
     ///
     /// # Errors
-    /// `unavailable` for a reply to something else, which no node of this release gives; so the others below.
+    /// `unavailable` for any other kind of reply, which no node of this release sends. The same applies to the
+    /// methods below.
     pub fn sent(self) -> Result<Sent, Refusal> {
         if let Self::Sent { seq, ts, repeat } = self { Ok(Sent { seq, ts, repeat }) } else { Err(unavailable()) }
     }

@@ -1,7 +1,8 @@
 //! The answer to `identify`.
 //!
-//! It tells every client that connects of all rooms its user sees, hundreds maybe. So the rooms are written as text at
-//! once: a value for each, written field by field, took a tenth of what a client costs that connects.
+//! It lists every room the user can see, possibly hundreds, for each client that connects. The rooms are therefore
+//! written directly as text: building a value for each and serialising it field by field took a tenth of the cost
+//! of connecting.
 
 use std::sync::Arc;
 
@@ -11,12 +12,12 @@ use serde::Serialize;
 
 use crate::briefs::community_brief;
 
-/// Bytes of a room with a name of usual length.
+/// Size in bytes of a room with a name of typical length.
 const ROOM_BYTES: usize = 192;
-/// Bytes of everything else, in a community or two.
+/// Size in bytes of everything else, assuming one or two communities.
 const REST_BYTES: usize = 1_024;
 
-/// What it says.
+/// The contents of the answer.
 #[derive(Debug)]
 pub(super) struct Identified {
     /// The session's token.
@@ -32,7 +33,7 @@ pub(super) struct Identified {
     pub(super) threads: Vec<RoomState>,
 }
 
-/// JSON on its way.
+/// A buffer for the JSON being written.
 struct Text(Vec<u8>);
 
 impl Text {
@@ -57,7 +58,7 @@ impl Text {
         self.put("]")
     }
 
-    /// A room as [`RoomState`] has it.
+    /// Writes a room in the format of [`RoomState`].
     fn room(&mut self, room: &Room, head: Seq, (read, mentions): (Seq, u64)) {
         self.put(r#"{"room":"#).value(&room.id);
         if let Some(community) = &room.community {

@@ -43,13 +43,13 @@ pub struct SessionHandle {
 }
 
 impl SessionHandle {
-    /// Hands a request over; its answer comes by the connection.
+    /// Submits a request; the response arrives on the connection.
     pub fn request(&self, id: u32, op: Op) {
         // A session that has just ended has closed its connection.
         let _ = self.deps.registry.send(self.session, SessionMessage::Request { id, op });
     }
 
-    /// Says that the connection is gone. The session waits for its client to come back.
+    /// Reports that the connection is gone. The session waits for its client to reconnect.
     pub fn disconnected(&self, connection: &Arc<dyn Connection>) {
         let detach = SessionMessage::Detach { connection: connection.clone() };
         let _ = self.deps.registry.send(self.session, detach);
@@ -87,13 +87,13 @@ impl Sessions {
         Ok(SessionHandle { deps: self.deps.clone(), session })
     }
 
-    /// Resumes a session on a new connection and answers request `re`, with what was missed.
+    /// Resumes a session on a new connection, and answers request `re` with what the client missed.
     ///
-    /// A client that did not wait for its answer and is back elsewhere keeps the session there: of two that ask for it
-    /// whoever asked later has it, whichever is served first. This one asked at `asked_at`.
+    /// A client that gave up waiting and reconnected elsewhere keeps the session there: of two competing requests,
+    /// the later one wins regardless of which is served first. This request was made at `asked_at`.
     ///
     /// # Errors
-    /// The code to close the connection with: 4007 when the session is not known, 4012 when another has it.
+    /// The code to close the connection with: 4007 if the session is unknown, 4012 if another connection has it.
     pub async fn resume(
         &self,
         connection: Arc<dyn Connection>,
@@ -110,7 +110,7 @@ impl Sessions {
         match self.deps.registry.caller(session) {
             Some(known) if known.device == caller.device => {
                 if !self.deps.markers.is_current(user) {
-                    // If that fails, the markers in memory are still the best that is known.
+                    // If this fails, the markers in memory are still the best available.
                     drop(Arrival::new(&self.deps, session, user).load().await);
                 }
             }
@@ -118,14 +118,14 @@ impl Sessions {
             None => self.restore(session, caller, asked_at).await?,
         }
         let opening = Opening::Resume(Resume { re, asked_at, token: token.to_owned(), cursors });
-        // A session that ended in this moment is restored when the client tries again.
+        // If the session has just ended, it is restored when the client retries.
         let attach = SessionMessage::Attach { connection, caller, opening };
         self.deps.registry.send(session, attach).map_err(|_| CloseCode::GoingAway)?;
         Counters::add(&self.deps.env.counters.sessions_resumed, 1);
         Ok(SessionHandle { deps: self.deps.clone(), session })
     }
 
-    /// Brings back a session of another node's, or of before a restart.
+    /// Restores a session from another node or from before a restart.
     async fn restore(&self, session: SessionId, caller: Caller, asked_at: Timestamp) -> Result<(), CloseCode> {
         prefetch(&self.deps, session, caller);
         let newest = match self.deps.snapshots.pending.get(session) {
@@ -136,7 +136,7 @@ impl Sessions {
             Some(_) => None,
             None => self.deps.snapshots.stored(session).await.map_err(|_| CloseCode::GoingAway)?,
         };
-        // One that is not written again is forgotten [`KEEP_MS`] after it was.
+        // A snapshot expires [`KEEP_MS`] after it was last written.
         let lasts = |saved_at: Timestamp| self.deps.env.now().ms_since(saved_at).cast_signed() < KEEP_MS / 2;
         let is_stored = stored.as_ref().filter(|(_, saved_at)| lasts(*saved_at));
         let is_stored = is_stored.map(|(snapshot, _)| Box::new(snapshot.clone()));
@@ -151,8 +151,8 @@ impl Sessions {
         Ok(())
     }
 
-    /// Takes the session over from the node that has it, if another does: its connection is closed with 4011. A node that
-    /// refuses has its client back since.
+    /// Takes the session over from any other node that has it, closing its connection with 4011. A node refuses if
+    /// the client has since reconnected to it.
     async fn take_over(
         &self,
         session: SessionId,
@@ -166,7 +166,7 @@ impl Sessions {
         Ok(answers.into_iter().find_map(|(_, answer)| Snapshot::decode(&answer.snapshot?)))
     }
 
-    /// Puts a session in, which takes over the markers of `arrival`. One that is there holds them already.
+    /// Inserts a session, which takes over the markers of `arrival`. An existing session already holds them.
     fn insert(
         &self,
         arrival: Arrival<'_>,
@@ -214,8 +214,7 @@ impl Sessions {
         self.deps.registry.count()
     }
 
-    /// Tells every client to come back after about `after_ms`, each at a time of its own, and closes
-    /// its connection.
+    /// Tells every client to reconnect after about `after_ms`, at staggered times, and closes its connection.
     pub fn drain(&self, after_ms: u64) {
         let sessions = self.deps.registry.keys();
         let count = sessions.len().max(1) as u64;
@@ -242,8 +241,8 @@ mod tests {
         tokio::time::timeout(Duration::from_secs(5), gone).await.expect("the session ends");
     }
 
-    /// Both found no session in memory and entered the user's read markers; one of them was never left again, so the
-    /// markers of everyone to whom it happened stayed in memory for ever.
+    /// Regression: both restores found no session in memory and registered for the user's read markers. One
+    /// registration was never released, so the markers of every affected user leaked.
     #[tokio::test]
     async fn two_who_restore_a_session_at_once_count_its_markers_once() {
         let world = World::new().await;

@@ -10,17 +10,15 @@ use hubbub_protocol::{
     limits::SUBSCRIPTIONS_MAX,
     op::{Intents, Mode, Op},
 };
-use hubbub_storage::{
-    AccountStore as _, CommunityStore as _, Effect, EffectStore as _, RoomStore as _, SessionStore as _, facts,
-};
+use hubbub_storage::{Effect, EffectStore as _, RoomStore as _, facts};
 use tokio::sync::mpsc;
 
 use crate::support::World;
 
-/// Requests that a client has under way at once.
+/// Requests that a client has in flight at once.
 const AT_ONCE: usize = 32;
 
-/// Passes on how each request was answered.
+/// Forwards the outcome of each request.
 #[derive(Debug)]
 struct Answered(mpsc::Sender<RequestOutcome>);
 
@@ -35,7 +33,7 @@ impl Connection for Answered {
     fn close(&self, _: CloseCode) {}
 }
 
-/// The rooms are put into the store: making each by a request would take minutes.
+/// The rooms are written directly to the store: creating each with a request would take minutes.
 #[tokio::test]
 async fn a_session_follows_as_many_rooms_as_it_may_and_not_one_more() {
     let world = World::new().await;

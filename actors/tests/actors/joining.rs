@@ -1,4 +1,4 @@
-//! Ways in: invites that many use at once, joining twice, conversations begun from both ends.
+//! Joining: concurrent use of an invite, joining twice, and conversations started from both sides.
 
 use crate::support::World;
 use hubbub_actors::Caller;
@@ -7,9 +7,7 @@ use hubbub_protocol::{
     ids::{CommunityId, Seq},
     rest,
 };
-use hubbub_storage::{
-    AccountStore as _, CommunityStore as _, InviteStore as _, MemberStore as _, RoomStore as _, mem::AppendFault,
-};
+use hubbub_storage::{InviteStore as _, MemberStore as _, mem::AppendFault};
 
 async fn closed_community(world: &World, owner: Caller) -> CommunityId {
     let wanted = rest::CreateCommunity { name: "closed".into(), description: String::new(), public: false };

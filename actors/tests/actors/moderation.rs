@@ -1,4 +1,4 @@
-//! Whoever loses a right is sent nothing that is committed after the answer, and told nothing more.
+//! A user who loses a permission receives nothing committed after the response, and no further notifications.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -11,9 +11,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     rest,
 };
-use hubbub_storage::{
-    AccountStore as _, CommunityStore as _, Effect, EffectStore as _, MemberStore as _, RoomStore as _, facts,
-};
+use hubbub_storage::{Effect, EffectStore as _, MemberStore as _, facts};
 
 fn private(private: bool) -> rest::UpdateRoom {
     rest::UpdateRoom { private: Some(private), ..rest::UpdateRoom::default() }
@@ -35,7 +33,7 @@ async fn a_kicked_member_is_sent_nothing_after_the_answer() {
             world.say(ada, general, "during").await;
         }
     };
-    // So that only the relay's letting go counts, not the session's.
+    // Keep the session busy, so that only the relay's unsubscription is tested.
     phone.keep_busy(100);
     let kick = async {
         hub.communities().remove_member(ada, community, bob.user, Some("spam".into())).await.expect("ada owns it");
@@ -110,13 +108,13 @@ async fn a_kick_that_cannot_be_carried_out_changes_nothing() {
     let (community, general) = world.community(ada, &[bob]).await;
     let phone = world.connect(bob).await;
     phone.follow(2, general).await;
-    // Judged from memory from here on.
+    // From here on, permissions are checked from the cache.
     world.hub.directory().access(ada.user, general).await.expect("ada is a member");
     world.store.faults().fail_reads(true);
     let refused = world.hub.communities().remove_member(ada, community, bob.user, None).await;
     world.store.faults().fail_reads(false);
     assert_eq!(refused.expect_err("nothing can be read").code, ErrorCode::Unavailable);
-    // Refused before anything was committed: bob is still a member and still told.
+    // Refused before anything was committed: bob is still a member and still receives events.
     assert!(world.store.member(community, bob.user).await.expect("a read").is_some());
     world.say(ada, general, "still here").await;
     phone.until("told", |frame| frame["data"]["text"] == "still here").await;

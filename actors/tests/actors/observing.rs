@@ -1,4 +1,4 @@
-//! What an operator sees of single actors, and that each tells the truth about itself.
+//! What an operator sees of individual actors, and that each reports its state accurately.
 
 use std::{
     sync::{
@@ -152,7 +152,7 @@ async fn a_room_with_many_followers_is_told_as_a_hot_one() {
         let [(NodeId(1), Some(report))] = &told[..] else { panic!("{told:?}") };
         report.clone()
     };
-    // What came within a second of the first is told when that is over.
+    // Activity within a second of the first event is reported when that second ends.
     let deadline = Instant::now() + Duration::from_secs(10);
     let complete = |report: &HotReport| {
         let of = |room| report.rooms.iter().find(|counted| counted.room == room).map(|counted| counted.cost);
@@ -164,7 +164,7 @@ async fn a_room_with_many_followers_is_told_as_a_hot_one() {
     }
     for by in Measure::ALL {
         let report = told(by).await;
-        // Of so few messages the time is up to what else the machine does.
+        // With so few messages, CPU time depends on the machine's other load.
         assert!(by == Measure::Cpu || report.rooms[0].room == general, "{by:?}: {:?}", report.rooms);
         assert!(report.total.by(by) >= report.rooms[0].cost.by(by));
     }
@@ -174,7 +174,7 @@ async fn a_room_with_many_followers_is_told_as_a_hot_one() {
     assert!(with_deliveries.iter().all(|counted| counted.room != quiet), "nobody follows it");
 }
 
-/// A connection to whom each write takes its time.
+/// A connection with slow writes.
 #[derive(Debug, Default)]
 struct Slow {
     answers: AtomicUsize,
@@ -216,7 +216,7 @@ async fn what_writing_to_followers_takes_is_measured_as_their_rooms() {
     }
     world.until("bob has all", || slow.events.load(Ordering::Relaxed) == 5).await;
     let wanted = u64::try_from((WRITE * 5).as_nanos()).expect("it fits");
-    // What came within a second of the first is told when that is over.
+    // Activity within a second of the first event is reported when that second ends.
     let measured = async {
         loop {
             let told = world.hub.hot_rooms(Measure::Cpu).await;

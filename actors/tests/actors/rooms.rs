@@ -1,4 +1,4 @@
-//! Rooms of a community: their names, and changes that come at once.
+//! Rooms of a community: their names, and concurrent changes.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -6,7 +6,7 @@ use hubbub_protocol::{
     rest,
     room::Room,
 };
-use hubbub_storage::{AccountStore as _, CommunityStore as _, Effect, EffectStore as _, RoomStore as _};
+use hubbub_storage::{Effect, EffectStore as _, RoomStore as _};
 
 use crate::support::World;
 
@@ -64,7 +64,7 @@ async fn of_many_who_make_a_room_of_one_name_at_once_one_does() {
     }
 }
 
-/// A release before this one let two rooms have one name.
+/// An earlier release allowed two rooms to have the same name.
 #[tokio::test]
 async fn rooms_that_have_one_name_already_stay_two_and_can_be_used() {
     let world = World::new().await;
@@ -170,7 +170,7 @@ async fn threads_are_archived_with_their_room_and_come_back_with_it() {
     assert_eq!(may_write(&world, bob, closed).await, Err(ErrorCode::Archived), "it was closed by itself");
 }
 
-/// The rooms of a community that are called so.
+/// The number of rooms with this name in a community.
 pub(crate) async fn count(world: &World, community: CommunityId, name: &str) -> usize {
     let rooms = world.store.rooms_of(community, false).await.expect("a read");
     rooms.iter().filter(|room| room.name == name).count()

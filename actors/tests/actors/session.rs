@@ -1,4 +1,4 @@
-//! What a client asks over its session, and what a session does when its client goes and comes back.
+//! Client requests over a session, and how a session handles disconnects and reconnects.
 
 mod news;
 pub(crate) mod reading;
@@ -156,7 +156,7 @@ async fn a_newer_connection_takes_the_session_up() {
         .expect("it is there");
     newer.until("resumed", |frame| frame["ev"] == "resumed").await;
     assert_eq!(client.closed(), Some(CloseCode::TakenUp));
-    // The old connection says late that it is gone; that is not the session's any more.
+    // The old connection reports its disconnect late, when it no longer belongs to the session.
     client.disconnect();
     world.say(ada, room, "to the newer one").await;
     newer.until("told", |frame| frame["data"]["text"] == "to the newer one").await;
@@ -213,7 +213,7 @@ async fn who_types_right_after_somebodys_message_is_seen_typing() {
     first.until("told who types", |frame| frame["ev"] == "typing" && frame["users"] == json!([bob.user])).await;
 }
 
-/// Who had typed meanwhile was shown as typing until the clock was there again.
+/// Regression: a user who typed while the clock was ahead was shown as typing until the clock caught up.
 #[tokio::test]
 async fn a_clock_that_was_ahead_and_is_set_right_leaves_nobody_typing() {
     let world = World::new().await;

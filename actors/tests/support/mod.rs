@@ -1,4 +1,4 @@
-//! A node's actors over a store in memory, and clients that remember what they were sent.
+//! A node's actors over an in-memory store, and clients that record what they receive.
 
 #![allow(dead_code, reason = "each test file uses a part of it")]
 
@@ -23,17 +23,14 @@ use hubbub_protocol::{
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::{
-    AccountStore as _, CommunityStore as _, HintCache, NoCache, RoomStore as _, SessionStore as _, facts,
-    mem::MemStore,
-};
+use hubbub_storage::{AccountStore as _, HintCache, NoCache, facts, mem::MemStore};
 use parking_lot::Mutex;
 use serde_json::Value;
 
-/// How long a state is waited for.
+/// How long to wait for a condition.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// A clock that ticks whenever somebody looks.
+/// A clock that advances each time it is read.
 #[derive(Debug)]
 pub(crate) struct TickingClock(AtomicI64);
 
@@ -117,7 +114,7 @@ impl World {
         Self { hub, store, clock }
     }
 
-    /// One of several nodes over one store and by one clock.
+    /// One of several nodes that share a store and a clock.
     pub(crate) async fn beside(
         store: Arc<MemStore>,
         clock: Arc<TickingClock>,
@@ -144,14 +141,14 @@ impl World {
         self.clock.0.fetch_add(by_ms, Ordering::SeqCst);
     }
 
-    /// Once an append is held, gives everyone else the time to do what they can, then lets appends go on.
+    /// Once an append is held, lets other tasks run as far as they can, then releases the appends.
     pub(crate) async fn release_slowly(&self) {
         self.store.faults().until_held(1).await;
         tokio::time::sleep(Duration::from_millis(100)).await;
         self.store.faults().release_appends();
     }
 
-    /// Somebody new.
+    /// Creates a user.
     pub(crate) async fn user(&self, name: &str) -> Caller {
         let id = UserId::from_raw(self.hub.next_id());
         let user = facts::User::new(id, name, self.hub.now());
@@ -195,7 +192,7 @@ impl World {
         self.hub.communities().create_room(owner, community, wanted).await.expect("a room").id
     }
 
-    /// Waits for a state.
+    /// Waits for a condition.
     pub(crate) async fn until(&self, what: &str, is_so: impl Fn() -> bool) {
         let waited = async {
             while !is_so() {
@@ -212,7 +209,7 @@ impl World {
         self.hub.rooms().post(by, room, post).await.expect("a member may talk").seq
     }
 
-    /// A connection of no session.
+    /// A connection without a session.
     pub(crate) fn recorder(&self) -> Arc<Recorder> {
         Arc::default()
     }
@@ -229,7 +226,7 @@ impl World {
     }
 }
 
-/// A connection that remembers what it was sent.
+/// A connection that records what it is sent.
 #[derive(Debug, Default)]
 pub(crate) struct Recorder {
     frames: Mutex<Vec<Value>>,
@@ -297,7 +294,7 @@ impl Client {
         self.sent.frames()
     }
 
-    /// The token by which the session is resumed, and its id.
+    /// The session's resume token and id.
     pub(crate) fn session(&self) -> (String, SessionId) {
         let frames = self.frames();
         let token = frames[0]["ok"]["session"].as_str().expect("identified").to_owned();
@@ -305,7 +302,7 @@ impl Client {
         (token, SessionId::from_raw(id))
     }
 
-    /// Loses the connection.
+    /// Drops the connection.
     pub(crate) fn disconnect(&self) {
         let connection: Arc<dyn Connection> = self.sent.clone();
         self.handle.disconnected(&connection);
@@ -325,12 +322,12 @@ impl Client {
         self.sent.until(what, is_it).await
     }
 
-    /// Asks, without waiting for the answer.
+    /// Sends a request without waiting for the response.
     pub(crate) fn request(&self, id: u32, op: Op) {
         self.handle.request(id, op);
     }
 
-    /// Asks, and gives the answer.
+    /// Sends a request and returns the response.
     pub(crate) async fn ask(&self, id: u32, op: Op) -> Value {
         self.handle.request(id, op);
         self.until("answered", |frame| frame["re"] == id).await
@@ -346,13 +343,13 @@ impl Client {
         self.sent.closed()
     }
 
-    /// Follows a room and gives the answer.
+    /// Follows a room and returns the response.
     pub(crate) async fn follow(&self, id: u32, room: RoomId) -> Value {
         self.handle.request(id, Op::Subscribe { room, after: None, mode: Mode::Live });
         self.until("answered", |frame| frame["re"] == id).await
     }
 
-    /// Gives the session so much to do that what it is told next waits for a while.
+    /// Floods the session with requests, so that its next message is delayed.
     pub(crate) fn keep_busy(&self, from_id: u32) {
         let strangers: Vec<UserId> = (1..=200).map(UserId::from_raw).collect();
         for id in from_id..from_id + 200 {
@@ -360,7 +357,7 @@ impl Client {
         }
     }
 
-    /// Asks for a page of presence, as something that is answered after all before.
+    /// Requests a page of presence as a barrier: it is answered after everything before it.
     pub(crate) async fn settle(&self, id: u32) {
         self.handle.request(id, Op::Watch(hubbub_protocol::op::WatchTarget::Users(Vec::new())));
         self.until("answered", |frame| frame["re"] == id).await;

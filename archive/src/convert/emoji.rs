@@ -2,7 +2,7 @@
 
 use hubbub_protocol::emoji::{Emoji, by_name};
 
-/// The emoji of a reaction, given as Unicode or by its name; else one of the community's own.
+/// Resolves a reaction's emoji from Unicode or a name. Anything else is treated as a custom community emoji.
 #[must_use]
 pub fn resolve(text: &str) -> Emoji {
     let name = text.trim_matches(':');

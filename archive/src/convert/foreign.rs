@@ -1,21 +1,21 @@
-//! Recognises what people try to import that is no archive: exports of other chat servers, and tar files. Pure.
+//! Recognises files that people mistake for archives: exports from other chat servers, and tar files. Pure.
 //!
-//! Only a first line that was refused is looked at, so a wrong guess changes a sentence and nothing else.
+//! Only a rejected first line is inspected, so a wrong guess affects nothing but the error message.
 
-/// How much of the line is looked at.
+/// How much of the line is inspected.
 const BEGINNING: usize = 4_096;
-/// Where a tar file names its format.
+/// The position of the format identifier in a tar file.
 const TAR: std::ops::Range<usize> = 257..262;
 
-/// Products, each with texts of which one of its files has all.
+/// Products, each with strings that all occur in one of its files.
 const EXPORTS: [(&str, &[&str]); 7] = [
-    // A day of a channel, `channels.json`, `users.json`.
+    // One day of a channel's messages, `channels.json`, `users.json`.
     ("Slack", &["\"type\":\"message\"", "\"ts\":"]),
     ("Slack", &["\"creator\":", "\"is_archived\":"]),
     ("Slack", &["\"team_id\":", "\"profile\":"]),
     // A bulk export.
     ("Mattermost", &["\"type\":\"version\""]),
-    // A channel as export tools write it, messages of the API, the personal data package.
+    // A channel as written by export tools, API messages, the personal data package.
     ("Discord", &["\"guild\":{", "\"channel\":{"]),
     ("Discord", &["\"channel_id\":", "\"author\":{"]),
     ("Discord", &["\"Timestamp\":", "\"Contents\":"]),
@@ -26,11 +26,11 @@ pub(crate) fn product_of(line: &[u8]) -> Option<&'static str> {
     let beginning = String::from_utf8_lossy(&line[..line.len().min(BEGINNING)]);
     let dense: String = beginning.split_whitespace().collect();
     let is_its = |texts: &[&str]| texts.iter().all(|text| dense.contains(text));
-    // A line with a room is ours, with a mistake in it.
+    // A line with a room is in our format, but malformed.
     EXPORTS.iter().find(|(_, texts)| is_its(texts) && !dense.contains("\"room\":\"")).map(|(product, _)| *product)
 }
 
-/// Whether a tar file begins with `line`.
+/// Whether `line` is the start of a tar file.
 pub(crate) fn is_tar(line: &[u8]) -> bool {
     line.get(TAR) == Some(b"ustar") && line.contains(&0)
 }

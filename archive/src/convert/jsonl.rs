@@ -1,15 +1,15 @@
-//! Splits an archive's text into JSON objects: one a line as we write them, in an array, or spread over several
+//! Splits an archive's text into JSON objects: one per line as we write them, in an array, or spread over several
 //! lines.
 //!
 //! # Failure
 //!
-//! Text that is no object is returned up to the end of its line, for the caller to report.
+//! Text that is not an object is returned up to the end of its line, for the caller to report.
 
 use std::io::{self, BufRead};
 
 use crate::line::LINE_BYTES_MAX;
 
-/// A byte order mark, as it stands between files that were put together.
+/// A byte order mark, as found between concatenated files.
 const MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// Reads one object after another.
@@ -34,7 +34,7 @@ enum Next {
     Goes,
     /// This byte is the last.
     Ends,
-    /// The object ended before this byte, though not as objects do.
+    /// The object ended before this byte without being closed properly.
     Broke,
 }
 
@@ -43,7 +43,7 @@ impl Place {
         let begins_line = std::mem::take(&mut self.begins_line);
         if self.in_text {
             match byte {
-                // A JSON string has no line break: its quote was left open.
+                // A JSON string cannot contain a line break, so the closing quote is missing.
                 b'\n' => return Next::Broke,
                 _ if self.escaped => self.escaped = false,
                 b'\\' => self.escaped = true,
@@ -54,7 +54,7 @@ impl Place {
         }
         match byte {
             b'"' => self.in_text = true,
-            // Programs that spread an object over lines indent its content: this is the next one.
+            // Multi-line objects have indented content, so an unindented brace starts the next object.
             b'{' if begins_line => return Next::Broke,
             b'{' | b'[' => self.depth += 1,
             b'}' | b']' if self.depth <= 1 => return Next::Ends,
@@ -67,7 +67,7 @@ impl Place {
 }
 
 impl<R: BufRead> Objects<R> {
-    /// Reads what `from` holds.
+    /// Creates a reader over `from`.
     pub const fn new(from: R) -> Self {
         Self { from, line: 1 }
     }
@@ -91,11 +91,11 @@ impl<R: BufRead> Objects<R> {
         }
     }
 
-    /// Reads the next object into `text`; returns the line on which it begins, or `None` at the end. An object longer
-    /// than [`LINE_BYTES_MAX`] is cut off behind that.
+    /// Reads the next object into `text`; returns the line on which it begins, or `None` at the end. An object
+    /// longer than [`LINE_BYTES_MAX`] is truncated past that limit.
     ///
     /// # Errors
-    /// Those of the reader.
+    /// Any error from the reader.
     pub fn next(&mut self, text: &mut Vec<u8>) -> io::Result<Option<u64>> {
         text.clear();
         let Some(first) = self.begin()? else { return Ok(None) };

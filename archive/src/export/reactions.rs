@@ -4,12 +4,12 @@ use std::collections::{HashMap, HashSet};
 
 use hubbub_protocol::{emoji::Emoji, ids::UserId, message::EmojiReactions};
 
-/// A reaction of a user, or of so many unnamed.
+/// Who reacted: a user, or a number of anonymous users.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReactionBy {
     /// A user.
     User(UserId),
-    /// So many who are not named.
+    /// A number of anonymous users.
     Unnamed(u32),
 }
 
@@ -20,7 +20,7 @@ pub struct ImportedReaction {
     pub emoji: Emoji,
     /// What the archive calls it.
     pub name: String,
-    /// Whose.
+    /// Who reacted.
     pub by: ReactionBy,
 }
 

@@ -21,7 +21,7 @@ use super::{
 /// Members read at once.
 const PAGE: usize = 1_000;
 
-/// A unique name for each room that is no thread: of several with one name, the oldest keeps it.
+/// A unique name for each room other than threads. If several share a name, the oldest keeps it.
 pub(super) fn labels(rooms: &HashMap<RoomId, Room>) -> HashMap<RoomId, String> {
     let mut listed: Vec<&Room> = rooms.values().filter(|room| room.parent.is_none()).collect();
     // The names must not depend on whether private rooms are exported too.
@@ -45,7 +45,7 @@ pub(super) fn labels(rooms: &HashMap<RoomId, Room>) -> HashMap<RoomId, String> {
 }
 
 impl Exporter {
-    /// A line for each room that an import of its messages alone would set up otherwise, in the order of the list.
+    /// A line for each room that importing its messages alone would not recreate correctly, in room list order.
     pub(super) async fn room_lines(&mut self) -> Result<Vec<RoomLine>, Refusal> {
         let mut rooms: Vec<Room> = self.rooms.values().filter(|room| room.parent.is_none()).cloned().collect();
         rooms.sort_by_key(|room| (room.position, room.id));
@@ -63,7 +63,7 @@ impl Exporter {
                 members: Vec::new(),
             };
             let plain = line == RoomLine { room: line.room.clone(), ..RoomLine::default() };
-            // Threads have messages, or titles that name the room.
+            // A thread's messages or title name its parent room.
             let mut threads = self.rooms.values().filter_map(|thread| thread.parent);
             let is_named =
                 self.rooms_with_messages.contains(&room.id) || threads.any(|parent| parent.room == room.id);

@@ -1,9 +1,9 @@
-//! Sorts any number of lines: sorted runs in memory are written to a temporary file and merged from there.
+//! Sorts any number of lines: runs are sorted in memory, written to a temporary file and merged from there.
 //!
 //! # Invariants
 //!
-//! * Memory is bounded by [`RUN_BYTES_MAX`] while lines are added, and by one buffer a run while they are read: an
-//!   archive of 100 GB has 1,600 runs, and so 100 MiB of buffers.
+//! * Memory is bounded by [`RUN_BYTES_MAX`] while lines are added, and by one buffer per run while they are read: a
+//!   100 GB archive has 1,600 runs, and so 100 MiB of buffers.
 
 use std::{
     cmp::Reverse,
@@ -17,7 +17,7 @@ use std::{
 
 /// Bytes of lines sorted in memory at once.
 pub const RUN_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// What a line costs beside its bytes: its key and value are strings of their own.
+/// Memory overhead per line: its key and value are separate allocations.
 const LINE_BYTES: usize = 64;
 /// Buffer of a run that is being merged.
 const BUFFER_BYTES: usize = 64 * 1024;

@@ -8,7 +8,7 @@ use super::{
     exporter::{Exporter, or_unavailable},
 };
 
-/// Titles that threads started with, and titles that they got later: an import has to make the same logs again.
+/// Initial and later thread titles, kept apart because an import must reproduce the same logs.
 #[derive(Debug, Default)]
 pub(super) struct Titles {
     pub(super) before: Vec<Title>,
@@ -16,7 +16,7 @@ pub(super) struct Titles {
 }
 
 impl Exporter {
-    /// Titles by thread: those of archives, and those chosen here.
+    /// Thread titles that were imported or chosen here, ordered by thread.
     pub(super) async fn titles(&self) -> Result<Titles, Refusal> {
         let threads = self.rooms.values().filter(|room| room.parent.is_some());
         let raw: Vec<u64> = threads.clone().map(|room| room.id.raw()).collect();

@@ -1,10 +1,10 @@
-//! Applies what an archive has of messages that were imported before: edits, deletions, reactions, pins, threads.
+//! Applies an archive's changes to previously imported messages: edits, deletions, reactions, pins, threads.
 //!
 //! # Invariants
 //!
-//! * Reactions and pins that people of this community made are kept.
-//! * A change is stored with the records of the state before and after it, so neither is taken for a later one when
-//!   its archive is imported again.
+//! * Reactions and pins added by users of this community are kept.
+//! * A change is stored with records of the states before and after it, so neither is mistaken for a newer state
+//!   when its archive is imported again.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -62,8 +62,8 @@ struct StoredChanges {
 
 impl StoredChanges {
     fn event(&mut self, by: UserId, body: EventBody) {
-        // The time of the change is unknown. The room keeps that of its newest message, so later imports are not held
-        // back.
+        // The time of the change is unknown. The room keeps its newest message's timestamp, so that later imports
+        // are not held back.
         self.events.push(ImportedEvent { by, ts: Timestamp::default(), key: None, body });
     }
 }
@@ -74,7 +74,7 @@ impl Change<'_> {
     }
 }
 
-/// The first difference in what never changes about a message.
+/// The first difference in a message's immutable fields.
 fn immutable_difference(
     line: &Line,
     existing: &ExistingMessage,
@@ -237,7 +237,7 @@ impl Importer {
         Ok(())
     }
 
-    /// Adds the events of a change, with the records that it was applied.
+    /// Adds a change's events, and the records that mark it as applied.
     fn add_events(&self, change: &Change<'_>, stored: &mut StoredChanges) {
         let Change { existing, state, archived, changes, .. } = change;
         let (target, community) = (existing.seq, self.community.id);

@@ -11,17 +11,17 @@ use hubbub_storage::{Effect, Store, StoreError, facts, refusal::store_refusal};
 
 use crate::names;
 
-/// The name shown for the account that owns communities where nobody owns the installation yet.
+/// Display name of the placeholder account that owns communities until the installation has an owner.
 const OPERATOR: &str = "operator";
 /// Communities that are read at once.
 const READ_AT_ONCE: usize = 1_000;
-/// Where the store keeps the id of that account until somebody owns the installation.
+/// The store key for that account's id, kept until the installation has an owner.
 const PLACEHOLDER_OWNER: &str = "archive_owner";
 
-/// The community of that name, made when there is none; it belongs to the installation's first owner.
+/// Finds the community with that name, or creates it for the installation's first owner.
 ///
 /// # Errors
-/// `bad_request` for a name no community may have, `unavailable`.
+/// `bad_request` for an invalid name, `unavailable`.
 pub async fn find_or_make(hub: &Hub, name: &str) -> Result<facts::Community, Refusal> {
     if let Some(there) = find(&**hub.store(), name).await? {
         return Ok(there);
@@ -34,10 +34,10 @@ pub async fn find_or_make(hub: &Hub, name: &str) -> Result<facts::Community, Ref
     read.ok_or_else(|| Refusal::not_found("community"))
 }
 
-/// Whether there can be a community of that name.
+/// Checks that a community with that name exists or can be created.
 ///
 /// # Errors
-/// Those of [`find_or_make`].
+/// The same as [`find_or_make`].
 pub async fn check(store: &dyn Store, name: &str) -> Result<(), Refusal> {
     if find(store, name).await?.is_none() {
         checked("name", name.to_owned())?;
@@ -45,7 +45,7 @@ pub async fn check(store: &dyn Store, name: &str) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// The community of exactly that name, the oldest where there are several, or else the one with that id.
+/// The oldest community with exactly that name, or else the one with that id.
 ///
 /// # Errors
 /// `unavailable`.
@@ -57,10 +57,10 @@ pub async fn find(store: &dyn Store, text: &str) -> Result<Option<facts::Communi
     }
 }
 
-/// The community that somebody names: as it is written, else by its id, else in whatever case.
+/// Looks up a community by exact name, then by id, then by case-insensitive name.
 ///
 /// # Errors
-/// `not_found`, `bad_request` for a name of several, `unavailable`.
+/// `not_found`, `bad_request` for an ambiguous name, `unavailable`.
 pub async fn named(store: &dyn Store, text: &str) -> Result<facts::Community, Refusal> {
     let lost = |error| store_refusal(&error);
     if let Some(found) = find(store, text).await? {
@@ -122,7 +122,7 @@ pub async fn placeholder_owner(store: &dyn Store) -> Result<Option<UserId>, Stor
     Ok(store.user(id).await?.map(|user| user.id))
 }
 
-/// Forgets that account once the first owner has its communities.
+/// Forgets the placeholder account once its communities have passed to the first owner.
 ///
 /// # Errors
 /// [`StoreError::Write`].

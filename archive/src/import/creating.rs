@@ -17,7 +17,7 @@ use crate::{
 };
 
 impl Importer {
-    /// Creates the missing rooms and accounts of lines and titles.
+    /// Creates any missing rooms and accounts that the lines and titles refer to.
     pub(super) async fn make_names<'a>(
         &mut self,
         lines: impl Iterator<Item = &'a Line> + Clone,
@@ -43,7 +43,7 @@ impl Importer {
         self.make_rooms(rooms, unknown.users).await
     }
 
-    /// What a new room is called that the archive calls `name`. The operator is told if that is something else.
+    /// The local name for a new room that the archive calls `name`. A different name is reported to the operator.
     pub(super) fn name_for_new_room(&mut self, name: &str) -> String {
         let here = self.known.take_name(name);
         if here != name {

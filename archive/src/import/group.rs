@@ -1,9 +1,9 @@
-//! Builds the events of one room's part of a batch, once the seq of the first is known. Pure.
+//! Builds the events for one room's part of a batch, once the first seq is known. Pure.
 //!
 //! # Invariants
 //!
-//! * A message is followed by its deletion, its reactions in the archive's order, its pin and its thread, and by nothing
-//!   else before the next one: so an export can tell them from later ones.
+//! * A message is followed by its deletion, its reactions in archive order, its pin and its thread, with nothing
+//!   else before the next message. This lets an export distinguish them from later changes.
 //! * Each message comes with its import record, and each thread with its room.
 
 use hubbub_actors::room::ImportedEvent;
@@ -49,7 +49,7 @@ pub fn build(group: &Group, first: Seq) -> (Vec<ImportedEvent>, Vec<Effect>) {
             seq,
         }));
         if item.line.is_deleted() {
-            // So that it is no reply and no news.
+            // So that it counts neither as a reply nor as unread.
             let body = EventBody::MessageDeleted { target: seq, reason: None };
             events.push(ImportedEvent { by: item.by, ts, key: None, body });
         }

@@ -1,7 +1,7 @@
-//! Records of what archives have changed since a message or room was created, so that a repeated or older archive is
-//! recognised and changes nothing.
+//! Records of the changes that archives have made to a message or room since its creation, so that a repeated or
+//! older archive is recognised and changes nothing.
 //!
-//! They share a table with the records of messages. Their names begin with a line break, which no id does.
+//! They share a table with the message records. Their names begin with a line break, which no id does.
 
 use std::collections::HashSet;
 
@@ -38,7 +38,7 @@ pub fn content_hash(said: &str) -> String {
     Sha256::digest(said)[..16].iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Those of `names` that are recorded as applied.
+/// The subset of `names` that is recorded as applied.
 ///
 /// # Errors
 /// `unavailable`.
@@ -57,7 +57,7 @@ pub async fn recorded(
     Ok(stand.filter_map(|(name, _)| name.strip_prefix('\n')).map(str::to_owned).collect())
 }
 
-/// Those of the messages that archives have pinned.
+/// The subset of the messages that archives have pinned.
 ///
 /// # Errors
 /// `unavailable`.

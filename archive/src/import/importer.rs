@@ -1,15 +1,15 @@
-//! Imports an archive, a batch at a time: look names up, create what is missing, plan, commit, report.
+//! Imports an archive one batch at a time: look up names, create what is missing, plan, commit, report.
 //!
 //! # Order of effects
 //!
-//! Of a batch: accounts and rooms → changes to stored messages, and threads started from them → new messages in
+//! Within a batch: accounts and rooms → changes to stored messages, and threads started from them → new messages in
 //! rooms, each with its import record, and the threads they start → messages in threads → titles. Each arrow is an
-//! awaited commit, so whatever is recorded as stored has all that it needs, and a repeated import finds it.
+//! awaited commit, so anything recorded as stored has all its dependencies, and a repeated import finds it.
 //!
 //! # Failure
 //!
-//! A refusal ends the import; what was committed stays. Importing the same archive again continues there, and leaves
-//! the same logs as an import that never failed.
+//! A refusal ends the import, and committed data stays. Importing the same archive again resumes from that point
+//! and produces the same logs as an uninterrupted import.
 
 use std::collections::{HashMap, HashSet};
 
@@ -47,7 +47,7 @@ pub(super) struct ClassifiedLines {
     pub(super) new: Vec<(Incoming, bool)>,
     /// Later states of other lines in the batch.
     pub(super) updates: Vec<Incoming>,
-    /// Positions of messages that lines answer.
+    /// Positions of the messages that lines reply to.
     pub(super) positions: HashMap<String, name_cache::LogPosition>,
 }
 
@@ -63,10 +63,10 @@ pub struct Importer {
 }
 
 impl Importer {
-    /// Starts an import into the community of that name, which is created if there is none.
+    /// Starts an import into the community with that name, creating it if necessary.
     ///
     /// # Errors
-    /// `bad_request` for a name no community may have, `unavailable`.
+    /// `bad_request` for an invalid name, `unavailable`.
     pub async fn begin(hub: Hub, community: &str) -> Result<Self, Refusal> {
         let community = community::find_or_make(&hub, community).await?;
         let known = NameCache::of(&**hub.store(), community.id).await?;
@@ -80,7 +80,7 @@ impl Importer {
         self.community.id
     }
 
-    /// What was not taken over so far.
+    /// What has been left out so far.
     #[must_use]
     pub fn left_out(&self) -> Vec<LeftOut> {
         self.left_out.all()
@@ -106,11 +106,11 @@ impl Importer {
         Ok((rooms.iter().map(room).collect::<Result<_, _>>()?, users.iter().map(user).collect::<Result<_, _>>()?))
     }
 
-    /// Imports an archive into the community of that name; `report` is called after each batch. The community is made
-    /// when there is none, unless the archive cannot be read from its beginning.
+    /// Imports an archive into the community with that name, calling `report` after each batch. A missing community
+    /// is created, unless the start of the archive is unreadable.
     ///
     /// # Errors
-    /// Those of [`Importer::begin`]; `bad_request` with the line for one that cannot be read, `busy`.
+    /// The same as [`Importer::begin`]; `bad_request` naming the line that cannot be read; `busy`.
     pub async fn import(
         hub: Hub,
         community: &str,
@@ -161,7 +161,7 @@ impl Importer {
                     }
                     lines.push(Incoming { number, id_seen, line: *line });
                 }
-                // Its thread is called by how it begins.
+                // The thread is named after its first message instead.
                 Entry::Title(title) if !title.title.is_empty() && shows_nothing(&title.title) => {
                     self.left_out.add(SkipReason::Title, number);
                 }
@@ -184,7 +184,7 @@ impl Importer {
         Ok(())
     }
 
-    /// Imports each message once; returns lines that are later states of others among them.
+    /// Imports each message once; returns the lines that are later states of other lines.
     async fn import_messages(&mut self, lines: Vec<Incoming>) -> Result<Vec<Incoming>, Refusal> {
         let ClassifiedLines { new, updates, positions } = self.classify(lines).await?;
         self.store_messages(new, positions).await?;

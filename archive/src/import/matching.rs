@@ -1,8 +1,8 @@
-//! Which lines are stored messages, and which are new. Pure.
+//! Decides which lines match stored messages and which are new. Pure.
 //!
-//! Most archives have one id for one message. Others count anew in each room, or are combined from several; then
-//! several messages share an id, and each is kept. They differ by time, together with author or text: one of these
-//! two may have changed since.
+//! In most archives, ids are unique. Others restart the numbering in each room or are merged from several archives;
+//! then several messages share an id, and all are kept. They are identified by time plus either author or text,
+//! since one of those two may have changed.
 
 use std::collections::HashMap;
 
@@ -20,16 +20,16 @@ use crate::{line::Line, seen_ids::SeenBefore};
 pub struct Incoming {
     /// Its number in the archive.
     pub number: u64,
-    /// Whether its id came before in the archive.
+    /// Whether its id appeared earlier in the archive.
     pub id_seen: SeenBefore,
     /// The line.
     pub line: Line,
 }
 
-/// A stored message, as far as it takes to recognise it.
+/// The parts of a stored message that are needed to recognise it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExistingMessage {
-    /// The room whose log it is in: a thread's for a message in a thread.
+    /// The room whose log contains it; for a message in a thread, the thread's room.
     pub room: RoomId,
     /// Its seq there.
     pub seq: Seq,
@@ -37,7 +37,7 @@ pub struct ExistingMessage {
     pub parent_room: RoomId,
     /// Name of its author in archives.
     pub user: Option<String>,
-    /// Its time in the archive; none for one that was sent here.
+    /// Its time in the archive; none if it was sent here.
     pub ts: Option<Timestamp>,
     /// Whether it was written here and not imported.
     pub written_here: bool,
@@ -47,12 +47,12 @@ pub struct ExistingMessage {
     pub state: ArchivedState,
 }
 
-/// What a line is.
+/// The classification of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// A new message, under its own id.
     New,
-    /// A new message whose id another one has.
+    /// A new message whose id is already in use.
     NewUnderUsedId,
     /// The stored message with this index.
     Existing(usize),
@@ -62,8 +62,8 @@ pub enum Verdict {
     LaterState,
 }
 
-/// External ids of a message whose own id is taken: by its room, by author and time, and by all that it says. The
-/// last one is always unique.
+/// Alternative external ids for a message whose own id is taken: by room, by author and time, and by full content.
+/// The last one is always unique.
 #[must_use]
 pub fn distinct_names(line: &Line, home: Option<RoomId>) -> Vec<String> {
     let ms = Timestamp::parse(&line.ts).unwrap_or_default();
@@ -78,13 +78,13 @@ pub fn distinct_names(line: &Line, home: Option<RoomId>) -> Vec<String> {
     by_room.into_iter().chain([by_author, own]).collect()
 }
 
-/// The external id of the first message with `id` in a room, where another room has that id too.
+/// The external id of a room's first message with `id`, used when that id also occurs in another room.
 #[must_use]
 pub fn in_room(id: &str, home: RoomId) -> String {
     format!("{id}\n{home}")
 }
 
-/// The unique external id from which the message's key is made.
+/// The unique external id from which the message's key is derived.
 #[must_use]
 pub fn name(line: &Line, is_apart: bool) -> String {
     is_apart.then(|| distinct_names(line, None).pop()).flatten().unwrap_or_else(|| line.id.clone())
@@ -107,22 +107,22 @@ fn is_same(incoming: &Incoming, other: &Other<'_>) -> bool {
     let alike = other.same_time && (author || text || deleted);
     alike
         && match id_seen {
-            // It may have been moved, or its room been renamed.
+            // It may have been moved, or its room renamed.
             SeenBefore::Not => true,
             SeenBefore::Elsewhere => other.same_room,
-            // An archive has a message twice only if an older and a newer one were joined.
+            // An archive contains a message twice only if an older and a newer archive were concatenated.
             SeenBefore::Here => other.same_room && author && (text || line.edited || deleted),
         }
 }
 
 impl ExistingMessage {
-    /// Whether a line, whose room is `home`, is this message.
+    /// Whether a line in room `home` matches this message.
     #[must_use]
     pub fn matches(&self, incoming: &Incoming, home: Option<RoomId>) -> bool {
         let ts = Timestamp::parse(&incoming.line.ts).unwrap_or_default();
         let other = Other {
             same_room: home == Some(self.parent_room),
-            // A message that was sent here has no time in the archive: its author has to do.
+            // A message that was sent here has no archive timestamp, so compare the author instead.
             same_time: self.ts.map_or(self.user.as_ref() == Some(&incoming.line.user), |known| known == ts),
             user: self.user.as_deref(),
             text: &self.state.text,
@@ -157,12 +157,12 @@ pub fn match_lines(
         let earlier = before.entry(&line.id).or_default();
         let others = if by_id.is_some() || !earlier.is_empty() { distinct_names(line, home) } else { Vec::new() };
         let stored_index = |name: &String| found.by_name.get(name).copied();
-        // Prefer the same room: where ids count anew, the others belong to other rooms.
+        // Prefer the same room: if ids restart in each room, the other candidates belong to other rooms.
         let mut known: Vec<usize> = by_id.into_iter().chain(others.iter().filter_map(stored_index)).collect();
         known.sort_by_key(|at| found.messages.get(*at).is_none_or(|here| Some(here.parent_room) != home));
         let known =
             known.into_iter().find(|at| found.messages.get(*at).is_some_and(|here| here.matches(incoming, home)));
-        // The last id covers the whole line as it was imported, whatever its message says now.
+        // The last id covers the whole line as it was imported, regardless of the message's current text.
         let known = others.last().and_then(stored_index).or(known);
         let verdict = match known {
             Some(at) => Verdict::Existing(at),
@@ -179,7 +179,7 @@ pub fn match_lines(
     verdicts
 }
 
-/// Compares a line with new ones before it that have the same id.
+/// Compares a line with earlier new lines that have the same id.
 fn match_in_batch(incoming: &Incoming, before: &[&Incoming]) -> Option<Verdict> {
     let line = &incoming.line;
     let same = before.iter().find(|other| {

@@ -1,6 +1,7 @@
-//! The state of a message as archives know it, and the difference of two such states. Pure.
+//! A message's state as archives represent it, and the difference between two such states. Pure.
 //!
-//! People have their names of the archive. Others reacted here, and no archive can know of that.
+//! Users are identified by their archive names. Users without one reacted here, so no archive can contain their
+//! reactions.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -75,7 +76,7 @@ impl ArchivedState {
         }
     }
 
-    /// The state of a stored message; `names` are the archive's names of people.
+    /// The state of a stored message; `names` maps users to their archive names.
     #[must_use]
     pub fn of(message: &MessageState, names: &HashMap<UserId, String>) -> Self {
         if message.deleted {

@@ -27,7 +27,7 @@ const REMEMBERED_MAX: usize = 100_000;
 pub struct NameCache {
     /// The community.
     pub community: CommunityId,
-    /// Its rooms by the names that they have here.
+    /// Its rooms by local name.
     local_rooms: HashMap<String, RoomId>,
     /// Names that no new room may have.
     taken: RoomNames,
@@ -37,11 +37,11 @@ pub struct NameCache {
     threads: HashMap<String, RoomId>,
     /// Rooms of earlier batches.
     used_rooms: HashSet<RoomId>,
-    /// Rooms that stand for another name of the archive than the one they have, which therefore does not lead to them.
+    /// Rooms mapped to an archive name other than their own, so their own name no longer resolves to them.
     spoken_for: HashSet<RoomId>,
 }
 
-/// The names of a batch that stand for nothing yet.
+/// The names in a batch that are not resolved yet.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct UnknownNames {
     /// Rooms, in order of appearance.
@@ -61,8 +61,8 @@ pub fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<String> {
 }
 
 impl NameCache {
-    /// Loads the rooms of `community`. Of several with one name the first that is not private counts: what an archive
-    /// does not call private is for every member.
+    /// Loads the rooms of `community`. If several share a name, the first non-private one wins, because an
+    /// archive's rooms are open to all members unless marked private.
     ///
     /// # Errors
     /// `unavailable`.
@@ -110,7 +110,7 @@ impl NameCache {
         names: impl Iterator<Item = &'a str>,
     ) -> Result<Vec<String>, Refusal> {
         let missing = distinct(names.filter(|name| !self.rooms.contains_key(*name)));
-        // A room that was renamed here is still the one of the archive.
+        // A room that was renamed here still maps to the same room in the archive.
         let recorded: Vec<String> = missing.iter().map(|name| room_name(name)).collect();
         let recorded = convert_ids(self.imported(store, ImportKind::Thread, &recorded).await?, RoomId::from_raw);
         let existing: HashSet<RoomId> = self.local_rooms.values().copied().collect();
@@ -155,18 +155,18 @@ impl NameCache {
         self.rooms.insert(name, room);
     }
 
-    /// Takes a name for a new room: `name`, with a number if that of another room reads the same.
+    /// Reserves a name for a new room: `name`, with a number appended if another room's name looks the same.
     pub fn take_name(&mut self, name: &str) -> String {
         self.taken.take(name)
     }
 
-    /// The room that the community started with, unless it stands for a room of the archive.
+    /// The community's initial room, unless it is mapped to a room in the archive.
     #[must_use]
     pub fn unclaimed_first_room(&self) -> Option<RoomId> {
         self.local_rooms.get(FIRST).copied().filter(|first| !self.rooms.values().any(|room| room == first))
     }
 
-    /// Has `room` stand for `name`, and no longer for its own name.
+    /// Maps `name` to `room`, which its own name then no longer resolves to.
     pub fn claim_room(&mut self, name: String, room: RoomId) {
         self.spoken_for.insert(room);
         self.rooms.insert(name, room);
@@ -227,7 +227,7 @@ impl NameCache {
         Ok(())
     }
 
-    /// The rooms of threads, given by the names of room and thread: by their [`thread_name`].
+    /// Finds the rooms of threads given as room and thread names; the result is keyed by [`thread_name`].
     ///
     /// # Errors
     /// `unavailable`.
@@ -250,7 +250,7 @@ impl NameCache {
         Ok(names.into_iter().filter_map(of).collect())
     }
 
-    /// Adds to `messages` those that lines answer in their own room, where another room has the same id.
+    /// Adds to `messages` the reply targets in each line's own room, for ids that also occur in another room.
     ///
     /// # Errors
     /// `unavailable`.
@@ -272,7 +272,7 @@ impl NameCache {
         Ok(messages)
     }
 
-    /// What planning new lines needs to know; give it back with [`NameCache::restore`].
+    /// Takes the names needed to plan new lines; return them with [`NameCache::restore`].
     ///
     /// # Errors
     /// `unavailable`.
@@ -298,7 +298,7 @@ impl NameCache {
         })
     }
 
-    /// Takes names back, with the threads that a plan has started.
+    /// Puts the names back, including the threads that a plan has started.
     pub fn restore(&mut self, names: Names) {
         (self.rooms, self.users, self.threads) = (names.rooms, names.users, names.threads);
     }

@@ -1,8 +1,8 @@
-//! Plans what is stored of a batch of lines, with its names looked up. Pure.
+//! Plans what to store for a batch of lines whose names have been resolved. Pure.
 //!
-//! The first message of a thread stays in its room, and the thread starts from it; the others go to the thread's own
-//! room. So a batch becomes one group a room, those of threads after those of rooms: a thread must exist before its
-//! messages.
+//! A thread's first message stays in the parent room, and the thread starts from it; the other messages go to the
+//! thread's own room. A batch therefore becomes one group per room, with thread groups last, because a thread must
+//! exist before its messages.
 
 use std::collections::HashMap;
 
@@ -15,7 +15,7 @@ use crate::{
     names::{self, thread_name},
 };
 
-/// The message that is answered, if it comes earlier in the same room.
+/// The message being replied to, if it comes earlier in the same room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplyTarget {
     /// A stored one.
@@ -44,7 +44,7 @@ pub struct Item {
     pub key: MessageKey,
     /// Its author.
     pub by: UserId,
-    /// What it answers.
+    /// The message it replies to.
     pub reply_to: Option<ReplyTarget>,
     /// Who reacted, one for each of the line's reactions.
     pub reactors: Vec<UserId>,
@@ -81,14 +81,14 @@ pub struct Names {
 /// A batch, by room.
 #[derive(Debug, Default)]
 pub struct Plan {
-    /// For rooms.
+    /// Groups for rooms.
     pub rooms: Vec<Group>,
-    /// For threads' rooms; to be stored after those.
+    /// Groups for threads, stored after the groups for rooms.
     pub threads: Vec<Group>,
 }
 
-/// Sorts new lines into groups, each given with whether another message has its id. `new_room` creates a thread's
-/// room from its parent and its title.
+/// Sorts new lines into groups. Each line comes with a flag that says whether its id is already in use. `new_room`
+/// creates a thread's room from its parent and title.
 #[must_use]
 pub fn plan(
     community: CommunityId,

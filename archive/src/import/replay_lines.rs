@@ -1,6 +1,6 @@
-//! The requests of a replay about its lines: which are new, and where sent ones are.
+//! Handles a replay's requests: which lines are new, and where sent lines are stored.
 //!
-//! Changes to stored messages are applied as in any import: no client may do that for all of them.
+//! Changes to stored messages are applied as in any import, because no client has permission to change them all.
 
 use std::collections::HashSet;
 
@@ -35,26 +35,26 @@ pub enum ReplayLine {
     Message {
         /// Its number in the archive.
         number: u64,
-        /// Where its id was met before.
+        /// Where its id appeared earlier.
         id_seen: SeenBefore,
         /// The line.
         line: Box<Line>,
     },
-    /// A title, for a thread that is here.
+    /// A title for an existing thread.
     Title(Title),
-    /// What a room is set to; as long as it is replayed into, it takes messages.
+    /// A room's settings; the room keeps accepting messages during the replay.
     Room(u64, Box<RoomLine>),
-    /// The same once all was replayed.
+    /// A room's final settings, applied after the replay.
     RoomAtTheEnd(u64, Box<RoomLine>),
 }
 
-/// A line that is to be sent, with what its names stand for.
+/// A line to send, with its names resolved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[schema(as = New)]
 pub struct NewLine {
     /// Its number.
     pub number: u64,
-    /// The name that its keys are made of.
+    /// The name that its keys are derived from.
     pub name: String,
     /// Its room.
     pub room: RoomId,
@@ -62,27 +62,27 @@ pub struct NewLine {
     pub thread: Option<RoomId>,
     /// Its author.
     pub by: UserId,
-    /// What it answers, if that is here.
+    /// The message it replies to, if that is stored here.
     pub answers: Option<(RoomId, Seq)>,
-    /// Who reacted, one for each of its reactions; none where nobody is named.
+    /// The user for each of its reactions; none for an anonymous reaction.
     pub reacted: Vec<Option<UserId>>,
 }
 
-/// What became of the lines that were asked about.
+/// The result of checking a batch of lines.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[schema(as = Answered)]
 pub struct ReplayAnswer {
     /// The community.
     pub community: CommunityId,
-    /// Those that are to be sent, in order.
+    /// The lines to send, in order.
     pub new: Vec<NewLine>,
-    /// Numbers of those that tell later states of these: to be asked about again once they are sent.
+    /// Numbers of lines that are later states of the new lines; check them again once those are sent.
     pub later: Vec<u64>,
-    /// How many are here already.
+    /// How many lines are already stored.
     pub skipped: u64,
-    /// How many messages and rooms are as the archive has them now.
+    /// How many messages and rooms were updated to match the archive.
     pub changed: u64,
-    /// What was not taken over.
+    /// What was left out.
     pub left_out: Vec<LeftOut>,
 }
 
@@ -91,13 +91,13 @@ pub struct ReplayAnswer {
 pub struct SentLine {
     /// The line.
     pub line: Line,
-    /// The name that its key was made of.
+    /// The name that its key was derived from.
     pub name: String,
-    /// The room of the line, for a message in a thread that to which the thread belongs.
+    /// The line's room; for a message in a thread, the thread's parent room.
     pub home: RoomId,
     /// Where its message is.
     pub place: (RoomId, Seq),
-    /// The thread that it is in or that grew out of it.
+    /// The thread that contains it or starts from it.
     pub thread: Option<RoomId>,
 }
 
@@ -159,8 +159,7 @@ impl Importer {
         })
     }
 
-    /// Lets authors send into the private rooms that they wrote in; at its end the replay removes those who are no
-    /// members.
+    /// Lets authors post in the private rooms that they wrote in. The replay removes non-members when it ends.
     async fn add_authors_to_private_rooms(&self, lines: impl Iterator<Item = &Line>) -> Result<(), Refusal> {
         let rooms = self.hub.directory().rooms_of(self.community.id).await?;
         let private: HashSet<RoomId> = rooms.iter().filter(|room| room.private).map(|room| room.id).collect();
@@ -216,7 +215,7 @@ impl Importer {
                 let kind = ImportKind::Message;
                 effects.push(Effect::PutImported { community: community.id, kind, ext, id: room.raw(), seq });
             }
-            // What a client could not send is not applied when the archive is imported again.
+            // Record this state, so that importing the archive again does not apply what a client could not send.
             let said = ArchivedState::from_line(&sent.line).record_name(room, seq);
             effects.push(import_notes::state(community.id, said, room));
             if let (Some(name), Some(thread)) = (&sent.line.thread, sent.thread) {

@@ -10,6 +10,6 @@ pub(super) struct Change {
     pub(super) change: Option<UpdateRoom>,
     /// The number of its line.
     pub(super) line: u64,
-    /// The records that it was applied.
+    /// The records that mark it as applied.
     pub(super) records: Vec<Effect>,
 }

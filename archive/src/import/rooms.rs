@@ -1,10 +1,10 @@
-//! Settings of rooms in an archive: who sees private ones, and new names.
+//! Room settings in an archive: access to private rooms, and renames.
 //!
 //! # Order of effects
 //!
-//! A missing room is created with all its settings before any message goes into it, so nobody sees a private one.
-//! Changes to an existing room are applied at the end of the import: their events have the current time, and no
-//! message of the archive could follow that.
+//! A missing room is created with all its settings before it receives any message, so a private room is never
+//! exposed. Changes to an existing room are applied at the end of the import, because their events carry the
+//! current time and no archived message could follow them.
 
 use std::collections::HashSet;
 
@@ -118,7 +118,7 @@ impl Importer {
             import_record(&self.community, ImportKind::Thread, room_name(&line.room), room.id.raw()),
         ];
         self.make_rooms(Vec::new(), users).await?;
-        // What was said in a private room is not shown to everybody because an archive knows the room from before.
+        // An archive from before a room became private must not expose its messages to everyone.
         let wanted = RoomLine { private: line.private || room.private, ..line.clone() };
         if wanted.private != line.private {
             self.left_out.add(SkipReason::RoomPrivate, number);
@@ -134,8 +134,8 @@ impl Importer {
         self.set_members(room.id, &line).await
     }
 
-    /// Gives an open room of the archive whose name reads as `general` the room that the community started with, if
-    /// nothing has happened in that; returns whether it did.
+    /// Maps an open archive room whose name reads as `general` to the community's initial room, if that is still
+    /// unused. Returns whether it did.
     pub(super) async fn adopt_first_room(&mut self, name: &str) -> Result<bool, Refusal> {
         let first = if folded(name) == FIRST { self.known.unclaimed_first_room() } else { None };
         let (Some(room), store) = (first, self.hub.store().clone()) else { return Ok(false) };
@@ -165,7 +165,7 @@ impl Importer {
         }
     }
 
-    /// Whether a room was created for that name of an archive.
+    /// Whether the room was created for that archive name.
     async fn is_imported(&self, name: &str, room: RoomId) -> Result<bool, Refusal> {
         let name = room_name(name);
         let found =
@@ -173,7 +173,7 @@ impl Importer {
         Ok(or_unavailable(found)?.get(&name).is_some_and(|(id, _)| *id == room.raw()))
     }
 
-    /// Makes those people of an archive the members of a private room. Members who are no people of the archive stay.
+    /// Sets a private room's members to those listed in the archive. Members who were not imported stay.
     async fn set_members(&self, room: RoomId, line: &RoomLine) -> Result<(), Refusal> {
         if !line.private {
             return Ok(());
@@ -247,7 +247,7 @@ impl Importer {
                 first = first.or(same.map(|_| incoming.number));
             }
             let homes: Vec<RoomId> = homes.into_iter().collect();
-            // Where the old name is still in use, messages were moved and the room is another one.
+            // If the old name is still in use, the messages were moved and this is a different room.
             if let ([home], Some(line)) = (&homes[..], first)
                 && !self.known.is_used(*home, lines)
             {

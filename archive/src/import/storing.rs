@@ -1,4 +1,4 @@
-//! Stores events of rooms with their facts, each room's in one commit.
+//! Stores events with their facts, in one commit per room.
 
 use std::{sync::Arc, time::Duration};
 
@@ -16,7 +16,7 @@ use super::{group, plan::Group};
 pub(super) const ROOMS_AT_ONCE: usize = 256;
 /// Pause before a busy room is tried again.
 const BUSY_PAUSE: Duration = Duration::from_millis(20);
-/// How often a busy room is tried: a minute of a node at its limits.
+/// Maximum attempts for a busy room: a minute's worth, for an overloaded node.
 const BUSY_TRIES_MAX: u32 = 3_000;
 
 /// Stores events of a room, waiting when it is busy.

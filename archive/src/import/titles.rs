@@ -1,4 +1,4 @@
-//! Sets titles of threads, also of those that have no message yet.
+//! Sets thread titles, including for threads that have no message yet.
 
 use std::collections::HashMap;
 
@@ -32,7 +32,7 @@ impl Importer {
     pub(super) async fn set_titles(&mut self, titles: Vec<Title>) -> Result<(), Refusal> {
         let (hub, community) = (self.hub.clone(), self.community.clone());
         let store = hub.store().clone();
-        // The last title of a thread in a batch counts.
+        // A thread's last title in a batch wins.
         let named = titles.into_iter().filter_map(|title| {
             let home = self.known.room(&title.room)?;
             Some((thread_name(home, &title.thread), (home, title)))
@@ -94,7 +94,7 @@ impl Importer {
 /// Renames a thread, and records its title.
 async fn rename(hub: &Hub, community: &Community, room: &facts::Room, effects: Vec<Effect>) -> Result<(), Refusal> {
     let changed = serde_json::Map::from_iter([("name".to_owned(), room.name.clone().into())]);
-    // The room keeps the time of its newest message: the current one would hold older imports back.
+    // The room keeps its newest message's timestamp: the current time would hold back imports of older messages.
     let event = ImportedEvent {
         by: community.owner,
         ts: Timestamp::default(),

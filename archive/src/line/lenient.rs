@@ -14,17 +14,17 @@ pub(super) fn null_as_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + D
     Ok(Option::deserialize(from)?.unwrap_or_default())
 }
 
-/// A text, or a number that is meant as one; empty for `null`.
+/// A string, or a number read as a string; empty for `null`.
 pub(super) fn text<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
     Ok(optional_text(from)?.unwrap_or_default())
 }
 
-/// A text, or a number that is meant as one; none for `null`.
+/// A string, or a number read as a string; none for `null`.
 pub(super) fn optional_text<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
     from.deserialize_any(Text)
 }
 
-/// A whole number, also as a text; none for `null`.
+/// An integer, which may be written as a string; none for `null`.
 pub(super) fn count<'de, D: Deserializer<'de>>(from: D) -> Result<Option<u32>, D::Error> {
     let Some(text) = optional_text(from)? else { return Ok(None) };
     // A spreadsheet may write 3 as 3.0.

@@ -1,8 +1,8 @@
-//! Reads times in common forms and writes the one of archives. Pure.
+//! Parses common timestamp formats and writes the archive format. Pure.
 //!
-//! Accepted are RFC 3339, also with a blank for the `T`, without seconds, with slashes or a comma before the
-//! fraction; dates of mail headers; and seconds, milliseconds or microseconds since 1970. A time without a zone is
-//! UTC. An ambiguous date such as 01/02/2024 is refused.
+//! Accepts RFC 3339 (also with a space for the `T`, without seconds, with slashes, or with a comma before the
+//! fraction), mail header dates, and seconds, milliseconds or microseconds since 1970. A time without a zone is
+//! UTC. An ambiguous date such as 01/02/2024 is rejected.
 
 use time::{
     Date, Month, OffsetDateTime, PrimitiveDateTime, Time, UtcOffset, format_description::well_known::Rfc2822,
@@ -11,7 +11,8 @@ use time::{
 /// Digits of a fraction that are kept; finer than any clock.
 const DIGITS_MAX: usize = 9;
 
-/// The time in the form `2015-06-06T10:00:00.123Z`, with as many digits as were given; `None` for what is no time.
+/// The time in the form `2015-06-06T10:00:00.123Z`, with as many digits as were given; `None` if the text is not a
+/// valid time.
 #[must_use]
 pub(super) fn canonical(text: &str) -> Option<String> {
     if is_canonical(text) {
@@ -28,7 +29,7 @@ pub(super) fn canonical(text: &str) -> Option<String> {
     Some(format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z"))
 }
 
-/// Whether a text has the form and names a time that there is.
+/// Whether the text is a valid time in canonical form.
 fn is_canonical(text: &str) -> bool {
     let bytes = text.as_bytes();
     let form = b"0000-00-00T00:00:00";
@@ -54,7 +55,7 @@ fn parse_epoch(text: &str) -> Option<(OffsetDateTime, String)> {
     if !whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    // Ten digits are the seconds from 2001 to 2286.
+    // Ten-digit values are seconds, covering 2001 to 2286.
     let (seconds, digits) = match whole.len() {
         10 => (whole, fraction),
         13 | 16 if fraction.is_empty() => whole.split_at(10),
@@ -67,7 +68,7 @@ fn parse_calendar(text: &str) -> Option<(OffsetDateTime, String)> {
     let (date, time) = text.split_once(['T', 't', ' ', '_'])?;
     let mut parts = date.split(['-', '/', '.']);
     let (year, month, day) = (parts.next()?, parts.next()?, parts.next()?);
-    // A year that comes first is told by its four digits; the day follows the month then.
+    // A leading year is recognised by its four digits; the month and then the day follow.
     if parts.next().is_some() || year.len() != 4 {
         return None;
     }

@@ -1,9 +1,9 @@
-//! The authors' connections: each a WebSocket client signed in as one author, so many at once.
+//! A bounded pool of WebSocket clients, each signed in as one author.
 //!
 //! # Invariants
 //!
-//! * There are never more slots than [`AuthorClients::clients`]: a new author takes the slot that has been free for
-//!   the longest time. One is free, since every lease holds a permit and there are as many permits as slots.
+//! * There are never more slots than [`AuthorClients::clients`]: a new author takes the slot that has been free the
+//!   longest. One is always free, since every lease holds a permit and there are as many permits as slots.
 //! * An author is signed out when another one takes the slot.
 
 use std::{
@@ -21,7 +21,7 @@ use tokio::sync::{OnceCell, OwnedSemaphorePermit, Semaphore};
 
 use super::node::{ReplayError, ReplayNode};
 
-/// What the authors' sessions are called.
+/// Device name of the authors' sessions.
 const DEVICE: &str = "replay";
 
 /// The authors' connections.
@@ -47,7 +47,7 @@ struct Author {
     account: Arc<Account>,
 }
 
-/// The use of an author's connection.
+/// A lease on an author's connection.
 #[derive(Debug)]
 pub struct ClientLease {
     client: Client,
@@ -77,10 +77,10 @@ impl AuthorClients {
         }
     }
 
-    /// The connection of `user`, made when there is none.
+    /// Leases the connection of `user`, opening one if needed.
     ///
     /// # Errors
-    /// Those of signing in and connecting.
+    /// Signing in or connecting failed.
     pub async fn lease(&self, user: UserId) -> Result<ClientLease, ReplayError> {
         let closed = |_| ReplayError::Failed("the replay has ended".to_owned());
         let permit = Arc::clone(&self.permits).acquire_owned().await.map_err(closed)?;
@@ -98,7 +98,7 @@ impl AuthorClients {
         }
     }
 
-    /// The slot of `user`, and the one that was removed for it.
+    /// The slot of `user`, and the slot evicted to make room for it.
     fn slot(&self, user: UserId) -> (Arc<Slot>, Option<Slot>) {
         let turn = self.turns.fetch_add(1, Ordering::Relaxed);
         let mut slots = self.slots.lock();
@@ -123,7 +123,7 @@ impl AuthorClients {
         let source: Arc<dyn TokenSource> = account.clone();
         let config = Config {
             device: DEVICE.to_owned(),
-            // It follows no room, so only replies come.
+            // It follows no room, so it only receives replies.
             intents: Intents::NONE,
             backfill: Some(Arc::new(self.rest.clone()) as Arc<dyn Backfill>),
             ..Config::with_source(self.rest.base(), source)
@@ -137,7 +137,7 @@ impl AuthorClients {
     async fn sign_out(&self, slot: Slot) {
         let Some(Author { client, account }) = slot.author.into_inner() else { return };
         drop(client);
-        // If this fails, the session expires as any other does.
+        // If this fails, the session expires normally.
         if let Ok(token) = account.token().await {
             let _ = self.rest.with_token(&token).logout().await;
         }

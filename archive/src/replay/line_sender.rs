@@ -1,4 +1,4 @@
-//! Sends a line as its author, starts its thread, and then makes its reactions.
+//! Sends a line as its author, starts its thread, and then adds its reactions.
 
 use std::{collections::HashMap, future::Future, sync::Arc, time::Duration};
 
@@ -24,11 +24,11 @@ use crate::{
     names::{thread_name, title_of},
 };
 
-/// How long a request is repeated: a node that restarts is back sooner.
+/// How long a request is retried: longer than a node takes to restart.
 const WITHIN: Duration = Duration::from_secs(120);
-/// Pause before a request without a pause of the node's is tried again.
+/// Delay before a retry when the node does not specify one.
 const PAUSE: Duration = Duration::from_millis(200);
-/// Threads and titles remembered, each of some 150 bytes: 150 MB at most.
+/// Maximum number of threads and titles remembered: 150 MB at about 150 bytes each.
 const THREADS_MAX: usize = 1_000_000;
 
 /// What all workers share.
@@ -66,12 +66,12 @@ pub struct SendOutcome {
 /// How a request ended.
 enum Answer<T> {
     Done(T),
-    /// For good.
+    /// Refused permanently.
     Refused(Refusal),
 }
 
 impl LineSender {
-    /// An empty one.
+    /// Creates a sender that has sent nothing yet.
     #[must_use]
     pub fn new(community: CommunityId, authors: Arc<AuthorClients>) -> Self {
         Self {
@@ -90,10 +90,10 @@ impl LineSender {
         std::mem::take(&mut self.sent.lock())
     }
 
-    /// Stores a title for when its thread starts; returns whether it has started.
+    /// Stores a title until its thread starts; returns whether it already has.
     ///
     /// # Errors
-    /// [`ReplayError::Failed`] when there are more than can be remembered.
+    /// [`ReplayError::Failed`] when there are too many to remember.
     pub fn store_title(&self, title: &Title) -> Result<bool, ReplayError> {
         let ext = thread_name(&title.room, &title.thread);
         if self.threads.lock().contains_key(&ext) {
@@ -105,7 +105,7 @@ impl LineSender {
     /// Sends a line, without its reactions.
     ///
     /// # Errors
-    /// What ends the replay: the node is gone, or does not take its authors any more.
+    /// Errors that end the replay: the node is gone, or no longer accepts the authors.
     pub async fn play(&self, part: &ReplayedLine) -> Result<SendOutcome, ReplayError> {
         let ReplayedLine { resolved, line } = part;
         let ext = line.thread.as_deref().map(|thread| thread_name(&line.room, thread));
@@ -158,7 +158,7 @@ impl LineSender {
         Ok(Some(sent))
     }
 
-    /// The key of a message that may be answered: where ids count anew in each room, answers stay in the room.
+    /// The key under which replies find a message. It includes the room, since ids may restart in each room.
     fn message_key(&self, id: &str, new: &NewLine) -> MessageKey {
         requests::key(self.community, &in_room(id, new.room), 0)
     }
@@ -206,7 +206,7 @@ impl LineSender {
         }
     }
 
-    /// Makes a line's reactions, in order.
+    /// Adds a line's reactions, in order.
     ///
     /// # Errors
     /// As [`LineSender::play`].
@@ -232,7 +232,7 @@ impl LineSender {
         Ok(())
     }
 
-    /// Separates a permanent refusal from what ends the replay.
+    /// Separates permanent refusals from errors that end the replay.
     fn check_answer<T>(&self, by: UserId, answer: Result<T, RequestError>) -> Result<Answer<T>, ReplayError> {
         match answer {
             Ok(done) => Ok(Answer::Done(done)),
@@ -258,7 +258,7 @@ fn insert<T>(map: &mut HashMap<String, T>, name: String, value: T) -> Result<(),
     Ok(())
 }
 
-/// Repeats a request until it gets a final answer: for requests that may be repeated.
+/// Retries an idempotent request until it gets a final response.
 async fn until_answered<T, F>(ask: impl Fn() -> F) -> Result<T, RequestError>
 where
     F: Future<Output = Result<T, RequestError>>,

@@ -1,18 +1,18 @@
-//! When a line is sent: at once, or as long after the first one as it was written. Pure.
+//! Decides when a line is sent: immediately, or at its original offset from the first line. Pure.
 
 use std::{str::FromStr, time::Duration};
 
 use hubbub_protocol::time::Timestamp;
 
-/// Fastest multiple of the recorded speed; beyond, `max` is meant.
+/// Largest multiple of the recorded speed; anything faster should be `max`.
 const FACTOR_MAX: f64 = 1_000_000.0;
 
-/// How fast.
+/// Replay speed.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Speed {
     /// As fast as the node answers.
     Max,
-    /// So many times as fast as it was written.
+    /// A multiple of the original speed.
     Recorded(f64),
 }
 
@@ -31,7 +31,7 @@ impl FromStr for Speed {
     }
 }
 
-/// The clock of a replay, begun with a line.
+/// The clock of a replay, started by a line.
 #[derive(Debug, Clone, Copy)]
 pub struct Pace {
     speed: Speed,
@@ -51,12 +51,12 @@ impl Pace {
         matches!((self.speed, self.started_at), (Speed::Recorded(_), None))
     }
 
-    /// Starts the clock with a line of `ts` that is sent now.
+    /// Starts the clock: a line with timestamp `ts` is being sent now.
     pub const fn begin(&mut self, ts: Timestamp) {
         self.started_at = Some(ts);
     }
 
-    /// How long after the beginning a line of `ts` is due.
+    /// How long after the start a line with timestamp `ts` is due.
     #[must_use]
     pub fn due(&self, ts: Timestamp) -> Duration {
         match (self.speed, self.started_at) {

@@ -1,10 +1,10 @@
-//! Positions of the newest messages of a replay, so that answers find what they answer.
+//! Positions of a replay's newest messages, so that replies can refer to them.
 
 use std::collections::{HashMap, VecDeque};
 
 use hubbub_protocol::ids::{MessageKey, RoomId, Seq};
 
-/// Remembered messages: a million of some 60 bytes are 60 MB. An answer to an older one is sent without the
+/// Messages remembered: a million at about 60 bytes each take 60 MB. A reply to an older one is sent without the
 /// reference.
 pub const RECENT_MAX: usize = 1_000_000;
 
@@ -17,7 +17,7 @@ pub struct Recent {
 }
 
 impl Recent {
-    /// Remembers up to `most`.
+    /// Remembers up to `capacity` messages.
     #[must_use]
     pub fn new(capacity: usize) -> Self {
         Self { positions: HashMap::new(), order: VecDeque::new(), capacity }

@@ -1,4 +1,4 @@
-//! A line of an archive, as a client may send it. Pure.
+//! Converts an archive line to what a client may send. Pure.
 
 use hubbub_protocol::{
     emoji::Emoji,
@@ -8,9 +8,8 @@ use hubbub_protocol::{
 
 use crate::names;
 
-/// The parts in which a client may send `text`: itself when it is short enough, none when there is
-/// nothing but white space in it. Together they are the text, save parts of nothing but white space,
-/// which no client may send.
+/// Splits `text` into parts short enough for a client to send. Together they make up the text, except that
+/// whitespace-only parts are dropped, since no client may send them. Blank text yields no parts.
 #[must_use]
 pub fn parts(text: &str) -> Vec<&str> {
     let mut parts = Vec::new();
@@ -25,7 +24,7 @@ pub fn parts(text: &str) -> Vec<&str> {
     parts
 }
 
-/// Where the first part of `text` ends: behind the last line break that fits, if there is one.
+/// Where the first part of `text` ends: after the last line break that fits, if any.
 fn part_end(text: &str) -> usize {
     let fits = |(chars, (at, char)): &(usize, (usize, char))| {
         *chars < TEXT_CHARS_MAX && at + char.len_utf8() <= TEXT_BYTES_MAX
@@ -43,7 +42,7 @@ fn part_end(text: &str) -> usize {
 pub fn key(community: CommunityId, id: &str, number: usize) -> MessageKey {
     match number {
         0 => names::key(community, id),
-        // No id holds a NUL: it could not be told from this.
+        // No id contains a NUL, so this cannot collide with one.
         _ => names::key(community, &format!("{id}\0{number}")),
     }
 }

@@ -1,4 +1,4 @@
-//! Reads archives and distributes their lines to workers: those of a room to one worker, in order.
+//! Reads archives and distributes their lines to workers. A room's lines go to one worker, in order.
 //!
 //! # Failure
 //!
@@ -36,10 +36,10 @@ use crate::{
 
 /// Lines of one batch, which are looked up together.
 const BATCH_LINES: usize = 500;
-/// Lines queued for one worker, so that others continue while one room is slow: 256 workers with 512 lines of 1 KB
-/// are 128 MB, the usual 64 are 32 MB.
+/// Lines queued per worker, so that the others continue while one room is slow. At 512 lines of 1 KB, 256 workers
+/// take 128 MB and the usual 64 take 32 MB.
 const WORKER_LINES: usize = 512;
-/// Messages of one worker whose reactions are being made.
+/// Messages per worker whose reactions are being added concurrently.
 const REACTING_MAX: usize = 16;
 /// Bytes of a file read at once.
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -56,7 +56,7 @@ pub struct Replay {
     playing: JoinSet<Result<(), ReplayError>>,
     pace: Pace,
     started_at: Instant,
-    /// Settings of rooms, applied once all is sent.
+    /// Room settings, applied after everything is sent.
     rooms: Vec<(u64, Box<RoomLine>)>,
 }
 
@@ -65,12 +65,12 @@ pub struct Replay {
 enum Job {
     /// Send a line, and report whether that was the first time.
     Play(Box<ReplayedLine>, Option<oneshot::Sender<bool>>),
-    /// Report once all jobs before are done.
+    /// Report once all earlier jobs are done.
     Flush(oneshot::Sender<()>),
 }
 
-/// Sends lines in order. Reactions to one are made while the next are sent, since no archive says when they were
-/// made.
+/// Sends lines in order. A line's reactions are added while the next lines are sent, since archives have no
+/// timestamps for reactions.
 async fn worker(sender: Arc<LineSender>, mut jobs: mpsc::Receiver<Job>) -> Result<(), ReplayError> {
     let mut reacting = JoinSet::new();
     while let Some(job) = jobs.recv().await {
@@ -111,10 +111,10 @@ async fn next_finished(tasks: &mut JoinSet<Result<(), ReplayError>>) -> Result<(
 }
 
 impl Replay {
-    /// Begins a replay into `node`, over up to `clients` connections to `url`.
+    /// Starts a replay into `node`, using up to `clients` connections to `url`.
     ///
     /// # Errors
-    /// Those of the node.
+    /// Any error from the node.
     pub fn begin<'a>(
         node: Arc<dyn ReplayNode>,
         url: &'a str,
@@ -169,8 +169,8 @@ impl Replay {
     async fn distribute(&mut self, batch: Batch, mut show: impl FnMut(&Tally)) -> Result<bool, ReplayError> {
         self.sender.tally.lock().lines += batch.entries.len() as u64;
         let (mut asked, mut lines) = (Vec::new(), Vec::new());
-        // The node can compare a second line with the same id only when it knows where the first one went, and set a
-        // title only when it knows the thread.
+        // The node must know where a line went before it can compare a second line with the same id, and must know
+        // a thread before it can set its title.
         let mut waits = false;
         for ArchiveLine { number, id_seen, content } in batch.entries {
             match content {
@@ -230,7 +230,7 @@ impl Replay {
         Ok(futures_util::future::join_all(waits).await.into_iter().all(|settled| settled.is_ok()))
     }
 
-    /// Queues a line for its worker when it is due; returns whether that still runs.
+    /// Queues a line for its worker when it is due; returns whether the worker is still running.
     async fn dispatch(
         &mut self,
         resolved: NewLine,
@@ -268,7 +268,7 @@ impl Replay {
     /// Lets the workers finish, signs all authors out, and returns the counts.
     ///
     /// # Errors
-    /// That of the first worker that failed.
+    /// The error of the first worker that failed.
     pub async fn end(mut self) -> Result<Tally, ReplayError> {
         self.workers.clear();
         let mut done = Ok(());

@@ -7,17 +7,17 @@ use crate::{import::replay_lines::ReplayAnswer, left_out::LeftOut};
 /// Counts of a replay.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct Tally {
-    /// Lines dealt with, titles among them.
+    /// Lines processed, including titles.
     pub lines: u64,
-    /// Messages sent; a text in parts counts once.
+    /// Messages sent; a split text counts once.
     pub messages: u64,
     /// Messages that had been sent before.
     pub repeated: u64,
-    /// Messages and rooms that were there in an earlier state, and are as the archive has them now.
+    /// Existing messages and rooms that were updated to match the archive.
     pub changed: u64,
-    /// Reactions made.
+    /// Reactions added.
     pub reactions: u64,
-    /// Threads begun.
+    /// Threads started.
     pub threads: u64,
     /// Messages longer than a client may send, sent in parts.
     pub split: u64,
@@ -25,16 +25,16 @@ pub struct Tally {
     pub empty: u64,
     /// Messages the node refused: left out.
     pub refused: u64,
-    /// Reactions of people who are not named, or that the node refused: left out.
+    /// Reactions left out because they are anonymous or the node refused them.
     pub reactions_left_out: u64,
-    /// Messages sent without what they answer: it is in another room, or was left out.
+    /// Replies sent without their reference, because the original is in another room or was left out.
     pub answers_left_out: u64,
-    /// Titles left out; there are none any more.
+    /// Titles left out; now always zero.
     pub titles_left_out: u64,
-    /// What else was not taken over, by reason.
+    /// Everything else that was not imported, by reason.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<LeftOut>,
-    /// Why the first refused one was refused.
+    /// The reason for the first refusal.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_refusal: Option<String>,
 }
@@ -45,7 +45,7 @@ impl Tally {
         self.first_refusal.get_or_insert_with(why);
     }
 
-    /// Counts what the node knew.
+    /// Adds the counts from a lookup on the node.
     pub fn add_lookup(&mut self, answer: &ReplayAnswer) {
         self.repeated += answer.skipped;
         self.changed += answer.changed;
@@ -57,7 +57,7 @@ impl Tally {
         }
     }
 
-    /// What was left out or changed, in words; nothing when all was played as it was.
+    /// Describes what was left out or changed; empty if everything was replayed unchanged.
     #[must_use]
     pub fn in_words(&self) -> Vec<String> {
         let counts = [

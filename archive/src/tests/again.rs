@@ -1,11 +1,11 @@
-//! Archives that are imported after others: of the same community as it was later, or with the same ids.
+//! Importing one archive after another: a later export of the same community, or one that reuses ids.
 
 use hubbub_protocol::rest::{CreateCommunity, UpdateRoom};
 
 use super::*;
 use crate::left_out::LeftOut;
 
-/// Lines of JSON, each with the fields that all have.
+/// JSON lines, each with the common fields added.
 fn archive(lines: &[&str]) -> Vec<u8> {
     let whole = |line: &&str| format!("{{{line}}}\n").into_bytes();
     lines.iter().flat_map(whole).collect()
@@ -33,7 +33,7 @@ fn reasons(left_out: &[LeftOut]) -> Vec<(&[u64], &str)> {
     left_out.iter().map(|reason| (&reason.lines[..], reason.why.as_str())).collect()
 }
 
-/// Two messages under one id became one, and the other was said to be there already.
+/// Regression: two messages with one id were merged, and the second was reported as already stored.
 #[tokio::test]
 async fn different_messages_under_one_id_are_all_kept() {
     let world = World::new().await;
@@ -64,7 +64,7 @@ async fn different_messages_under_one_id_are_all_kept() {
     assert_eq!(digests(&elsewhere).await, before, "line by line it is the same");
 }
 
-/// One community's messages have the ids of another's that was imported before.
+/// A community's messages reuse the ids of another community that was imported earlier.
 #[tokio::test]
 async fn archives_that_both_count_from_one_are_both_kept() {
     let world = World::new().await;
@@ -83,7 +83,8 @@ async fn archives_that_both_count_from_one_are_both_kept() {
     }
 }
 
-/// Where rooms came in another order later, a message was taken for that of the same id, author and time in another room.
+/// Regression: when a later archive ordered its rooms differently, a message was mistaken for one with the same id,
+/// author and time in another room.
 #[tokio::test]
 async fn edits_are_taken_over_where_ids_count_anew_in_each_room() {
     let world = World::new().await;
@@ -99,7 +100,7 @@ async fn edits_are_taken_over_where_ids_count_anew_in_each_room() {
     assert_eq!(texts(&world).await.iter().filter(|text| text.ends_with(" now")).count(), 6);
 }
 
-/// Edits and all else that had happened between two exports of the same rooms were skipped.
+/// Regression: edits and all other changes between two exports of the same rooms were skipped.
 #[tokio::test]
 async fn a_later_archive_brings_what_is_here_to_its_state() {
     let world = World::new().await;
@@ -138,7 +139,7 @@ async fn a_later_archive_brings_what_is_here_to_its_state() {
     assert_eq!(reasons(&progress.left_out), []);
     let lines: Vec<&str> = later.iter().map(String::as_str).collect();
     let wanted = String::from_utf8(archive(&lines)).expect("UTF-8");
-    // Those who are not named are told by how many there were, and how many came.
+    // Anonymous reactions are exported as two counts: the earlier ones and those added since.
     let wanted = wanted.replace(
         r#"{"emoji":"wave","user":"eve"},{"emoji":"tada","count":3}"#,
         r#"{"emoji":"tada","count":2},{"emoji":"🎉","count":1},{"emoji":"👋","user":"eve"}"#,
@@ -212,7 +213,7 @@ async fn what_cannot_be_taken_over_is_named_with_its_line_and_the_reason() {
     assert!(gone.left_out.iter().any(|reason| reason.count == 5 && reason.why.contains("its room was deleted")));
 }
 
-/// What was said since in a room that had been made private was open to everybody again.
+/// Regression: an import reopened a room that had been made private, exposing its newer messages.
 #[tokio::test]
 async fn an_archive_opens_no_room_that_is_private_here() {
     let world = World::new().await;
@@ -232,7 +233,7 @@ async fn an_archive_opens_no_room_that_is_private_here() {
     assert_eq!((facts.private, facts.topic.as_str()), (true, "later"));
 }
 
-/// An id made a community of that name.
+/// Regression: passing an id created a community with that id as its name.
 #[tokio::test]
 async fn a_community_is_meant_by_its_name_or_by_its_id() {
     let world = World::new().await;

@@ -1,4 +1,4 @@
-//! A community that people made here, through an archive and back: whatever they did, it stands there again.
+//! Exports a community created here and imports it again: everything its members did must survive.
 
 use hubbub_protocol::{
     emoji::Emoji,
@@ -15,7 +15,7 @@ const WORLDS: u64 = 12;
 const STEPS: usize = 120;
 const TEXTS: [&str; 5] = ["hi", "two\nlines", " **bold** 🎉", "\u{200b}x", "a \"quote\" \\ and \u{1}"];
 
-/// People who do something at random.
+/// Users who perform random actions.
 struct Play {
     world: World,
     dice: StdRng,
@@ -42,7 +42,7 @@ impl Play {
         Self { world, dice, community, people, rooms: vec![(general, Vec::new())] }
     }
 
-    /// What is refused is refused; what is done must be in the archive.
+    /// Refusals are ignored; every action that succeeds must appear in the archive.
     async fn step(&mut self, number: usize) {
         self.world.clock.advance(std::time::Duration::from_millis(self.dice.random_range(0..50)));
         let (hub, owner) = (self.world.hub.clone(), self.people[0]);
@@ -121,7 +121,7 @@ async fn whatever_people_do_is_in_the_archive_and_comes_out_of_it_again() {
     }
 }
 
-/// What a private room is to somebody.
+/// Whether `user` can see a private room.
 async fn sees(world: &World, room: RoomId, user: UserId) -> bool {
     world.hub.directory().access(user, room).await.is_ok()
 }
@@ -151,14 +151,14 @@ async fn a_private_room_stays_private_and_has_its_members() {
     assert!(sees(&world, staff.id, community.owner).await, "somebody has to let others in");
     assert_same(&exported(&world, COMMUNITY, true).await, archive.as_bytes(), "the archive");
     assert!(exported(&world, COMMUNITY, false).await.is_empty(), "not asked for");
-    // A part of the archive without its first line says nothing of the room, which is private all the same.
+    // Without its first line the archive does not describe the room, which must stay private anyway.
     let rest = archive.replace(r#""id":""#, r#""id":"rest "#);
     let rest = rest.split_once('\n').expect("two lines").1;
     import(&world, rest.as_bytes(), 10).await.expect("an import");
     assert!(exported(&world, COMMUNITY, false).await.is_empty());
 }
 
-/// A replay that was repeated let nobody see its private rooms any more.
+/// Regression: repeating a replay hid its private rooms from everyone.
 #[tokio::test]
 async fn who_is_a_member_of_a_room_that_is_replayed_into_stays_one() {
     let world = World::new().await;
@@ -181,7 +181,7 @@ async fn rooms_of_one_name_stay_two_and_a_name_of_two_lines_is_one() {
     let community = world.hub.communities().create(caller, wanted).await.expect("a community").id;
     let rooms = world.store.rooms_of(community, false).await.expect("a store");
     let general = rooms.iter().find(|room| room.kind == RoomKind::Text).expect("the first room").clone();
-    // Older releases made such rooms.
+    // Older releases created such rooms.
     for (raw, name) in [(77, "general"), (78, "two\nlines"), (79, "\u{200b}")] {
         let room =
             hubbub_storage::facts::Room { id: RoomId::from_raw(raw), name: name.to_owned(), ..general.clone() };

@@ -1,4 +1,4 @@
-//! What people are told of a community that an archive comes into: of what is new all, and of what was deleted nothing.
+//! What members receive during an import into their community: everything new, and nothing that was deleted.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::*;
 
-/// The connection of an open page, with what it was sent.
+/// The connection of an open page, with the frames it received.
 #[derive(Debug, Default)]
 struct Page(Mutex<Vec<Value>>);
 

@@ -1,4 +1,4 @@
-//! The actors of one node over a store in memory.
+//! One node's actors on an in-memory store.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What a member may do, from facts in memory.
+//! Computes a member's permissions from facts in memory.
 
 use std::hint::black_box;
 

@@ -1,8 +1,8 @@
-//! One connection of the floor: its socket and what the socket would not take at once.
+//! One connection of the floor: its socket and a backlog of unwritten frames.
 //!
 //! # Invariants
-//! - Frames leave in the order they were delivered: while a backlog exists, nothing passes it.
-//! - At most one flushing task runs for a member: it is started when the backlog stops being empty.
+//! - Frames are written in delivery order: nothing overtakes the backlog.
+//! - At most one flushing task runs per member: it starts when the backlog becomes non-empty.
 
 use std::{
     cell::{Cell, RefCell},
@@ -34,7 +34,7 @@ impl Member {
         self.gone.get()
     }
 
-    /// Gives the member nothing more; its reader and flusher end by themselves.
+    /// Stops delivering to the member; its reader and flusher exit on their own.
     pub(crate) fn end(&self) {
         self.gone.set(true);
         self.backlog.borrow_mut().clear();
@@ -96,7 +96,7 @@ fn write_some(stream: &TcpStream, frame: &mut Bytes) -> io::Result<()> {
     Ok(())
 }
 
-/// Frames one member may be behind: 30 s of the fastest case (100 messages/s in one room) with a factor of 10.
+/// Maximum backlog per member, in frames: 30 s of the fastest case (100 messages/s in one room), times 10.
 const BACKLOG_FRAMES_MAX: usize = 30_000;
 
 #[cfg(test)]

@@ -10,9 +10,9 @@ use crate::{peer::hubbub::HubbubPeer, recorder::Recorder, schedule::Schedule};
 /// What a client does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Action {
-    /// Sends the message of this number.
+    /// Sends the message with this number.
     Send(u32),
-    /// Puts a reaction to the newest message it was shown.
+    /// Reacts to the newest message it has received.
     React,
     /// Says that it is typing.
     Type,
@@ -22,7 +22,7 @@ pub(crate) enum Action {
     Reconnect,
 }
 
-/// A client that was away.
+/// A client's return after a disconnect.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Resumption {
     pub(crate) back: Instant,
@@ -32,16 +32,16 @@ pub(crate) struct Resumption {
 /// Counts over all clients.
 #[derive(Debug, Default)]
 pub(crate) struct Counts {
-    /// Clients without a connection now.
+    /// Clients that are currently disconnected.
     pub(crate) away: AtomicU64,
-    /// Sessions that no node knew any more.
+    /// Sessions that no node could resume.
     pub(crate) sessions_lost: AtomicU64,
-    /// Sends answered with "again".
+    /// Sends that got a retryable refusal.
     pub(crate) again: AtomicU64,
-    /// Answers to requests that are no sends, and those of them that were refusals.
+    /// Responses to requests other than sends, and how many were refusals.
     pub(crate) other_answers: AtomicU64,
     pub(crate) other_refusals: AtomicU64,
-    /// Actions for which a client was too far behind.
+    /// Actions skipped because the client was too far behind.
     pub(crate) skipped: AtomicU64,
 }
 
@@ -52,7 +52,7 @@ pub(crate) struct Shared {
     pub(crate) schedule: Schedule,
     pub(crate) recorder: Mutex<Recorder>,
     pub(crate) returns: Mutex<Vec<Resumption>>,
-    /// Numbers of messages, as they were answered.
+    /// Message numbers, with the time each was answered.
     pub(crate) answers: Mutex<Vec<(u32, Instant)>>,
     pub(crate) counts: Counts,
 }

@@ -1,4 +1,4 @@
-//! Figures one below the other, each beside its aim or beside those of something else.
+//! Tables of figures, each next to its target or to another system's figure.
 
 use anyhow::Result;
 use serde::Serialize;
@@ -8,10 +8,10 @@ use crate::{
     output::{head, json, row, say},
 };
 
-/// What turns a node's search off, and how much more of the processor sending may take with it, in percent.
+/// The setting that turns search off, and how much extra CPU sending may use with search on, in percent.
 const SEARCH_OFF: (&str, f64) = ("@search.enabled=false", 5.0);
 
-/// A figure, and what it should be.
+/// A figure and its target.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Figure {
     what: String,
@@ -45,7 +45,7 @@ impl Figure {
     }
 }
 
-/// The same measured of Hubbub and of something else.
+/// One measurement, taken for both Hubbub and another system.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Pair {
     pub(crate) what: &'static str,
@@ -62,7 +62,7 @@ pub(crate) fn figures(kind: &str, figures: &[Figure], as_json: bool) -> Result<(
     say(&format!("{}{rows}", head(&["what", "measured", "aim", "kept"])))
 }
 
-/// Pairs with how many times ours the other one is.
+/// Prints pairs, with the ratio of the other figure to Hubbub's.
 pub(crate) fn pairs(kind: &str, other: &str, pairs: &[Pair], as_json: bool) -> Result<()> {
     if as_json {
         return pairs.iter().try_for_each(|pair| json(kind, pair));
@@ -79,7 +79,7 @@ fn times(pair: &Pair) -> String {
     if pair.ours > 0.0 { format!("{:.2}", pair.other / pair.ours) } else { "-".to_owned() }
 }
 
-/// What settings save: each server against the same one with further settings.
+/// Shows what settings save, by comparing each server with the same server plus extra settings.
 pub(crate) fn settings(summaries: &[Summary]) -> Result<()> {
     for plain in summaries {
         for set in summaries.iter().filter(|set| set.case == plain.case) {
@@ -99,7 +99,7 @@ pub(crate) fn settings(summaries: &[Summary]) -> Result<()> {
     Ok(())
 }
 
-/// Whole from 100 on, with commas; as exact as it matters below.
+/// Formats a number: from 100 up as an integer with commas, otherwise with up to two decimals.
 fn number(value: f64) -> String {
     if value.abs() < 100.0 {
         let text = format!("{value:.2}");

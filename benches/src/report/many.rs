@@ -1,4 +1,4 @@
-//! Tables of the cases with many connections: silent ones, climbs, storms, failovers and days.
+//! Tables for the cases with many connections: idle connections, climbs, storms, failovers and days.
 
 use anyhow::Result;
 
@@ -102,7 +102,7 @@ pub(crate) fn step_row(step: &StepReport) -> Result<()> {
     say(&row(&cells))
 }
 
-/// The last rate of each climb that was kept.
+/// The last rate that each climb sustained.
 pub(crate) fn climbs(reports: &[ClimbReport]) -> Result<()> {
     let cells = |report: &ClimbReport| {
         row(&[
@@ -227,7 +227,7 @@ pub(crate) fn day_row(report: &DayReport) -> Result<()> {
     say(&row(&cells))
 }
 
-/// What was lost, and what was shown otherwise than in the one order.
+/// Counts of lost, duplicated and out-of-order messages, and of diverged rooms.
 fn order(verdict: &Verdict) -> String {
     let faults = &verdict.faults;
     format!("{}/{}/{}/{}", verdict.lost, faults.doubled, faults.out_of_order, verdict.diverged_rooms)

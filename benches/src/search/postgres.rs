@@ -1,7 +1,7 @@
-//! The same messages and searches in PostgreSQL's full text, in turns with the index.
+//! Runs the same messages and searches through PostgreSQL's full-text search, alternating with the index.
 //!
-//! PostgreSQL gets what its manual advises: a generated column of words with a GIN index over it, built at once after all
-//! texts are there. Its searches want all words, ours one of them, so ours look at more messages.
+//! PostgreSQL is set up as its manual advises: a generated column of words with a GIN index, built in one pass
+//! after all texts are loaded. Its searches require all words and ours any one, so ours examine more messages.
 
 use std::{fmt::Write, sync::Arc, time::Duration};
 
@@ -38,14 +38,14 @@ const INDEX: [&str; 2] = [
     "ALTER TABLE messages ADD COLUMN words tsvector GENERATED ALWAYS AS (to_tsvector('english', text)) STORED",
     "CREATE INDEX messages_words ON messages USING gin (words)",
 ];
-/// Each search is planned for its own words, as one that is sent alone is.
+/// Plans each search for its own words, as for an unprepared query.
 const SETTLE: [&str; 2] = ["VACUUM ANALYZE messages", "SET plan_cache_mode = force_custom_plan"];
 const SIZE: &str = "SELECT pg_total_relation_size('messages')";
 const SEARCH: &str = "SELECT room, seq, ts_rank(words, websearch_to_tsquery('english', $1)) AS rank FROM messages \
                       WHERE words @@ websearch_to_tsquery('english', $1) AND room = ANY($2) \
                       ORDER BY rank DESC LIMIT $3";
 
-/// What one side took.
+/// Measurements for one side.
 #[derive(Debug, Default)]
 struct Side {
     indexing: Duration,

@@ -16,13 +16,13 @@ use crate::{output, procfs};
 
 pub(super) const MESSAGES: u64 = 10_000_000;
 
-/// Hits of one answer, as a client asks for them.
+/// Hits per response, as a client requests them.
 pub(super) const HITS: usize = 25;
 
-/// How often progress is told.
+/// How often progress is reported.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
-/// Longest wait until what was indexed is merged.
+/// Longest wait for index merges to finish.
 const MERGED_WITHIN: Duration = Duration::from_secs(300);
 
 pub(super) const MIB: f64 = 1_048_576.0;
@@ -55,12 +55,12 @@ pub(crate) struct SearchArgs {
     pub(super) json: bool,
 }
 
-/// Follows all of `store` until everything can be found; returns how long that took.
+/// Indexes all of `store`; returns how long it took until everything was searchable.
 pub(super) async fn index(searcher: &Searcher, store: &EndlessStore) -> Result<Duration> {
     let (begun, mut told) = (Instant::now(), Instant::now());
     searcher.follow((0..BITS.count()).map(ShardId));
     loop {
-        // Looking costs the index some work.
+        // Polling the status costs the index some work.
         sleep(Duration::from_millis(200)).await;
         let status = searcher.status();
         if let Some(failure) = status.failure {
@@ -79,7 +79,7 @@ pub(super) async fn index(searcher: &Searcher, store: &EndlessStore) -> Result<D
     }
 }
 
-/// Waits until this program has nothing more to do: after many commits, parts of the index are still put together.
+/// Waits until this program is idle: after many commits, index segments are still being merged.
 pub(super) async fn merged(searcher: &Searcher) -> Result<()> {
     let begun = Instant::now();
     output::note(&format!("waiting until the index is at rest, {MERGED_WITHIN:?} at most"));

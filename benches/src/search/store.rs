@@ -1,10 +1,10 @@
-//! A store whose messages are made when they are read, so that ten million of them take no room.
+//! A store that generates its messages on read, so that ten million of them take no space.
 //!
-//! It answers what the search asks while it follows logs in which nothing but messages comes, and refuses all else.
+//! It supports the calls that search makes when following logs that contain only messages, and rejects all others.
 //!
 //! # Invariants
-//! - Message `n` is always the same one: it is in room `n % rooms`, and its place there is `n / rooms`.
-//! - Messages come, and none goes.
+//! - Message `n` is always the same: it is in room `n % rooms`, at position `n / rooms`.
+//! - Messages are added, never removed.
 
 mod unasked;
 
@@ -21,15 +21,15 @@ use hubbub_storage::facts::Room;
 
 use crate::texts::Texts;
 
-/// As many shards as a node that stands alone has.
+/// The shard count of a standalone node.
 pub(crate) const BITS: ShardBits = ShardBits::new(6);
 /// Rooms of the server.
 const ROOMS: u64 = 1_000;
-/// One room in so many is the reader's: 200.
+/// The reader is in one room out of this many, 200 in all.
 const READ_ONE_IN: usize = 5;
-/// People who write. It shares no factor with the rooms, so everybody writes everywhere.
+/// Number of authors. Coprime with the room count, so everyone writes in every room.
 const PEOPLE: u64 = 4_999;
-/// When the first message was sent, and how long it was to the next: ten million take five years.
+/// The time of the first message, and the interval between messages: ten million span five years.
 const DAWN: Timestamp = Timestamp(1_600_000_000_000);
 const STEP_MS: u64 = 15_000;
 
@@ -57,12 +57,12 @@ impl EndlessStore {
         self.count.load(Ordering::Acquire)
     }
 
-    /// Lets more messages come, until there are so many.
+    /// Adds messages until there are `messages` in total.
     pub(crate) fn grow_to(&self, messages: u64) {
         self.count.fetch_max(messages, Ordering::AcqRel);
     }
 
-    /// The rooms of somebody who searches.
+    /// The rooms of the user who searches.
     pub(crate) fn rooms_of_reader() -> impl Iterator<Item = RoomId> {
         (0..ROOMS).step_by(READ_ONE_IN).map(room)
     }
@@ -78,7 +78,7 @@ impl EndlessStore {
         ShardSeq(rooms.len() as u64 * rounds + rooms.partition_point(|room| *room < rest) as u64)
     }
 
-    /// The event at a place that the shard has.
+    /// The event at a position that exists in the shard.
     fn event(&self, shard: ShardId, place: u64) -> StoredEvent {
         let rooms = &self.shards[shard.0 as usize];
         let (round, at) = ((place - 1) / rooms.len() as u64, (place - 1) % rooms.len() as u64);

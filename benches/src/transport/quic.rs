@@ -29,7 +29,7 @@ const EVENTS: Stream = Stream { class: Class::Deliver, number: 0 };
 /// Pause when the stream is full; it holds thousands of frames.
 const PAUSE: Duration = Duration::from_micros(500);
 
-/// Echoes asks and counts the frames of the stream.
+/// Echoes requests and counts streamed frames.
 #[derive(Debug, Default)]
 struct Inbox {
     next: AtomicU64,
@@ -55,7 +55,7 @@ impl PeerInbox for Inbox {
     fn link_changed(&self, _: NodeId, _: LinkState) {}
 }
 
-/// Two nodes and what the second one hears.
+/// Two nodes and what the second one receives.
 #[derive(Debug)]
 pub(super) struct Pair {
     a: QuicTransport,

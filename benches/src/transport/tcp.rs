@@ -1,4 +1,4 @@
-//! The floor: plain TCP without delay, a frame after its length.
+//! The floor: plain TCP with no-delay set and length-prefixed frames.
 
 use std::{net::Ipv4Addr, time::Instant};
 
@@ -12,12 +12,12 @@ use tokio::{
 
 use super::way::{ARRIVES_WITHIN, ASK_BYTES, FRAME_BYTES, Way, frame, number};
 
-/// An echo for asks, and a stream with its reader.
+/// An echo for requests, and a stream with its reader.
 #[derive(Debug)]
 pub(super) struct Pair {
     asks: TcpStream,
     stream: TcpStream,
-    /// Reads the stream to its end; gives how many frames came in order.
+    /// Reads the stream to its end; returns how many frames arrived in order.
     reader: JoinHandle<Result<u64>>,
 }
 

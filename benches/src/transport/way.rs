@@ -4,16 +4,16 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
-/// Bytes of an ask and of its answer.
+/// Size of a request and of its response, in bytes.
 pub(super) const ASK_BYTES: usize = 64;
 
-/// Bytes of a frame of the stream: a message and its envelope.
+/// Size of a streamed frame, in bytes: a message and its envelope.
 pub(super) const FRAME_BYTES: usize = 400;
 
-/// Longest wait for what is under way when a measurement ends.
+/// Longest wait for in-flight data when a measurement ends.
 pub(super) const ARRIVES_WITHIN: Duration = Duration::from_secs(10);
 
-/// Two ends that are linked.
+/// Two connected endpoints.
 pub(super) trait Way {
     /// Its name in the table.
     const NAME: &'static str;
@@ -21,7 +21,7 @@ pub(super) trait Way {
     /// Sends [`ASK_BYTES`] and waits until they are back.
     async fn ask(&mut self) -> Result<()>;
 
-    /// Sends frames of [`FRAME_BYTES`] until `end`, and waits until all are there; returns how many.
+    /// Sends frames of [`FRAME_BYTES`] until `end`, and waits for all to arrive; returns how many.
     async fn stream(&mut self, end: Instant) -> Result<u64>;
 }
 

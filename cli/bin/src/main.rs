@@ -5,8 +5,8 @@
 
 use std::process::ExitCode;
 
-/// Returns memory to the system. Hashing a password briefly takes 19 MiB on whichever thread is free, and the system's
-/// allocator would keep that much for each thread.
+/// This allocator returns memory to the system. Hashing a password briefly takes 19 MiB on whichever thread is
+/// free, and the system allocator would keep that much for each thread.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -1,5 +1,5 @@
-//! The program itself. As this test is of its package, cargo builds the program whenever it builds all tests, with the
-//! same features: `tests/tests/product` finds it beside itself.
+//! Tests the binary. Because this test is in its package, cargo builds the binary, with the same features, whenever
+//! it builds all tests. `tests/tests/product` then finds it next to its own executable.
 
 use std::process::Command;
 

@@ -1,4 +1,4 @@
-//! Time limits for the answers of a node, and the notice that a command waits.
+//! Timeouts for a node's responses, and the notice shown while a command waits.
 
 use std::{fmt, pin::pin, time::Duration};
 
@@ -6,15 +6,15 @@ use hubbub::{failure::Failure, output};
 use ratatui::crossterm::terminal::is_raw_mode_enabled;
 use tokio::time::timeout;
 
-/// After this time the user learns what the command waits for.
+/// Delay before telling the user what the command is waiting for.
 const NOTICE_AFTER: Duration = Duration::from_secs(5);
-/// Longest wait for an answer: `doctor` takes 20 s where a store hangs, and 7 s while shards move.
+/// Response timeout: `doctor` takes 20 s when a store hangs, and 7 s while shards move.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
 
-/// Waits for an answer of `node`, up to [`ANSWERS_WITHIN`].
+/// Waits up to [`ANSWERS_WITHIN`] for a response from `node`.
 ///
 /// # Errors
-/// [`Failure::NotRunning`] when none came, and those of the answer.
+/// [`Failure::NotRunning`] on timeout, or the response's own error.
 pub(super) async fn answer<T>(
     node: impl fmt::Display,
     answer: impl Future<Output = Result<T, Failure>>,
@@ -35,7 +35,7 @@ pub(crate) async fn with_notice<T>(node: impl fmt::Display, answer: impl Future<
     if let Ok(answered) = timeout(NOTICE_AFTER, &mut answer).await {
         return answered;
     }
-    // `top` draws on the whole screen, and says itself that it waits.
+    // `top` uses the whole screen and shows its own notice.
     if !is_raw_mode_enabled().unwrap_or(false) {
         output::to_stderr(&format!("({node} has not answered yet: still waiting)"));
     }

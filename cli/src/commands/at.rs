@@ -1,4 +1,4 @@
-//! Which member a command asks.
+//! Selects the member that a command queries.
 
 use std::path::Path;
 

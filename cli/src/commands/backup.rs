@@ -1,4 +1,4 @@
-//! `hubbub backup create | list | verify | restore`: a node's store in one file, and back.
+//! `hubbub backup create | list | verify | restore`: saves a node's store to one file, and restores it.
 
 mod by_node;
 mod create;
@@ -30,7 +30,7 @@ use crate::admin_link::AdminLink;
 
 pub use self::options::{Sealing, Verify};
 
-/// Below its help.
+/// Shown below the command's help.
 pub const EXAMPLES: &str = "\
 Examples:
   hubbub backup create
@@ -78,7 +78,7 @@ pub struct List {
 }
 
 impl BackupCommand {
-    /// Carries the command out.
+    /// Runs the command.
     ///
     /// # Errors
     /// A sentence with the remedy.
@@ -91,7 +91,8 @@ impl BackupCommand {
                 Self::Restore(options) => options.run(data_dir, config).await,
             }
         };
-        // What was begun goes with `done`. That comes first, since Ctrl-C has to end somebody who is asked for a passphrase.
+        // Dropping `done` removes unfinished work. It is polled first, because Ctrl-C must still end a passphrase
+        // prompt.
         tokio::select! {
             biased;
             done = done => done,
@@ -100,13 +101,13 @@ impl BackupCommand {
     }
 }
 
-/// The folder of the schedule: that of the running node if it has one, else as `config` says.
+/// The folder for scheduled backups: the running node's if it has a schedule, otherwise the one from `config`.
 async fn usual_folder(data_dir: &Path, config: &NodeConfig) -> Result<PathBuf, Failure> {
     #[derive(Deserialize)]
     struct Files {
         folder: PathBuf,
     }
-    // Whoever may not reach the node may still read the folder.
+    // A user without access to the node may still be able to read the folder.
     if let Ok(Some(link)) = AdminLink::to_running(&admin_socket(data_dir)).await
         && link.get::<BackupStatus>("/v1/admin/backups").await.is_ok_and(|status| status.scheduled)
     {
@@ -123,7 +124,7 @@ impl List {
             None => usual_folder(data_dir, config).await?,
         };
         let entries = match folder::list(&folder, usize::MAX) {
-            // The first backup makes the folder of a node.
+            // The folder is only created by a node's first backup.
             Err(Failure::NotFound(_)) if is_usual && DataDir::has_data(data_dir) => Vec::new(),
             entries => entries?,
         };

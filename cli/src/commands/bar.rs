@@ -1,4 +1,4 @@
-//! Progress of long commands: a bar on a terminal, else a line now and then.
+//! Progress of long commands: a bar on a terminal, otherwise periodic lines.
 
 use std::{
     io::IsTerminal,
@@ -9,14 +9,14 @@ use hubbub::output;
 use hubbub_archive::progress::Progress;
 use indicatif::{HumanDuration, ProgressBar, ProgressStyle};
 
-/// Time between two lines where there is no terminal.
+/// Interval between lines when there is no terminal.
 const LINE_EVERY: Duration = Duration::from_secs(5);
 
 /// Shows the progress of an import on standard error.
 #[derive(Debug)]
 pub struct Bar {
     bar: Option<ProgressBar>,
-    /// What is counted, where it is not lines of an archive.
+    /// The unit being counted, if not archive lines.
     what: &'static str,
     total_bytes: Option<u64>,
     started: Instant,
@@ -32,13 +32,13 @@ impl Bar {
             let bar = total_bytes.map_or_else(ProgressBar::no_length, ProgressBar::new);
             let form =
                 if total_bytes.is_some() { "{bar:40} {percent}% {msg}, {eta} left" } else { "{spinner} {msg}" };
-            // The default style still works if the template were wrong.
+            // Fall back to the default style if the template is invalid.
             bar.with_style(ProgressStyle::with_template(form).unwrap_or_else(|_| ProgressStyle::default_bar()))
         });
         Self { bar, what: "lines", total_bytes, started, last_shown: started }
     }
 
-    /// Begins a count of `what`, such as rows, whose total is told with each step.
+    /// Starts counting `what`, such as rows; the total is passed with each step.
     #[must_use]
     pub fn counting(what: &'static str) -> Self {
         Self { what, ..Self::begin(Some(0)) }
@@ -59,7 +59,7 @@ impl Bar {
         }
     }
 
-    /// Takes the bar away.
+    /// Removes the bar.
     pub fn clear(self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
@@ -85,7 +85,7 @@ impl Bar {
         Some(format!(", about {} left", HumanDuration(left)))
     }
 
-    /// Shows `progress`, of this and all files before.
+    /// Shows `progress`, which covers this file and all earlier ones.
     pub fn show(&mut self, progress: &Progress) {
         let rate = self.rate(progress);
         if let Some(bar) = &self.bar {
@@ -101,7 +101,7 @@ impl Bar {
         output::to_stderr(&format!("{} lines, {rate}/s{}", progress.lines, left.unwrap_or_default()));
     }
 
-    /// Takes the bar away and gives the rate over all, in lines a second.
+    /// Removes the bar and returns the overall rate, in lines per second.
     #[must_use]
     pub fn end(self, progress: &Progress) -> u64 {
         if let Some(bar) = &self.bar {

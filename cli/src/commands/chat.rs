@@ -1,6 +1,6 @@
-//! `hubbub chat`: rooms, messages, sending and following from a terminal, as the user of a token.
+//! `hubbub chat`: lists rooms, and reads, sends and follows messages from a terminal, as a token's user.
 //!
-//! It is a client like any other, with the rights of its user.
+//! It is an ordinary client, with that user's permissions.
 
 mod failures;
 mod names;
@@ -85,7 +85,7 @@ fn at(url: &str) -> String {
 }
 
 impl Chat {
-    /// Carries it out at the node that was named, or that `data_dir` or the configuration names.
+    /// Runs the command against the given node, or the one found through `data_dir` or the configuration.
     ///
     /// # Errors
     /// The documented failures.
@@ -93,7 +93,7 @@ impl Chat {
         let token = self.reach.token()?;
         let url = self.reach.address(data_dir, config).await?;
         let talk = self.talk(&url, &token);
-        // Who follows a room waits for others to talk.
+        // No waiting notice when following a room, where waiting is normal.
         let is_live = matches!(self.command, ChatCommand::Live { .. });
         let talked = if is_live { talk.await } else { with_notice(at(&url), talk).await };
         talked.map_err(|failure| explain_expiry(failure, &token))
@@ -217,7 +217,7 @@ fn print_line(text: &str) -> Result<(), Failure> {
 async fn connect(rest: &Rest, url: &str, token: &str) -> Result<(Client, Updates), Failure> {
     let connected = Client::connect(Config::new(url, token)).await;
     if let Err(RequestError::Late) = connected {
-        // A client reconnects without end; one request tells what keeps it out.
+        // The client reconnects forever, so make one request to find out why it cannot connect.
         let _me: serde_json::Value = rest.get("/v1/users/@me").await.map_err(|error| failed(&error))?;
     }
     connected.map_err(|error| refused(&error))

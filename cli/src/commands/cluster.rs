@@ -1,4 +1,4 @@
-//! `hubbub status`, `node`, `shard` and `upgrade`: the cluster from the command line, at any running member.
+//! `hubbub status`, `node`, `shard` and `upgrade`: manage the cluster through any running member.
 
 mod named;
 mod status;
@@ -93,7 +93,7 @@ pub enum UpgradeCommand {
     Finalize(Form),
 }
 
-/// Requests a change; with `--wait`, again until it is done.
+/// Requests a change; with `--wait`, repeats the request until the change is complete.
 async fn request_change(
     link: &AdminLink,
     path: &str,
@@ -122,7 +122,7 @@ async fn request_change(
 }
 
 impl At<NodeCommand> {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
     /// The documented failures.
@@ -152,7 +152,7 @@ impl At<NodeCommand> {
 }
 
 impl At<ShardCommand> {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
     /// The documented failures.
@@ -184,7 +184,7 @@ impl At<ShardCommand> {
 }
 
 impl At<UpgradeCommand> {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
     /// The documented failures.

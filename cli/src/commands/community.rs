@@ -1,4 +1,4 @@
-//! `hubbub community list|hand-over`: which communities there are, and whose they are.
+//! `hubbub community list|hand-over`: lists communities and transfers their ownership.
 
 use std::path::Path;
 
@@ -59,7 +59,7 @@ pub struct HandOver {
 }
 
 impl Community {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
     /// The documented failures.
@@ -72,7 +72,7 @@ impl Community {
 }
 
 impl CommunityCommand {
-    /// Carries it out over `link`.
+    /// Runs the command over `link`.
     ///
     /// # Errors
     /// The documented failures.
@@ -84,7 +84,7 @@ impl CommunityCommand {
     }
 }
 
-/// All communities of that name, or all there are.
+/// All communities, or only those called `name`.
 async fn communities(link: &AdminLink, name: Option<&str>) -> Result<Vec<OwnedCommunity>, Failure> {
     let (mut found, mut cursor) = (Vec::new(), None::<String>);
     loop {
@@ -114,7 +114,7 @@ async fn list(link: &AdminLink, json: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The community that is named, by its name, in other capitals where that is one, or by its id.
+/// Finds a community by exact name, by a unique case-insensitive match, or by id.
 async fn find_community(link: &AdminLink, text: &str) -> Result<CommunityId, Failure> {
     let mut found = communities(link, Some(text)).await?;
     if found.is_empty() && text.parse::<CommunityId>().is_err() {

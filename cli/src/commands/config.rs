@@ -1,4 +1,4 @@
-//! `hubbub config`: what can be set, what is set, and whether it can be used.
+//! `hubbub config`: shows the available and current settings, and validates them.
 
 use std::path::Path;
 
@@ -33,10 +33,10 @@ pub struct Form {
 }
 
 impl ConfigCommand {
-    /// Carries the command out, on `file` if one was named, and the environment.
+    /// Runs the command on the environment and on `file`, if given.
     ///
     /// # Errors
-    /// The configuration cannot be used: what is wrong with it.
+    /// The configuration is invalid; the error says why.
     pub fn run(self, file: Option<&Path>) -> Result<(), Failure> {
         match self {
             Self::Reference(Form { json: true }) => output::json(&reference::json()),
@@ -70,14 +70,15 @@ fn problem(loaded: &PartialConfig, name: &str, message: String) -> Option<Proble
     Some(Problem { key: Some(name.to_owned()), origin: loaded.origin(key), message })
 }
 
-/// Why a node would not start with these files for TLS.
+/// Reports TLS files that would prevent a node from starting.
 fn certificate(loaded: &PartialConfig) -> Option<Problem> {
     let listen = &loaded.config().listen;
     let why = Tls::open(listen, SystemClock.now()).err()?;
     problem(loaded, if listen.has_tls() { "listen.tls_cert" } else { "listen.tls_key" }, why.to_string())
 }
 
-/// One address for clients and operators, of which the second listener would be told that it is in use.
+/// Reports one address set for both clients and operators, where the second listener would fail with "address in
+/// use".
 fn address_of_both(loaded: &PartialConfig) -> Option<Problem> {
     let listen = &loaded.config().listen;
     if listen.public != listen.admin || listen.public.port() == 0 {

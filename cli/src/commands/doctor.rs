@@ -1,4 +1,4 @@
-//! `hubbub doctor`: looks at the node of the data directory, running or not, and says what to do.
+//! `hubbub doctor`: checks the data directory's node, running or not, and suggests fixes.
 
 use std::path::Path;
 
@@ -13,11 +13,11 @@ use hubbub::{
 use super::form::Form;
 use crate::admin_link::AdminLink;
 
-/// Looks, and prints what was found.
+/// Runs the checks and prints the findings.
 ///
 /// # Errors
-/// [`Failure::Unwell`] when something is at fault; [`Failure::Usage`] for a configuration that cannot be used, when no
-/// node runs.
+/// [`Failure::Unwell`] when a check finds a fault; [`Failure::Usage`] for an invalid configuration when no node is
+/// running.
 pub async fn run(data_dir: &Path, config: impl FnOnce() -> PartialConfig, form: Form) -> Result<(), Failure> {
     let report: Report = match AdminLink::to_running(&admin_socket(data_dir)).await? {
         Some(link) => link.get("/v1/admin/doctor").await?,
@@ -43,7 +43,7 @@ const fn word(state: State) -> &'static str {
     }
 }
 
-/// The findings as a table, then what to do about those that are not well, the worst first.
+/// The findings as a table, followed by remedies for the problems, worst first.
 fn render(report: &Report) -> String {
     let row =
         |finding: &Finding| vec![word(finding.state).to_owned(), finding.check.clone(), finding.found.clone()];

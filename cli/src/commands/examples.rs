@@ -97,7 +97,7 @@ mod tests {
 
     use crate::commands::Cli;
 
-    /// The words of a line, as a shell has them, up to two blanks.
+    /// Splits a line into words as a shell would, stopping at the first double space.
     fn words(line: &str) -> Vec<String> {
         let mut words = vec![String::new()];
         let mut quoted = false;

@@ -1,5 +1,5 @@
-//! `hubbub health`: whether the node of the data directory serves, for whatever watches over it, such as the health
-//! check of a container, which has neither a shell nor another program.
+//! `hubbub health`: reports whether the data directory's node is serving. It is meant for monitors such as the
+//! health check of a container, which has no shell or other programs.
 
 use std::path::Path;
 
@@ -16,10 +16,10 @@ struct Health {
     warnings: Vec<String>,
 }
 
-/// Asks, and prints what the node serves in spite of.
+/// Queries the node, and prints any warnings if it is serving.
 ///
 /// # Errors
-/// [`Failure::NotRunning`] without a node, [`Failure::Failed`] with the reasons of one that does not serve.
+/// [`Failure::NotRunning`] without a node, [`Failure::Failed`] with the reasons if it is not serving.
 pub async fn run(data_dir: &Path, form: Form) -> Result<(), Failure> {
     let (link, _) = NodeTarget::local().running(data_dir, "start it with `hubbub serve`").await?;
     let health: Health = link.get_any_status("/readyz").await?;

@@ -1,5 +1,5 @@
-//! `hubbub import jsonl FILE… --community NAME`: archives into a community, replayed through clients or,
-//! with `--direct`, stored as they are.
+//! `hubbub import jsonl FILE… --community NAME`: imports archives into a community, by replaying them through
+//! clients or, with `--direct`, by storing them directly.
 
 mod replay_link;
 
@@ -33,7 +33,7 @@ use crate::admin_link::AdminLink;
 const START_HINT: &str = "start it with `hubbub serve` to replay through clients, or import with --direct";
 /// Bytes of a file sent at once.
 const CHUNK_BYTES: usize = 64 * 1024;
-/// Longest line of a report, in bytes; ours have some 200.
+/// Maximum length of a report line, in bytes; ours are about 200.
 const REPORT_BYTES_MAX: usize = 64 * 1024;
 
 /// The format and what a replay keeps, for `--help`.
@@ -110,14 +110,14 @@ struct ReplaySummary<'a> {
 }
 
 impl ImportCommand {
-    /// Takes the archives in.
+    /// Imports the archives.
     ///
     /// # Errors
-    /// The documented failures; one about a line names the file and the line.
+    /// The documented failures; an error about a line gives the file and line number.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let Self::Jsonl(options) = self;
         for file in options.files.iter().filter(|file| file.as_os_str() != "-") {
-            // A folder is opened like a file, and fails when it is read.
+            // Opening a folder succeeds; only reading it would fail.
             if std::fs::metadata(file).map_err(|error| Failure::unread(file, &error))?.is_dir() {
                 return Err(folder_refusal(file));
             }
@@ -197,7 +197,7 @@ impl Jsonl {
     }
 }
 
-/// Why a folder is not imported. No file in an unpacked export of Slack would help.
+/// The error for a folder. An unpacked Slack export gets its own, since none of its files could be imported either.
 fn folder_refusal(folder: &Path) -> Failure {
     if folder.join("channels.json").is_file() && folder.join("users.json").is_file() {
         return Failure::Failed(format!("{}: {}", folder.display(), SourceError::Foreign("Slack")));
@@ -205,7 +205,7 @@ fn folder_refusal(folder: &Path) -> Failure {
     Failure::unread(folder, &ErrorKind::IsADirectory.into())
 }
 
-/// Bytes of all files, if all are files.
+/// Total size in bytes, if all are regular files.
 fn total_bytes(files: &[PathBuf]) -> Option<u64> {
     let size =
         |file: &PathBuf| std::fs::metadata(file).ok().filter(std::fs::Metadata::is_file).map(|file| file.len());
@@ -216,7 +216,7 @@ async fn body(file: &Path) -> Result<Body, Failure> {
     Ok(Body::from_stream(ReaderStream::with_capacity(reader(file).await?, CHUNK_BYTES)))
 }
 
-/// Reads the reports of an import to the last.
+/// Reads an import's reports until the final one.
 async fn follow(answer: Body, mut show: impl FnMut(&Progress)) -> Result<Progress, Failure> {
     let cut =
         || Failure::Failed("the node went away before the end: import again, and it goes on there".to_owned());
@@ -228,7 +228,7 @@ async fn follow(answer: Body, mut show: impl FnMut(&Progress)) -> Result<Progres
             match serde_json::from_slice(&line) {
                 Ok(Report::Progress(progress)) => show(&progress),
                 Ok(Report::Done(progress)) => return Ok(progress),
-                // A line that cannot be read is the archive's fault, not that of the command line.
+                // An unreadable line is a fault in the archive, not a usage error.
                 Ok(Report::Error(refusal)) if refusal.code == ErrorCode::BadRequest => {
                     return Err(Failure::Failed(refusal.message));
                 }

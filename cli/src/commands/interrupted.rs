@@ -1,8 +1,8 @@
-//! Lets a command that is ended from outside, as by Ctrl-C, take away what it has begun.
+//! Lets a command clean up its unfinished work when interrupted, for example by Ctrl-C.
 
 use tokio::signal::unix::{SignalKind, signal};
 
-/// Waits for a signal to stop. From the first call on, such signals do no more than that.
+/// Waits for a stop signal. After the first call, these signals no longer terminate the process.
 pub(super) async fn interrupted() {
     let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
     let waits = kinds.into_iter().filter_map(|kind| signal(kind).ok()).map(|mut signal| {

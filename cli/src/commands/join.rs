@@ -1,6 +1,6 @@
 //! `hubbub init` and `hubbub join`: found a cluster with this node, or make this node a member of one.
 //!
-//! Both write the data directory of a node that does not run; `hubbub serve` runs it as a member from then on.
+//! Both write to the data directory of a stopped node; `hubbub serve` then runs it as a member.
 
 mod appearance;
 mod next;
@@ -35,13 +35,13 @@ use self::{
 
 pub use self::{appearance::Appearance, next::NodePaths};
 
-/// How long the first token is good for: the first nodes are set up on the day the cluster is.
+/// Lifetime of the first token: the first nodes are set up on the same day as the cluster.
 const FIRST_TOKEN_TTL: Duration = Duration::from_hours(24);
-/// How many nodes the first token admits: enough for seven voters, the most there can be.
+/// How many nodes the first token admits: enough for the maximum of seven voters.
 const FIRST_TOKEN_USES: u32 = 6;
 /// How many numbered names are tried for a node.
 const NAMES_TRIED: u32 = 20;
-/// The founder's place among the slots.
+/// The founder's election slot and id slot.
 const FOUNDER_SLOTS: (u8, u16) = (0, 1);
 
 /// Options of `init`.
@@ -76,10 +76,10 @@ pub struct Join {
 }
 
 impl Init {
-    /// Founds a cluster: everything that its first `serve` needs.
+    /// Founds a cluster, creating everything that its first `serve` needs.
     ///
     /// # Errors
-    /// A sentence with the remedy; nothing was founded then.
+    /// A sentence with the remedy; no cluster is founded in that case.
     pub async fn run(self, paths: NodePaths<'_>, config: &NodeConfig) -> Result<(), Failure> {
         let data_dir = paths.data_dir;
         membership::needs_database(data_dir, &config.store, "found a cluster")?;
@@ -205,7 +205,7 @@ impl Join {
         Ok(())
     }
 
-    /// Joins. Without a chosen name the node has that of its machine, with a number if another node has it.
+    /// Joins the cluster. The node's name defaults to the host name, with a number added if that is taken.
     async fn request_admission(
         &self,
         token: &JoinToken,
@@ -226,8 +226,8 @@ impl Join {
         }
     }
 
-    /// Requests a certificate in place of an expired one. The cluster knows the node by its key, and it keeps its
-    /// number and all else.
+    /// Requests a certificate to replace an expired one. The cluster identifies the node by its key, so the node
+    /// keeps its number and everything else.
     async fn rejoin(
         &self,
         data: &DataDir,
@@ -240,7 +240,7 @@ impl Join {
         let admitted = join(token, &self.seed, &applicant).await.map_err(failure)?;
         let welcome = &admitted.welcome;
         if welcome.node != member.node {
-            // It was removed while it was off, and joins as a new member.
+            // It was removed while offline, and joins as a new member.
             member.forget_log()?;
             let (_, place) = membership::rejoin(data)?;
             return self.write_membership(data, &place, &applicant.about, &admitted);
@@ -293,7 +293,7 @@ impl Join {
     }
 }
 
-/// The cluster whose database this node has.
+/// The cluster that this node's database belongs to.
 async fn cluster_of_database(data: &DataDir, config: &NodeConfig) -> Result<ClusterId, Failure> {
     location::check(data.path(), &config.store).await?;
     let store = store_cluster::open_database(&config.store).await?;

@@ -31,10 +31,10 @@ pub struct LogLevel {
 }
 
 impl LogLevel {
-    /// Carries the command out.
+    /// Runs the command.
     ///
     /// # Errors
-    /// No node runs there, the filter cannot be read, or the caller may not.
+    /// No node is running there, the filter is invalid, or the caller lacks permission.
     pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
         let (link, _) = self.reach.running(data_dir, "start it with `hubbub serve`").await?;
         let levels: Shown = if self.filter.is_some() || self.reset {

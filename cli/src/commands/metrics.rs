@@ -1,4 +1,4 @@
-//! `hubbub metrics`: what a node tells of itself in numbers.
+//! `hubbub metrics`: the metrics that a node exposes.
 
 use clap::Subcommand;
 use hubbub::{metrics::reference, output};
@@ -11,7 +11,7 @@ pub enum MetricsCommand {
 }
 
 impl MetricsCommand {
-    /// Carries the command out.
+    /// Runs the command.
     pub fn run(self) {
         match self {
             Self::Reference => output::line(reference::markdown().trim_end()),

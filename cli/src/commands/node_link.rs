@@ -25,7 +25,7 @@ pub struct NodeLink {
     /// The link.
     pub link: AdminLink,
     pub(super) local_node: Option<Node>,
-    /// The upgraded copy that the local node runs over, and the lock of the directory that holds it.
+    /// The upgraded copy that the local node runs on, and the lock on its directory.
     pub(super) _copy: Option<(TempDir, DataDir)>,
     /// Temporary data directory of a node whose store is elsewhere.
     pub(super) _folder: Option<TempDir>,
@@ -36,9 +36,9 @@ pub struct NodeLink {
 pub enum Access {
     /// It only reads, so a copy will do where the store has an older format.
     Read,
-    /// It changes what is there.
+    /// It modifies existing data.
     Change,
-    /// It may be the first to write, and makes the data directory then.
+    /// It may be the first to write, in which case it creates the data directory.
     Create,
 }
 
@@ -49,7 +49,7 @@ impl NodeLink {
         Self { link, local_node: None, _copy: None, _folder: None }
     }
 
-    /// Connects to the node that runs over `data_dir`; if none runs, starts its parts in this process.
+    /// Connects to the node running on `data_dir`; if there is none, starts its parts in this process.
     ///
     /// # Errors
     /// A sentence with the remedy.
@@ -83,7 +83,7 @@ impl NodeLink {
     /// Stops the local node if there is one, and returns `done`.
     ///
     /// # Errors
-    /// That of `done`.
+    /// The error in `done`.
     pub async fn close<T>(self, done: Result<T, Failure>) -> Result<T, Failure> {
         if let Some(node) = self.local_node {
             node.close(Duration::ZERO, async {}).await;
@@ -96,13 +96,13 @@ async fn start_local(data: DataDir, config: &NodeConfig) -> Result<Node, Failure
     Box::pin(Node::start(&Startup::of(data.path(), config), data, Levels::none())).await
 }
 
-/// A temporary data directory for a command that creates nothing, where no node has run yet: everything is in a
-/// database then, and a node only needs a place for its lock.
+/// A temporary data directory for a command that creates nothing, if no node has run here yet. All data is then in
+/// a database, and the node only needs a place for its lock.
 ///
 /// # Errors
 /// [`Failure::NotFound`] when there is no database either.
 fn temporary_folder(data_dir: &Path, config: &NodeConfig) -> Result<Option<TempDir>, Failure> {
-    // A store may have been copied here alone.
+    // The store file may have been copied here on its own.
     let has_store = || config.store.url == EMBEDDED && data_dir.join("hubbub.sqlite").exists();
     if DataDir::has_data(data_dir) || has_store() {
         return Ok(None);

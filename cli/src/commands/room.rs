@@ -53,7 +53,7 @@ pub struct Hot {
 }
 
 impl At<RoomCommand> {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
     /// The documented failures.

@@ -1,4 +1,4 @@
-//! `hubbub search`: how the search index of a running node is, and making it anew.
+//! `hubbub search`: shows the status of a running node's search index, or rebuilds it.
 
 use std::path::Path;
 
@@ -30,10 +30,10 @@ pub enum SearchCommand {
 }
 
 impl Search {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
-    /// No node runs there, or the caller may not.
+    /// No node is running there, or the caller lacks permission.
     pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
         let (link, _) = self.reach.running(data_dir, "start it with `hubbub serve`").await?;
         let (status, form): (SearchStatus, Form) = match self.command {

@@ -1,4 +1,4 @@
-//! `hubbub store`: moves the embedded store to PostgreSQL, upgrades a store, and returns to one that was left.
+//! `hubbub store`: moves the embedded store to PostgreSQL, upgrades a store, and switches back to a previous one.
 
 use std::{path::Path, str::FromStr};
 
@@ -70,7 +70,7 @@ pub struct Upgrade {
 }
 
 impl StoreCommand {
-    /// Carries the command out.
+    /// Runs the command.
     ///
     /// # Errors
     /// A sentence with the remedy.
@@ -173,7 +173,8 @@ impl Upgrade {
         // The upgrade logs what it does and whom it waits for.
         logs::begin(&config.log).map_err(|error| Failure::Usage(format!("`log.filter`: {error}")))?;
         let (config, name) = (&config.store, urls::display_url(&config.store.url));
-        // Nodes go on serving over a database meanwhile, so only the embedded store needs the directory.
+        // With a database, nodes keep serving during the upgrade, so only the embedded store needs the directory
+        // lock.
         location::check(data_dir, config).await?;
         let data = if config.url == EMBEDDED { Some(lock_embedded(data_dir)?) } else { None };
         let schemas = Schemas::of(data_dir, config).await?;
@@ -246,7 +247,7 @@ async fn change_secrets_of_database(config: &StoreConfig, changes: &[SecretChang
             SecretChange::Remove(name) => {
                 store.forget_secret(name).await?;
             }
-            // The database stays that of its cluster.
+            // The database still belongs to its cluster.
             SecretChange::RemoveUnless(..) => {}
         }
     }

@@ -3,10 +3,11 @@
 //! | given | the node |
 //! |---|---|
 //! | `--url` | that one |
-//! | nothing, or `--data-dir` | the one that runs over the data directory; its own socket tells where clients reach it |
-//! | no data directory there | for those who talk: where the configuration (`--config`) lets a node listen, which is told |
+//! | nothing, or `--data-dir` | the one running on the data directory; its socket reports where clients reach it |
+//! | no data directory there | for chat commands: the one at the listen address in the configuration (`--config`), with a notice |
 //!
-//! A configuration that describes another node than the one of the usual data directory is told as well, see [`choice`].
+//! A notice is also printed if the configuration describes a different node from the one in the default data
+//! directory; see [`choice`].
 
 use std::{
     io::Read,
@@ -53,10 +54,11 @@ impl NodeTarget {
         Self { url: None, token: None, token_file: None }
     }
 
-    /// The token, from whichever option.
+    /// The token, from whichever option supplied it.
     ///
     /// # Errors
-    /// [`Failure::Usage`] when none was, [`Failure::NotFound`] and [`Failure::Failed`] for a file that cannot be read.
+    /// [`Failure::Usage`] if none was given, [`Failure::NotFound`] or [`Failure::Failed`] for a file that cannot be
+    /// read.
     pub fn token(&self) -> Result<String, Failure> {
         if let Some(path) = &self.token_file {
             let unread = |error: std::io::Error| Failure::unread(path, &error);
@@ -77,11 +79,11 @@ impl NodeTarget {
         token.map(str::to_owned).ok_or_else(missing)
     }
 
-    /// A link to the operator interface of a node that runs, and where its clients reach it; `instead`
-    /// says what to do when none does.
+    /// A link to a running node's operator interface, and the node's address for clients. `instead` is the advice
+    /// to show if no node is running.
     ///
     /// # Errors
-    /// [`Failure::NotRunning`] when none runs over the data directory, and those of the link.
+    /// [`Failure::NotRunning`] if no node is running on the data directory, or any error from the link.
     pub async fn running(&self, data_dir: &Path, instead: &str) -> Result<(AdminLink, String), Failure> {
         if let Some(url) = self.url.clone() {
             let link = AdminLink::Remote { url: url.clone(), token: self.token()?, client: client()? };
@@ -93,10 +95,10 @@ impl NodeTarget {
         Ok((link, url))
     }
 
-    /// Where clients reach the node that is meant.
+    /// The target node's address for clients.
     ///
     /// # Errors
-    /// [`Failure::NotRunning`] when none runs over the data directory that was named, and those of the link.
+    /// [`Failure::NotRunning`] if no node is running on the given data directory, or any error from the link.
     pub async fn address(
         &self,
         data_dir: &Path,
@@ -158,11 +160,11 @@ impl NodeTarget {
     }
 }
 
-/// The address of a node, as people write it.
+/// Parses a node's address as users type it.
 fn parse_url(text: &str) -> Result<String, String> {
     let url = hubbub_client::address::url(text);
     let host = url.split_once("://").and_then(|(_, rest)| rest.split([':', '/']).next()).unwrap_or_default();
-    // A port alone would be read as an address of 32 bits, and `http:/host` as a host that is called `http`.
+    // A bare port would parse as a 32-bit address, and `http:/host` as a host called `http`.
     let is_slip = host.bytes().all(|byte| byte.is_ascii_digit()) || matches!(host, "http" | "https");
     let known = reqwest::Url::parse(&url)
         .is_ok_and(|url| matches!(url.scheme(), "http" | "https") && url.has_host() && url.username().is_empty());
@@ -191,7 +193,7 @@ pub(crate) async fn clients_url(link: &AdminLink) -> Result<String, Failure> {
 #[derive(Debug, Deserialize)]
 struct Listening {
     listen: String,
-    /// Absent where a node has no TLS, and of a release that knew none.
+    /// Absent if the node has no TLS, or its release predates TLS support.
     #[serde(default)]
     tls: bool,
 }
@@ -209,13 +211,14 @@ fn url_of(address: &str, tls: bool) -> String {
     port.map_or_else(|| format!("{scheme}://{address}"), |port| format!("{scheme}://localhost:{port}"))
 }
 
-/// The data directory, unless another is named.
+/// The default data directory.
 pub(crate) const DATA_DIR: &str = "./hubbub-data";
 
-/// Longest wait for an answer: without one nothing is said.
+/// Connection timeout; if it expires, no notice is printed.
 pub(crate) const WITHIN: Duration = Duration::from_secs(1);
 
-/// Where clients reach the node that the file of `config` describes, when that is not the one at `here` and runs.
+/// The client address of the node that the file of `config` describes, if that node is running and is not the one
+/// at `here`.
 pub(crate) async fn described_elsewhere(here: &str, config: &PartialConfig) -> Option<String> {
     let key = KEYS.iter().find(|key| key.name == "listen.public")?;
     let Origin::File(_) = config.origin(key) else { return None };

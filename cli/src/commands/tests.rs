@@ -1,4 +1,4 @@
-//! Operator commands, over the socket of a node and without one.
+//! Tests operator commands with and without a node's socket.
 
 use clap::Parser;
 use hubbub::{
@@ -36,7 +36,7 @@ fn token_command(line: &[&str]) -> AccountToken {
     }
 }
 
-/// Everything an operator does with accounts, and how it is refused.
+/// Exercises every operator action on accounts, including refusals.
 async fn use_accounts(world: &World, link: &AdminLink) {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let file = folder.path().join("password");
@@ -88,7 +88,7 @@ async fn accounts_are_run_over_the_socket_of_a_node() {
     let link = AdminLink::to_running(&socket).await.expect("nothing is wrong").expect("a node");
     use_accounts(&world, &link).await;
     serving.abort();
-    // The listener goes with its task.
+    // The listener is dropped with its task.
     assert!(serving.await.is_err());
     assert!(AdminLink::to_running(&socket).await.expect("nothing is wrong").is_none());
     let gone = user_command(&["list"]).run(&link).await.expect_err("it has gone");

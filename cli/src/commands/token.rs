@@ -1,13 +1,14 @@
-//! `hubbub token`: tokens that let nodes join the cluster, and tokens of an account, for programs.
+//! `hubbub token`: join tokens for nodes, and account tokens for programs.
 //!
-//! `hubbub token NAME`, also `hubbub user token NAME`, makes one of the account NAME: its standard output gets the access
-//! token alone, so that `TOKEN=$(hubbub token ada)` works, and standard error how long it is good for; `--json` prints what
-//! signing in answers. An account that is called like one of the commands below is reached by `hubbub user token`.
+//! `hubbub token NAME`, or `hubbub user token NAME`, creates a token for the account NAME. It prints only the
+//! access token to standard output, so that `TOKEN=$(hubbub token ada)` works, and its lifetime to standard error;
+//! `--json` prints the sign-in response. For an account named like one of the commands below, use
+//! `hubbub user token`.
 //!
-//! | command | about |
+//! | command | applies to |
 //! |---|---|
-//! | `create`, `drop` | tokens that let nodes join |
-//! | `revoke` | tokens of programs |
+//! | `create`, `drop` | join tokens |
+//! | `revoke` | program tokens |
 //! | `list` | both |
 
 mod listed;
@@ -118,7 +119,7 @@ pub struct Revoke {
 }
 
 impl TokenCommand {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
     /// The documented failures.
@@ -144,7 +145,7 @@ impl TokenCommand {
 }
 
 impl AccountToken {
-    /// Makes a token over `link`, and prints it.
+    /// Creates a token over `link`, and prints it.
     ///
     /// # Errors
     /// The documented failures.
@@ -171,7 +172,7 @@ impl AccountToken {
 }
 
 impl TokensCommand {
-    /// Whether it is about what a cluster decides on, which a stopped node cannot.
+    /// Whether the command needs a cluster decision, which a stopped node cannot make.
     const fn is_for_the_cluster(&self) -> bool {
         match self {
             Self::Create(_) | Self::Drop(_) => true,
@@ -180,7 +181,7 @@ impl TokensCommand {
         }
     }
 
-    /// Carries it out over `link`.
+    /// Runs the command over `link`.
     ///
     /// # Errors
     /// The documented failures.
@@ -194,13 +195,13 @@ impl TokensCommand {
     }
 }
 
-/// The milliseconds of `--ttl`.
+/// Parses `--ttl` into milliseconds.
 fn millis(ttl: &str) -> Result<u64, Failure> {
     let time = units::time(ttl).and_then(|time| u64::try_from(time.as_millis()).ok());
     time.ok_or_else(|| Failure::Usage(format!("--ttl `{ttl}` is no time such as `1h`, `30min` or `7 days`")))
 }
 
-/// The time of `--until`: the end of a day, in UTC, or a moment.
+/// Parses `--until`: a date, meaning the end of that day in UTC, or an exact time.
 fn end_of(until: &str) -> Result<Timestamp, Failure> {
     let text = until.trim();
     let time = Timestamp::parse(&format!("{text}T23:59:59Z")).or_else(|_| Timestamp::parse(text));
@@ -241,7 +242,7 @@ async fn revoke(options: &Revoke, link: &AdminLink) -> Result<(), Failure> {
 }
 
 async fn drop_token(options: &Drop, link: &AdminLink) -> Result<(), Failure> {
-    // Of a whole token only the id goes on the way.
+    // If a whole token was given, send only its id.
     let id = options.id.split('.').nth(2).unwrap_or(&options.id);
     let path = format!(
         "/v1/admin/join-tokens/{}/drop",

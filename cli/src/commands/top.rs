@@ -1,15 +1,15 @@
-//! `hubbub top`: the cluster as it works now, drawn again every other second: nodes, shards, rates, queues, hot rooms.
+//! `hubbub top`: a live view of the cluster, redrawn every two seconds: nodes, shards, rates, queues, hot rooms.
 //!
-//! * [`sample`] asks a running node.
-//! * [`picture`] makes rates of two looks: pure, and what `--json` prints.
-//! * [`words`] how figures are written, and the tables.
-//! * [`view`] what somebody is looking at, and what their keys do: pure.
-//! * [`draw`] puts a view on a screen.
-//! * [`screen`] the terminal itself.
+//! * [`sample`] queries a running node.
+//! * [`picture`] computes rates from two samples (pure); this is what `--json` prints.
+//! * [`words`] formats figures and tables.
+//! * [`view`] holds the screen state and handles keys (pure).
+//! * [`draw`] renders a view.
+//! * [`screen`] drives the terminal.
 //!
 //! # Failure
 //!
-//! A failed sample leaves the last picture on the screen, with the error below it; the next one follows as usual.
+//! A failed sample leaves the last picture on the screen, with the error below it; sampling continues as usual.
 
 mod draw;
 mod picture;
@@ -32,9 +32,9 @@ use self::{picture::Picture, sample::Sample};
 use super::target::NodeTarget;
 use crate::admin_link::AdminLink;
 
-/// Shortest time between two looks: each asks every node.
+/// Shortest sampling interval: each sample queries every node.
 const INTERVAL_MIN: Duration = Duration::from_millis(250);
-/// Longest: rates of a longer time tell little of now.
+/// Longest sampling interval: rates over longer periods say little about the present.
 const INTERVAL_MAX: Duration = Duration::from_secs(60);
 
 /// Options of `top`.
@@ -68,7 +68,7 @@ impl Top {
     /// Shows the cluster.
     ///
     /// # Errors
-    /// The documented failures; once something is shown, only those of the terminal.
+    /// The documented failures; once something is on screen, only terminal errors.
     pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
         let interval = self.interval()?;
         let (link, _) = self.reach.running(data_dir, "start it with `hubbub serve`").await?;

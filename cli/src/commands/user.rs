@@ -1,4 +1,4 @@
-//! `hubbub user …`: accounts from the command line. What is changed of one that is there stands in [`changes`].
+//! `hubbub user …`: manages accounts. Changes to existing accounts are in [`changes`].
 
 pub mod changes;
 pub(super) mod find;
@@ -39,13 +39,13 @@ pub struct User {
 }
 
 impl User {
-    /// Carries it out.
+    /// Runs the command.
     ///
     /// # Errors
     /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let access = match self.command {
-            // It is how the first account can be made before the first start.
+            // This lets the first account be created before the first start.
             UserCommand::Create(_) => Access::Create,
             UserCommand::List(_) => Access::Read,
             _ => Access::Change,
@@ -112,7 +112,7 @@ pub struct List {
 }
 
 impl UserCommand {
-    /// Carries it out over `link`.
+    /// Runs the command over `link`.
     ///
     /// # Errors
     /// The documented failures.
@@ -156,10 +156,10 @@ fn state(account: &Account) -> &'static str {
     }
 }
 
-/// All accounts by id; those that stand for authors of an archive only when asked for.
+/// All accounts, ordered by id. Accounts of imported authors are included only on request.
 ///
 /// # Errors
-/// Those of the link.
+/// Any error from the link.
 pub async fn accounts(link: &AdminLink, imported: bool) -> Result<Vec<Account>, Failure> {
     let mut accounts: Vec<Account> = Vec::new();
     let mut path = format!("/v1/admin/users?limit={PAGE}");

@@ -1,5 +1,5 @@
-//! The variables that stand for flags: an empty one stands for none, and a flag goes ahead of the variable that would
-//! choose something else.
+//! Environment variables that substitute for flags. An empty variable counts as unset, and a flag overrides a
+//! variable that conflicts with it.
 
 use std::{
     env,
@@ -10,10 +10,10 @@ use clap::{Command, CommandFactory, FromArgMatches};
 
 use crate::commands::Cli;
 
-/// Flags, and the variables that give way to them.
+/// Flags, and the variables that they override.
 const GIVING_WAY: [(&str, &str); 2] = [("--data-dir", "HUBBUB_URL"), ("--token-file", "HUBBUB_TOKEN")];
 
-/// The command line of this process; ends it when that is wrong or asks for help.
+/// Parses this process's command line; exits on a usage error or a request for help.
 #[must_use]
 pub(super) fn command_line() -> Cli {
     let typed: Vec<OsString> = env::args_os().collect();
@@ -23,7 +23,7 @@ pub(super) fn command_line() -> Cli {
     read.unwrap_or_else(|error| error.format(&mut Cli::command()).exit())
 }
 
-/// The same command that does not look at the variables for which `ignored` holds.
+/// Returns `command` without the environment variables for which `ignored` is true.
 fn without_variables(command: Command, ignored: &dyn Fn(&OsStr) -> bool) -> Command {
     let command = command.mut_args(|argument| match argument.get_env().is_some_and(ignored) {
         true => argument.env(None::<&'static str>),

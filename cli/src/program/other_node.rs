@@ -1,5 +1,5 @@
-//! Says which node was chosen where two are meant: `--config` describes one by where it listens, and another one runs
-//! over the usual data directory.
+//! Reports which node was chosen when that is ambiguous: `--config` describes one node by its listen address, while
+//! another is running in the default data directory.
 
 use std::path::Path;
 
@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// Whether an operator's command is for the node of the data directory.
+/// Whether an operator's command targets the node in the data directory.
 fn is_for_data_dir(command: &Command) -> bool {
     let reach = match command {
         Command::Doctor(_) | Command::Health(_) | Command::Backup(_) => return true,
@@ -33,13 +33,13 @@ fn is_for_data_dir(command: &Command) -> bool {
         Command::LogLevel(command) => &command.reach,
         Command::Import(ImportCommand::Jsonl(command)) => &command.reach,
         Command::Export(ExportCommand::Jsonl(command)) => &command.reach,
-        // The others are for no node that runs, or choose one themselves.
+        // The other commands need no running node, or choose one themselves.
         _ => return false,
     };
     reach.url.is_none()
 }
 
-/// Says so when `cli` is for another node than the one that its configuration describes.
+/// Prints a note when `cli` targets a different node from the one its configuration describes.
 pub(super) async fn tell(cli: &Cli) {
     let Some(file) = cli.config.as_deref().filter(|_| cli.data_dir == Path::new(DATA_DIR)) else { return };
     if !is_for_data_dir(&cli.command) {

@@ -1,4 +1,4 @@
-//! The operator's interface to the cluster: on a node that is alone, and on a founder.
+//! The operator's interface to the cluster, on a standalone node and on a founder.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use hubbub::{
 };
 use serde_json::json;
 
-/// A founder's parts, running.
+/// Starts a founder's components.
 async fn founder(folder: &std::path::Path) -> Member {
     let mut config = NodeConfig::default();
     config.store.url = hubbub_tests::postgres::fresh_database();

@@ -1,4 +1,4 @@
-//! From one node to several, by the commands an operator types; without the parts that serve.
+//! Growing from one node to several with operator commands, without the components that serve clients.
 
 mod expired;
 
@@ -30,7 +30,7 @@ use time::OffsetDateTime;
 
 use crate::commands::Cli;
 
-/// How long anything may take on a busy machine.
+/// Timeout for any step, long enough for a busy machine.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A node's directory and configuration; it runs on a port of its own.
@@ -49,12 +49,12 @@ impl TestNode {
         Self { folder, address }
     }
 
-    /// One over an empty database.
+    /// A node with an empty database.
     fn member() -> Self {
         Self::new(&fresh_database())
     }
 
-    /// One over the same database, with a port of its own.
+    /// Another node with the same database and its own port.
     fn same_database(&self) -> Self {
         Self::new(&self.store())
     }
@@ -67,7 +67,7 @@ impl TestNode {
         NodeConfig::read(Some(&self.file())).expect("good")
     }
 
-    /// Listens at another port from its next start on: tasks of the start before may hold the old one for a while.
+    /// Switches to a new port for the next start: tasks from the previous run may hold the old one for a while.
     fn change_port(&self) {
         let other = self.same_database();
         std::fs::copy(other.file(), self.file()).expect("copied");
@@ -104,7 +104,7 @@ impl TestNode {
             let membership = Membership::load(&data).expect("whole").expect("a member's");
             match Member::start(membership, &config.cluster, Arc::new(SystemClock)).await {
                 Ok(member) => break member,
-                // Tasks of the one before, in the same process, hold the port until they have ended.
+                // Tasks from the previous run in this process hold the port until they end.
                 Err(failure) => {
                     faults.insert(failure.to_string());
                     assert!(tokio::time::Instant::now() < deadline, "{faults:?}");
@@ -193,7 +193,7 @@ async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
     let join = ["join", "--token", &token, "--seed", "127.0.0.1:9"];
     assert_eq!(node.refused(&join).await, (4, sentence("join a cluster", set)));
     assert!(!node.data().exists(), "nothing was written");
-    // A node that has served has data to bring along.
+    // A node that has run before has data to migrate.
     std::fs::create_dir(node.data()).expect("a writable folder");
     std::fs::write(node.data().join("hubbub.sqlite"), "").expect("a writable folder");
     let moved = format!(
@@ -209,7 +209,7 @@ async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
 async fn a_member_without_its_database_is_told_to_name_it_and_backs_up_nothing_older() {
     let node = TestNode::member();
     node.run(&["init", "--name", "ada"]).await.expect("an empty database");
-    // It had data before, which was moved.
+    // Its earlier data has been migrated.
     let store = hubbub_storage::SqliteStore::open(&node.data().join("hubbub.sqlite")).await.expect("a fresh store");
     store.close().await;
     std::fs::write(node.file(), "").expect("written");
@@ -278,7 +278,7 @@ async fn a_database_is_one_clusters_until_somebody_names_that_cluster() {
     assert_eq!(bob.refused(&["init"]).await, (6, sentence.clone()));
     assert_eq!(bob.refused(&["init", "--instead-of", "another"]).await, (6, sentence));
     assert!(Membership::load(&DataDir::lock(&bob.data()).expect("free")).expect("whole").is_none());
-    // What was cut off before it had written everything is repeated.
+    // An `init` that was interrupted before it wrote everything can be repeated.
     let node = membership::directory(&ada.data()).join("node.json");
     std::fs::remove_file(node).expect("it was there");
     ada.run(&["init", "--name", "ada"]).await.expect("the same cluster");

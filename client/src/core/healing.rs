@@ -1,10 +1,10 @@
-//! Filling holes from the log: one page of a room at a time, and few rooms at once.
+//! Fills gaps from the log: one page per room at a time, and only a few rooms at once.
 //!
 //! # Failure
 //!
-//! A page that cannot be had is asked for again, for as long as the connection lives. A log that answers and does not
-//! hold what is owed is asked [`EMPTY_MAX`] times (the node that answers may be behind the one that told us), then
-//! believed. A room whose log is refused is followed no longer.
+//! A failed fetch is retried for as long as the connection lasts. If the log responds without the missing events,
+//! it is queried [`EMPTY_MAX`] times (the responding node may lag behind the one that announced them) before they
+//! count as lost. A room is unfollowed when access to its log is refused.
 
 use hubbub_protocol::ids::{RoomId, Seq};
 
@@ -16,16 +16,16 @@ use crate::{
     update::Update,
 };
 
-/// Rooms healed at once: enough to keep a line of 50 ms busy, few enough to leave the node to others.
+/// Rooms healed at once: enough to keep a 50 ms link busy, few enough not to monopolise the node.
 const AT_ONCE_MAX: usize = 4;
-/// Answers without what is owed after which it is taken for lost; with the pauses between them some 7 s on average.
+/// Responses without the missing events before those count as lost; about 7 s on average, including the pauses.
 pub(crate) const EMPTY_MAX: u32 = 5;
 
-/// What became of a page.
+/// The result of fetching a page.
 pub(crate) type Fetched = Result<Vec<RoomEvent>, RequestError>;
 
 impl Core {
-    /// Fetches what is missing of a room, if anything is and nobody does so already.
+    /// Fetches a room's missing events, if there are any and no fetch is under way.
     pub(super) fn heal(&mut self, room: RoomId, effects: &mut Vec<Effect>) {
         if !self.live.get(&room).is_some_and(Track::is_behind)
             || self.healing.now.contains_key(&room)
@@ -46,7 +46,7 @@ impl Core {
         }
     }
 
-    /// Asks for the next page, or ends the healing of a room that needs none any more.
+    /// Requests the next page, or stops healing a room that has caught up.
     fn fetch(&mut self, room: RoomId, tries: u32, effects: &mut Vec<Effect>) {
         match self.live.get(&room).filter(|track| track.is_behind()) {
             Some(track) => {
@@ -60,7 +60,7 @@ impl Core {
         }
     }
 
-    /// Takes in what became of a page that [`Effect::Fetch`] asked for.
+    /// Handles the result of an [`Effect::Fetch`].
     pub(crate) fn fetched(&mut self, room: RoomId, after: Seq, fetched: Fetched) -> Vec<Effect> {
         let tries = self.healing.now.get(&room).copied().unwrap_or(0) + 1;
         let mut effects = Vec::new();
@@ -79,7 +79,7 @@ impl Core {
         effects
     }
 
-    /// Hands on what a page brought; returns the pages in a row that were of no use.
+    /// Delivers a page's events; returns the number of consecutive useless pages.
     fn filled(
         &mut self,
         room: RoomId,
@@ -88,7 +88,8 @@ impl Core {
         tries: u32,
         effects: &mut Vec<Effect>,
     ) -> u32 {
-        // A page that begins beyond where we stand is of a room that was left and followed anew meanwhile.
+        // A page that starts beyond our position means that the room was unfollowed and followed again in the
+        // meantime.
         let Some(track) = self.live.get_mut(&room).filter(|track| after <= track.seen()) else { return 0 };
         if track.is_searching() {
             if let Some(cut) = track.search_page(after, &page) {

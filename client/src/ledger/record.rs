@@ -4,40 +4,40 @@ use std::{collections::BTreeMap, fmt, ops::AddAssign};
 
 use hubbub_protocol::ids::{RoomId, Seq};
 
-/// One room's line.
+/// One room's entry in the ledger.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Line {
     /// The seq before the first one.
     pub from: Seq,
     /// The newest seq.
     pub last: Seq,
-    /// A hash over every event handed on, in order.
+    /// A hash over every delivered event, in order.
     pub hash: u64,
 }
 
 /// What went wrong, by kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Faults {
-    /// Events that were left out.
+    /// Events that were skipped.
     pub lost: u64,
-    /// Events handed on again.
+    /// Events delivered more than once.
     pub doubled: u64,
-    /// Events handed on after a later one.
+    /// Events delivered after a later one.
     pub out_of_order: u64,
 }
 
-/// What a client was handed, held against the rooms' logs.
+/// The result of comparing a client's events with the rooms' logs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Verdict {
-    /// Rooms that were looked at.
+    /// Rooms checked.
     pub rooms: u64,
-    /// Events that were handed on, faults not counted.
+    /// Events delivered, excluding faults.
     pub events: u64,
     /// What went wrong between the first and the last event.
     pub faults: Faults,
     /// Events missing at the end of a room.
     pub missing: u64,
-    /// Rooms whose events were not those of the log.
+    /// Rooms whose events differed from the log.
     pub unlike: u64,
 }
 
@@ -80,12 +80,12 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Begins a room after `from`.
+    /// Starts recording a room after `from`.
     pub fn begin(&mut self, room: RoomId, from: Seq) {
         self.lines.entry(room).or_insert(Line { from, last: from, hash: 0 });
     }
 
-    /// Notes an event, whose bytes were `push`.
+    /// Records an event whose bytes were `push`.
     pub fn note(&mut self, room: RoomId, seq: Seq, push: &[u8]) {
         let line = self.lines.entry(room).or_default();
         if seq == line.last {
@@ -107,7 +107,7 @@ impl Ledger {
         self.faults
     }
 
-    /// Holds this ledger of a client against `log`, which has all its rooms from the seq it began them at.
+    /// Compares this client's ledger with `log`, which must cover each of its rooms from the same starting seq.
     #[must_use]
     pub fn verdict(&self, log: &Self) -> Verdict {
         let mut verdict = Verdict { faults: self.faults, ..Verdict::default() };

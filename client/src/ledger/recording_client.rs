@@ -1,8 +1,8 @@
-//! A client that follows rooms and notes every event it is handed.
+//! A client that follows rooms and records every event it receives.
 //!
 //! # Invariants
 //!
-//! * It reads on while it asks to follow the next thread, so it never holds its own connection up.
+//! * It keeps reading while it subscribes to the next thread, so it never stalls its own connection.
 
 use std::{
     collections::VecDeque,
@@ -60,17 +60,17 @@ impl RecordingClient {
         lock(&self.ledger)
     }
 
-    /// Whether it has been handed all that `log` has of its rooms.
+    /// Whether it has received every event that `log` has for its rooms.
     #[must_use]
     pub fn has_all_of(&self, log: &Ledger) -> bool {
         let seen = self.lock();
         seen.lines().all(|(room, line)| line.last >= log.line(room).last)
     }
 
-    /// Ends the client, and gives its ledger.
+    /// Stops the client and returns its ledger.
     ///
     /// # Errors
-    /// Why it could not go on, if it ended before.
+    /// The error that stopped it earlier, if any.
     pub async fn end(self) -> Result<Ledger, RequestError> {
         if self.reading.is_finished() {
             self.reading.await.unwrap_or(Err(RequestError::Disconnected))?;
@@ -90,7 +90,7 @@ struct Reader {
     client: Client,
     ledger: Arc<Mutex<Ledger>>,
     threads: bool,
-    /// Threads that are yet to be followed, at most as many as there are.
+    /// Threads still to be followed; bounded by the number of threads.
     waiting: VecDeque<RoomId>,
     subscribing: Option<PendingSubscribe>,
 }
@@ -143,7 +143,7 @@ impl Reader {
             Update::LaterEvent { room, seq, json } => lock(&self.ledger).note(room, seq, &json),
             Update::Unfollowed { refusal, .. } => return Err(RequestError::Refused(refusal)),
             Update::Ended(code) => return Err(RequestError::Ended(code)),
-            // What was lost or taken back shows in the ledger: as a hole, or as an event that came late.
+            // Losses and rewinds show up in the ledger as gaps or as out-of-order events.
             Update::Lost { .. }
             | Update::Rewound { .. }
             | Update::Push(_)

@@ -1,4 +1,4 @@
-//! What a track promises, on chosen and on random orders of arrival.
+//! Tests a track's guarantees with fixed and random arrival orders.
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -24,7 +24,7 @@ fn page(seqs: impl IntoIterator<Item = u64>) -> Vec<RoomEvent> {
     seqs.into_iter().map(received).collect()
 }
 
-/// Seqs handed on; what is lost shows as a negative.
+/// The delivered seqs; lost ones appear as negative numbers.
 fn updates(steps: Vec<Step>) -> Vec<i64> {
     let number = |seq: Seq| i64::try_from(seq.0).expect("small");
     let each = |step| match step {
@@ -103,7 +103,7 @@ fn what_waits_is_bounded_and_owed() {
     assert!(!track.is_behind());
 }
 
-/// Live events are dropped, doubled and shuffled at will; pages are asked for whenever the track is behind.
+/// Live events are randomly dropped, duplicated and shuffled; pages are fetched whenever the track is behind.
 #[test]
 fn whatever_is_dropped_doubled_or_shuffled_each_is_handed_on_once_in_order() {
     for seed in 0..RANDOM_CASES {

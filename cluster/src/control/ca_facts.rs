@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The certificate authority: roots that are trusted, and the key that signs, sealed under a file that only nodes
-/// that may vote have.
+/// The certificate authority: the trusted roots, and the signing key, sealed with a key file that only nodes
+/// eligible to vote have.
 #[derive(Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct CaFacts {
     /// Certificates in DER: one, or two while a root is replaced by the next.

@@ -20,7 +20,7 @@ use super::{
 /// Identifies one request of one proposer, so that a retry after a lost answer is not applied twice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestId {
-    /// The proposer, by a random number it keeps as long as it lives.
+    /// The proposer, identified by a random number that it keeps for its lifetime.
     pub proposer: u128,
     /// Counts its requests from 1; it has one in flight at a time.
     pub n: u64,
@@ -40,45 +40,45 @@ pub struct Request {
 pub enum Command {
     /// Creates the cluster; its node is [`FOUNDER`](super::member::FOUNDER) and owns every shard at epoch 1.
     Bootstrap { cluster: u128, shard_bits: u8, version: u32, ca: CaFacts, founder: NewMember },
-    /// Admits a node whose proof the leader has checked. A repeat with the same key answers the same number.
+    /// Admits a node whose proof the leader has checked. A retry with the same key returns the same number.
     Join { token: TokenId, node: NewMember, now_ms: u64 },
-    /// A process of a member has started.
+    /// A member's process has started.
     Register { node: NodeId, incarnation: u64, addresses: Vec<String>, versions: VersionRange },
     /// Changes the state of a member, if it still has this incarnation.
     SetState { node: NodeId, incarnation: u64, state: MemberState },
-    /// Ends a membership for ever and revokes the certificate. The node must own nothing.
+    /// Removes a member permanently and revokes its certificate. The node must own no shards.
     Remove { node: NodeId },
-    /// Makes a token.
+    /// Creates a token.
     CreateToken { id: TokenId, token: Token, now_ms: u64 },
-    /// Takes a token back.
+    /// Revokes a token.
     DropToken { id: TokenId },
-    /// Gives shards to nodes at fresh epochs, at once: for orphans, and for a node that has started again.
+    /// Assigns shards to nodes immediately, at new epochs: for orphaned shards, and for a node that has restarted.
     Assign { moves: Vec<ShardMove> },
     /// Tells the owners to hand shards over.
     BeginMoves { moves: Vec<ShardMove> },
-    /// The owner has released the shard, or took too long: the next owner gets it at the next epoch.
+    /// The owner has released the shard or timed out: the new owner gets it at the next epoch.
     FinishMove { shard: ShardId, epoch: Epoch },
     /// Cancels a move; the shard stays.
     CancelMove { shard: ShardId, epoch: Epoch },
-    /// Changes settings, if nobody else has in the meantime; `None` takes one away.
+    /// Changes settings, unless they were changed in the meantime; `None` removes a setting.
     Configure { version: u64, changes: BTreeMap<String, Option<String>> },
     /// Reserves the number of a command that was never used. Always refused.
     Unused,
-    /// Names a database. A new generation says that it may have lost its newest commits.
+    /// Registers a database. A new generation means that it may have lost its latest commits.
     SetCell { cell: u16, reference: String, generation: u64 },
-    /// Lets every node use the formats of `version`, for good.
+    /// Lets every node use the formats of `version`. Irreversible.
     Finalize { version: u32 },
-    /// The same owner activates these shards anew, above epochs that a database holds.
+    /// The current owner reactivates these shards, at epochs above those stored in a database.
     Renew { node: NodeId, shards: Vec<EpochRenewal> },
-    /// Many of [`Command::FinishMove`].
+    /// A batch of [`Command::FinishMove`].
     FinishMoves { shards: Vec<(ShardId, Epoch)> },
-    /// A member is asked to hand over everything it orders, or asked back.
+    /// Tells a member to hand over all its shards, or cancels that.
     Leave { node: NodeId, leaving: bool },
 }
 
 impl Command {
-    /// The format version that brought this command. One that is newer than the cluster's is refused, so that a
-    /// node of the release before never meets a command it does not know.
+    /// The format version that introduced this command. A command newer than the cluster's version is refused, so
+    /// that a node on the previous release never sees one that it does not know.
     #[must_use]
     pub const fn since(&self) -> u32 {
         1
@@ -104,7 +104,7 @@ pub enum Refusal {
     /// Only [`Command::Bootstrap`] can come first.
     #[error("there is no cluster yet: run `hubbub init` on its first node")]
     NotBootstrapped,
-    /// It can come only once.
+    /// The cluster can be bootstrapped only once.
     #[error("this cluster has been founded already")]
     AlreadyBootstrapped,
     /// The proposer has sent a later request since.
@@ -113,43 +113,43 @@ pub enum Refusal {
     /// No such member; it may have been removed.
     #[error("node {0} is not a member: a removed node joins again with a new token and an empty data directory")]
     NoSuchNode(NodeId),
-    /// Said of a process that has been started again since.
+    /// The command refers to a process that has since restarted.
     #[error("node {node} has been started again since: its incarnation is {incarnation}")]
     OldIncarnation { node: NodeId, incarnation: u64 },
     /// See [`MemberState::may_become`].
     #[error("a node that is {from:?} cannot become {to:?}")]
     InvalidTransition { from: MemberState, to: MemberState },
-    /// Shards are moved away first.
+    /// The node's shards must be moved away first.
     #[error("node {node} still owns {shards} shards: drain it first")]
     OwnsShards { node: NodeId, shards: u32 },
     /// A cluster needs a member.
     #[error("the last member cannot be removed")]
     LastMember,
-    /// The token is unknown, used up, expired or for a lesser role: which one, the joining node does not learn.
+    /// The token is unknown, used up, expired or for a lesser role; the joining node is not told which.
     #[error("this token admits nobody: make a new one with `hubbub token create`")]
     TokenRefused,
     /// The id of a new token is taken.
     #[error("a token with this id exists already")]
     TokenExists,
-    /// Another member has it.
+    /// Another member already uses this value.
     #[error("a member has the same {0} already")]
     Taken(String),
     /// A value is out of its bounds.
     #[error("its {0} is wrong")]
     Invalid(String),
-    /// A bound is reached.
+    /// A limit has been reached.
     #[error("there are as many {0} as there may be")]
     TooMany(String),
-    /// The node, or one of the members, does not speak it.
+    /// The node, or one of the members, does not support this version.
     #[error("not every node speaks format version {0}")]
     Version(u32),
-    /// Somebody has changed the settings since.
+    /// The settings were changed in the meantime.
     #[error("the settings have been changed since: they are at version {0}")]
     ConfigChanged(u64),
     /// The shard is at another epoch, not moving, or there is no such shard.
     #[error("the shard is not at that epoch, or not on its way")]
     NotMoving,
-    /// The log index of an entry is the number of the node that joins in it.
+    /// A joining node's number is the entry's log index, so an entry can hold only one join.
     #[error("one entry of the log can admit one node only: try again")]
     OneJoinPerEntry,
 }

@@ -1,4 +1,4 @@
-//! Made-up facts for tests: a cluster of 8 shards founded by ada's node, and one of each command.
+//! Test data: a cluster of 8 shards founded by ada's node, and one of each command.
 
 use hubbub_protocol::{
     ids::{Epoch, NodeId},
@@ -66,7 +66,7 @@ pub(crate) fn renewal(shard: u32, epoch: u64, floor: u64) -> EpochRenewal {
     EpochRenewal { shard: ShardId(shard), epoch: Epoch(epoch), floor: Epoch(floor) }
 }
 
-/// One of each, in an order in which all but the last are carried out.
+/// One of each command, ordered so that all but the last succeed.
 pub(crate) fn every_command() -> Vec<(&'static str, Command)> {
     let versions = VersionRange { min: 1, max: 3 };
     vec![
@@ -100,7 +100,7 @@ pub(crate) fn apply(control: &mut Control, index: u64, command: Command) -> supe
     control.apply(index, vec![Request { id: None, command }]).remove(0)
 }
 
-/// Each command at its own index, from 10 on.
+/// The state after applying each command at its own index, starting at 10.
 pub(crate) fn control_after_every_command() -> Control {
     let mut control = Control::default();
     for (index, (_, command)) in (10..).zip(every_command()) {

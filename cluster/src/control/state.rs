@@ -16,13 +16,13 @@ use super::{
     token::{Token, TokenId},
 };
 
-/// Proposers whose last answer is stored; the one that has been silent longest is removed first.
+/// Maximum proposers whose last answer is stored; the least recently active is evicted first.
 pub const PROPOSERS_MAX: usize = 1_024;
-/// Most settings.
+/// Maximum number of settings.
 pub const SETTINGS_MAX: usize = 256;
 /// Longest name or value of a setting, in bytes.
 pub const SETTING_BYTES_MAX: usize = 4_096;
-/// Most databases.
+/// Maximum number of databases.
 pub const CELLS_MAX: usize = 256;
 
 /// A database that holds the logs of some shards.
@@ -34,7 +34,7 @@ pub struct Cell {
     pub generation: u64,
 }
 
-/// Settings that hold for the whole cluster.
+/// Cluster-wide settings.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Settings {
     /// Counts the changes.
@@ -50,7 +50,7 @@ pub struct LastAnswer {
     pub n: u64,
     /// The answer.
     pub answer: Answer,
-    /// The log index of the request, to find who has been silent longest.
+    /// The log index of the request, used to find the least recently active proposer.
     pub index: u64,
 }
 
@@ -76,7 +76,7 @@ pub struct Control {
     pub ca: CaFacts,
     /// Nodes that were removed: their certificates are refused.
     pub revoked: BTreeSet<NodeId>,
-    /// Tokens that may still admit, or have not expired.
+    /// Tokens that are still usable or have not yet expired.
     pub tokens: BTreeMap<TokenId, Token>,
     /// Settings.
     pub settings: Settings,
@@ -113,14 +113,14 @@ impl Control {
         u32::try_from(self.shards.iter().filter(|shard| shard.owner == node).count()).unwrap_or(u32::MAX)
     }
 
-    /// The election slot that the fewest members have, the lowest of those.
+    /// The least used election slot; the lowest on a tie.
     #[must_use]
     pub fn free_election_slot(&self) -> u8 {
         let holders = |slot: &u8| self.members.values().filter(|member| member.election_slot == *slot).count();
         (0..ELECTION_SLOTS).min_by_key(holders).unwrap_or(0)
     }
 
-    /// The id slot that the fewest members have, the lowest of those. From 1: 0 is for a node without a cluster.
+    /// The least used id slot; the lowest on a tie. Starts at 1: 0 is for a standalone node.
     #[must_use]
     pub fn free_id_slot(&self) -> u16 {
         let mut holders = vec![0_u32; usize::from(ID_SLOTS)];

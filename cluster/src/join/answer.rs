@@ -17,15 +17,15 @@ pub struct Welcome {
     pub election_slot: u8,
     /// See [`Member::id_slot`](crate::control::Member::id_slot).
     pub id_slot: u16,
-    /// What it may become.
+    /// Its role.
     pub role: Role,
     /// Its certificate, DER.
     pub certificate: Vec<u8>,
-    /// The roots it shall believe, DER.
+    /// The roots it must trust, DER.
     pub roots: Vec<Vec<u8>>,
     /// Members, with their addresses: those that are up first.
     pub members: Vec<(NodeId, Vec<String>)>,
-    /// How many shards there are, as bits.
+    /// The number of shards, as a power of two.
     pub shard_bits: u8,
     /// The cluster's number.
     pub cluster: u128,
@@ -42,18 +42,18 @@ impl fmt::Debug for Welcome {
 /// Why a cluster does not admit a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum JoinRefusal {
-    /// The token is unknown, used up or expired, or the proof is wrong: which one is not told.
+    /// The token is unknown, used up or expired, or the proof is wrong; the joiner is not told which.
     #[error("{}", Refusal::TokenRefused)]
     Token,
-    /// The joiner speaks an older or a newer format.
+    /// The joiner supports only older or only newer formats.
     #[error(
         "this program speaks the cluster's formats {} to {}, and the cluster uses {cluster}: install the release \
          that the cluster runs", theirs.min, theirs.max
     )]
     Version {
-        /// The joiner's.
+        /// The versions that the joiner supports.
         theirs: VersionRange,
-        /// The one in use.
+        /// The version that the cluster uses.
         cluster: u32,
     },
     /// Another member has the same name.
@@ -67,10 +67,10 @@ pub enum JoinRefusal {
     /// The application is invalid.
     #[error("the cluster cannot use what this node says of itself: its {0} is wrong")]
     Invalid(String),
-    /// Any other rule of the cluster.
+    /// The join violates another rule of the cluster.
     #[error("the cluster does not admit this node: {0}")]
     Rule(Refusal),
-    /// An election is under way, or a majority is away.
+    /// An election is under way, or a majority is unreachable.
     #[error(
         "the cluster has no leader that can be reached: try again in a few seconds, or see `hubbub status` there"
     )]
@@ -106,7 +106,7 @@ impl JoinRefusal {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct JoinReply(pub(super) Result<Welcome, JoinRefusal>);
 
-/// A renewed certificate, and the roots of now.
+/// A renewed certificate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct RenewalReply(pub(super) Result<Vec<u8>, JoinRefusal>);
 
@@ -125,11 +125,11 @@ kinds! {
 pub struct TokenFacts {
     /// Its public half.
     pub id: TokenId,
-    /// The most its holder may become.
+    /// The highest role that it grants.
     pub role: Role,
     /// How many nodes it may still admit.
     pub uses_left: u32,
-    /// When it ends, in Unix milliseconds.
+    /// When it expires, in Unix milliseconds.
     pub expires_ms: u64,
 }
 

@@ -1,7 +1,7 @@
-//! The key under which the authority's key is sealed, and sealing itself.
+//! Sealing of the authority's key, and the key used for it.
 //!
-//! ChaCha20-Poly1305 under a random nonce of 96 bits: a key seals a handful of values in its life, so no two nonces
-//! meet. What a value is for goes in as associated data: a sealed value is good for nothing else.
+//! ChaCha20-Poly1305 with a random 96-bit nonce: a key seals only a handful of values in its lifetime, so nonces do
+//! not collide. A value's purpose is passed as associated data, so a sealed value cannot be used for anything else.
 
 use std::fmt;
 
@@ -18,9 +18,9 @@ use crate::{
     identity::{Authority, IdentityError},
 };
 
-/// What the authority's key is sealed for.
+/// Associated data for sealing the authority's key.
 const FOR_AUTHORITY: &[u8] = b"hubbub authority 1";
-/// What a sealing key is wrapped for.
+/// Associated data for wrapping a sealing key.
 const FOR_VOTER: &[u8] = b"hubbub voter 1";
 
 /// 256 bits that unseal the authority's key. Only nodes that may vote hold it, in a file of mode 0600.
@@ -36,10 +36,10 @@ impl fmt::Debug for SealingKey {
 /// A value that was not sealed by this key for this purpose, or was damaged.
 #[derive(Debug, thiserror::Error)]
 pub enum UnsealError {
-    /// It does not open.
+    /// Decryption failed.
     #[error("the authority's key does not open: restore `sealing.key` of this cluster")]
     WrongKey,
-    /// It opens, and is no authority.
+    /// The decrypted value is not a valid authority.
     #[error("the authority's key cannot be used")]
     Authority(#[from] IdentityError),
 }
@@ -51,26 +51,26 @@ impl SealingKey {
         Self(random())
     }
 
-    /// The key that was kept as `bytes`.
+    /// Restores a key from its stored `bytes`.
     #[must_use]
     pub const fn from_bytes(bytes: [u8; 32]) -> Self {
         Self(bytes)
     }
 
-    /// Its bytes, to be kept.
+    /// The key's bytes, for storage.
     #[must_use]
     pub const fn to_bytes(&self) -> [u8; 32] {
         self.0
     }
 
-    /// What the cluster keeps of `authority`.
+    /// Seals `authority` into the form that the cluster stores.
     #[must_use]
     pub fn seal_authority(&self, authority: &Authority) -> CaFacts {
         let sealed_key = seal(&self.0, FOR_AUTHORITY, &authority.key_pkcs8());
         CaFacts { roots: vec![authority.root().to_vec()], sealed_key }
     }
 
-    /// The authority of the cluster numbered `cluster`, out of what it keeps: its newest root signs.
+    /// Unseals the authority of `cluster` from its stored form. The newest root is used for signing.
     ///
     /// # Errors
     /// [`UnsealError`].
@@ -80,7 +80,7 @@ impl SealingKey {
         Ok(Authority::from_parts(cluster_id(cluster), CertificateDer::from(root), &key)?)
     }
 
-    /// The key, wrapped for the joiner whose application `about` names and who knows the token's secret.
+    /// Wraps the key for the joiner that knows the token's secret; `about` identifies its application.
     pub(super) fn wrap(&self, secret_sha256: &[u8; 32], about: &[u8; 32]) -> Vec<u8> {
         seal(&wrapping_key(secret_sha256, about), FOR_VOTER, &self.0)
     }
@@ -92,7 +92,7 @@ impl SealingKey {
     }
 }
 
-/// Bytes of the operating system's source.
+/// Random bytes from the operating system.
 pub(super) fn random<const N: usize>() -> [u8; N] {
     let mut bytes = [0; N];
     SystemRandom::new().fill(&mut bytes).expect("the operating system gives random bytes");
@@ -111,7 +111,7 @@ fn aead(key: &[u8; 32]) -> LessSafeKey {
     LessSafeKey::new(key)
 }
 
-/// `value` as nonce, ciphertext, tag.
+/// Encrypts `value`; returns nonce, ciphertext and tag.
 fn seal(key: &[u8; 32], purpose: &[u8], value: &[u8]) -> Vec<u8> {
     let nonce: [u8; NONCE_LEN] = random();
     let mut sealed = value.to_vec();

@@ -1,4 +1,4 @@
-//! Where joins are decided: on the leader, for whoever connects to any member.
+//! Decides join requests on the leader, whichever member the joiner connected to.
 
 use std::{fmt, sync::Arc, time::Duration};
 
@@ -34,13 +34,13 @@ pub struct JoinServiceParts {
     pub control_plane: Arc<dyn ControlPlane>,
     /// How to reach the leader.
     pub bus: Arc<dyn PeerBus>,
-    /// What unseals the authority's key: on nodes that may vote.
+    /// The key that unseals the authority's key; only on nodes eligible to vote.
     pub sealing: Option<SealingKey>,
-    /// The time.
+    /// The clock.
     pub clock: Arc<dyn Clock>,
 }
 
-/// Decides on joins where this member leads, and forwards requests to the leader elsewhere.
+/// Decides on joins if this member is the leader; otherwise forwards requests to the leader.
 pub struct JoinService(JoinServiceParts);
 
 impl fmt::Debug for JoinService {
@@ -62,7 +62,7 @@ struct JoinContext {
 }
 
 impl JoinService {
-    /// A join service of `parts`.
+    /// Creates a join service from `parts`.
     #[must_use]
     pub fn new(parts: JoinServiceParts) -> Arc<Self> {
         Arc::new(Self(parts))
@@ -106,7 +106,7 @@ impl JoinService {
         }
     }
 
-    /// The tokens that the cluster keeps, those that admit nobody any more among them.
+    /// The cluster's stored tokens, including those that are no longer usable.
     ///
     /// # Errors
     /// [`JoinRefusal::NoLeader`].
@@ -117,7 +117,8 @@ impl JoinService {
         }
     }
 
-    /// Makes a token for `uses` nodes of at most `role`, good for `ttl` from now. The text is told here alone.
+    /// Creates a token for `uses` nodes with at most `role`, valid for `ttl` from now. This is the only time its
+    /// text is revealed.
     ///
     /// # Errors
     /// [`JoinRefusal`].
@@ -136,10 +137,10 @@ impl JoinService {
         Ok(made)
     }
 
-    /// Takes a token back.
+    /// Revokes a token.
     ///
     /// # Errors
-    /// [`JoinRefusal::Token`] when there is none, and [`JoinRefusal::NoLeader`].
+    /// [`JoinRefusal::Token`] when it does not exist, and [`JoinRefusal::NoLeader`].
     pub async fn drop_token(&self, id: TokenId) -> Result<(), JoinRefusal> {
         self.propose(Command::DropToken { id }).await
     }
@@ -200,7 +201,7 @@ impl JoinService {
         let certificate = self.sign(&authority, node, &request)?;
         let mut id_slot = None;
         self.0.control_plane.read(&mut |control| id_slot = control.members.get(&node).map(|member| member.id_slot));
-        // It was applied here before it was answered.
+        // The join was applied on this node before its answer was returned.
         let id_slot = id_slot.ok_or(JoinRefusal::NoLeader)?;
         let sealing = self.0.sealing.as_ref().filter(|_| role == Role::Voter);
         tracing::info!(node.id = %node, "node {node} (`{name}`) joined as a {role:?}");
@@ -259,7 +260,7 @@ impl JoinService {
         Ok(signed.map_err(|error| JoinRefusal::CannotSign(error.to_string()))?.to_vec())
     }
 
-    /// Signs the key of the member `node` again, on the leader: the one it joined with, and no other.
+    /// Renews the certificate of member `node`, on the leader, and only for the key that it joined with.
     pub(super) async fn renew_certificate(
         &self,
         node: NodeId,
@@ -271,7 +272,7 @@ impl JoinService {
         self.sign_member_key(node, request)
     }
 
-    /// Signs the key of the member `node`, as it is known here.
+    /// Signs the key of member `node`, based on this node's state.
     fn sign_member_key(
         &self,
         node: NodeId,
@@ -291,9 +292,9 @@ impl JoinService {
         self.sign(&authority.map_err(|error| JoinRefusal::CannotSign(error.to_string()))?, node, request)
     }
 
-    /// Signs this member's own key again by what is kept here, whoever leads: for one whose certificate has ended, so
-    /// that no leader lets it in to ask. It needs the key that unseals the authority's, which is for nodes that may
-    /// vote; one that was removed meanwhile is refused by its number all the same.
+    /// Renews this member's own certificate from local state, without the leader: once the certificate has expired,
+    /// no leader accepts a connection to request one. This needs the key that unseals the authority's key, which
+    /// only nodes eligible to vote have. A node that was removed in the meantime is still refused by its number.
     ///
     /// # Errors
     /// [`JoinRefusal`].

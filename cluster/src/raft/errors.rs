@@ -29,7 +29,7 @@ pub enum StartError {
     /// The snapshot.
     #[error(transparent)]
     Snapshot(#[from] SnapshotError),
-    /// An old snapshot was put back, or it was deleted.
+    /// The snapshot was deleted or replaced with an older one.
     #[error(
         "the Raft log starts after entry {purged}, which the snapshot does not reach: \
          remove this node and let it join again with an empty data directory"
@@ -38,7 +38,7 @@ pub enum StartError {
         /// The last entry that only the snapshot can have.
         purged: u64,
     },
-    /// openraft will not run.
+    /// openraft failed to start.
     #[error("Raft does not start: {0}")]
     Raft(String),
 }
@@ -46,10 +46,10 @@ pub enum StartError {
 /// Why a read may be stale.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
-    /// Ask there.
+    /// Ask the leader instead.
     #[error("this node does not lead the cluster")]
     NotLeader {
-        /// Who does, as far as this node knows, and how to reach it.
+        /// The leader, as far as this node knows, and how to reach it.
         leader: Option<(NodeId, Peer)>,
     },
     /// Another leader may have been elected.
@@ -63,13 +63,13 @@ pub enum ReadError {
 /// Why a change of voters was not made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeError {
-    /// One at a time.
+    /// Only one change can run at a time.
     #[error("another change of the voters is under way")]
     InProgress,
-    /// Ask there.
+    /// Ask the leader instead.
     #[error("this node does not lead the cluster")]
     NotLeader,
-    /// It may still be made: look at [`RaftStatus`](super::RaftStatus).
+    /// The change may still take effect: check [`RaftStatus`](super::RaftStatus).
     #[error("the change of the voters was not confirmed in time")]
     Unknown,
     /// openraft's message.

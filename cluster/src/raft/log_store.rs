@@ -36,9 +36,10 @@ use super::{
     wire::ENTRIES_BYTES,
 };
 
-/// The version of [`Record`]'s form.
+/// The format version of [`Record`].
 const FORMAT: u8 = 1;
-/// A journal at least this large is rewritten when half of it is purged, in bytes. Tests see it happen with less.
+/// A journal of at least this many bytes is rewritten once half of it is purged. Smaller in tests, so that they
+/// trigger it.
 const REWRITE_FROM_BYTES: usize = if cfg!(test) { 16 * 1024 } else { 1024 * 1024 };
 
 /// One change of the log. New variants go to the end.
@@ -53,7 +54,7 @@ enum Record {
     Purged(LogId),
 }
 
-/// A record of another release, which the sum says is whole.
+/// Why the log cannot be opened: the file failed, or a record has a valid checksum but is from another release.
 #[derive(Debug, thiserror::Error)]
 pub enum LogStoreError {
     /// The file.
@@ -115,7 +116,7 @@ pub(super) struct LogStore {
 }
 
 impl LogStore {
-    /// Opens the log in `directory`, or makes an empty one there. Blocks on the disk.
+    /// Opens the log in `directory`, or creates an empty one there. Blocks on disk I/O.
     ///
     /// # Errors
     /// [`LogStoreError`], with the remedy in its text.
@@ -141,7 +142,7 @@ impl LogStore {
         self.inner.lock().0.entries.is_empty()
     }
 
-    /// Removes all entries; the log goes on after `applied`. The vote stays. Blocks on the disk.
+    /// Removes all entries but keeps the vote; the log continues after `applied`. Blocks on disk I/O.
     pub(super) fn reset_after(&self, applied: Option<LogId>) -> Result<(), WriteError> {
         let (log, journal) = &mut *self.inner.lock();
         *log = Log { vote: log.vote, committed: applied, purged: applied, entries: BTreeMap::new() };
@@ -230,7 +231,7 @@ impl RaftLogStorage<Types> for LogStore {
         Ok(self.inner.lock().0.vote)
     }
 
-    /// Not synced: it only tells a start how many entries it may apply at once.
+    /// Not synced: it only tells the next startup how many entries it may apply immediately.
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), StorageError> {
         Ok(self.write(vec![Record::Committed(committed)], false).await?)
     }
@@ -254,8 +255,8 @@ impl RaftLogStorage<Types> for LogStore {
         Ok(self.write(vec![Record::Truncated(log_id.index)], true).await?)
     }
 
-    /// Waits for the snapshot that includes these entries, as openraft does not. Another task writes it; when that has
-    /// failed, so does the purge.
+    /// Waits for the snapshot that includes these entries, because openraft does not. Another task writes the
+    /// snapshot; if that fails, so does the purge.
     async fn purge(&mut self, log_id: LogId) -> Result<(), StorageError> {
         if let Some(last_included) = &mut self.last_included
             && last_included.wait_for(|last_included| *last_included >= Some(log_id)).await.is_err()

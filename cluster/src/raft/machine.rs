@@ -61,7 +61,7 @@ pub(super) struct StateMachine {
 }
 
 impl StateMachine {
-    /// The facts of the snapshot in `directory`, or none. Blocks on the disk.
+    /// Loads the state from the snapshot in `directory`, or starts empty. Blocks on disk I/O.
     ///
     /// # Errors
     /// [`SnapshotError`], with the remedy in its text.
@@ -82,13 +82,13 @@ impl StateMachine {
         Facts { shared: Arc::clone(&self.shared) }
     }
 
-    /// The last entry that the facts include.
+    /// The last applied entry.
     #[must_use]
     pub(super) fn applied(&self) -> Option<LogId> {
         self.shared.facts.read().applied
     }
 
-    /// Receives the last entry that the snapshot on disk includes; ends when nobody can write another one.
+    /// Receives the last entry that the snapshot on disk includes; closes when no further snapshot can be written.
     #[must_use]
     pub(super) fn last_included(&self) -> watch::Receiver<Option<LogId>> {
         self.file.last_included()
@@ -113,7 +113,7 @@ fn restore(meta: &SnapshotMeta, control: &[u8]) -> Result<AppliedState, hubbub_p
 
 impl AppliedState {
     /// # Errors
-    /// The entry was written by a later release: this node must not go on without it.
+    /// The entry was written by a later release, and this node must not skip it.
     fn apply(&mut self, entry: Entry) -> Result<Answers, Box<StorageIOError<u64>>> {
         let index = entry.log_id.index;
         let answers = match entry.payload {

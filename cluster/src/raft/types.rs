@@ -1,4 +1,4 @@
-//! The types openraft is told to use.
+//! The type configuration for openraft.
 
 use std::error::Error;
 
@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::control::{Answer, Request, wire};
 
-/// What one entry of the log carries: a batch of requests, as versioned bytes. They are read only when applied, so a
-/// node can store and pass on what it does not understand, and stops when it would have to act on it.
+/// The payload of a log entry: a batch of requests, as versioned bytes. They are decoded only when applied, so a
+/// node can store and replicate entries that it does not understand, and stops only when it has to apply one.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Batch(pub(super) Vec<u8>);
 
@@ -22,7 +22,7 @@ impl Batch {
     /// A batch of `requests`.
     ///
     /// # Errors
-    /// They are more than [`wire::BATCH_BYTES_MAX`].
+    /// They exceed [`wire::BATCH_BYTES_MAX`].
     pub(super) fn of(requests: &[Request]) -> Result<Self, hubbub_protocol::codec::CodecError> {
         wire::requests_to_bytes(requests).map(Self)
     }
@@ -54,14 +54,14 @@ openraft::declare_raft_types!(
 
 /// An entry of the log.
 pub(super) type Entry = openraft::Entry<Types>;
-/// The place of an entry: term, leader and index.
+/// The position of an entry: term, leader and index.
 pub(super) type LogId = openraft::LogId<u64>;
 /// A vote, or a leader's claim.
 pub(super) type Vote = openraft::Vote<u64>;
 /// A failure of the log or the snapshot; it ends Raft on this node.
 pub(super) type StorageError = openraft::StorageError<u64>;
 
-/// The error and its causes as openraft takes them, without the type names that it would add.
+/// Converts an error and its causes for openraft, without the type names that it would add.
 pub(super) fn to_any_error(error: &dyn Error) -> AnyError {
     let causes = std::iter::successors(Some(error), |&error| error.source());
     AnyError::error(causes.map(ToString::to_string).collect::<Vec<_>>().join(": "))

@@ -15,7 +15,7 @@ use super::{
     wire::{Heartbeat, HeartbeatReply},
 };
 
-/// Most heartbeats that wait for a confirmation: two of each member.
+/// Maximum heartbeats awaiting confirmation: two per member.
 const WAITING_MAX: usize = 2 * crate::control::member::MEMBERS_MAX;
 
 impl Core {

@@ -1,11 +1,12 @@
-//! When shards are exchanged because of their cost: the reports of nodes, and how long an imbalance must last.
+//! Decides when to exchange shards because of their cost, from the nodes' reports and how long an imbalance has
+//! lasted.
 //!
 //! # Invariants
 //!
-//! * An imbalance must have lasted for `uneven_for` before anything moves, and for as long again after each time: by
-//!   then what nodes report, which is of the last 30 to 60 s, tells of the new places alone.
-//! * A shard that changed its place for this rests for `exchange_rest`.
-//! * Both shards of an exchange begin to move in one command, so that nodes keep their numbers.
+//! * An imbalance must last for `uneven_for` before anything moves, and as long again after each exchange: by then
+//!   the reports, which cover the last 30 to 60 s, reflect only the new placement.
+//! * An exchanged shard is not exchanged again for `exchange_rest`.
+//! * Both shards of an exchange start moving in one command, so that each node keeps its shard count.
 
 use std::collections::{BTreeMap, HashMap};
 

@@ -1,4 +1,4 @@
-//! The patience of exchanges, on values.
+//! Tests when exchanges are delayed, using plain values.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::{
     runtime::cost_reports::{CostReports, FRESH},
 };
 
-/// Two nodes with four of the eight shards each, all with a place.
+/// Two nodes that each own four of the eight shards, with no moves pending.
 fn two_nodes() -> Control {
     let mut control = Control::default();
     for (index, command) in
@@ -49,7 +49,7 @@ fn an_imbalance_must_last_before_anything_moves_and_again_after_each_time() {
     assert_eq!(moves.len(), 2, "{moves:?}");
     assert!(moves.iter().any(|chosen| costs.contains_key(&chosen.shard)));
     assert!(balancer.choose(&control, &costs, &timing, at(122)).is_empty());
-    // Had nothing changed, the other of the two would go, and never the one that went.
+    // If the costs stay the same, the other busy shard may move, but never the one that just did.
     let again = balancer.choose(&control, &costs, &timing, at(183));
     assert!(again.iter().all(|chosen| !moves.iter().any(|before| before.shard == chosen.shard)), "{again:?}");
 }

@@ -38,19 +38,19 @@ use crate::{
 pub struct Start {
     /// The number it was given when it joined.
     pub node: NodeId,
-    /// The election slot it was given with it.
+    /// The election slot it was given when it joined.
     pub election_slot: u8,
-    /// Where its Raft log, its snapshot and the count of its starts are; only this process uses it.
+    /// Holds its Raft log, snapshot and start counter; used by this process only.
     pub directory: PathBuf,
     /// Where it listens for other nodes, as `host:port`.
     pub addresses: Vec<String>,
-    /// The formats it speaks.
+    /// The format versions it supports.
     pub versions: VersionRange,
-    /// Members it knows, with their addresses, until it has a map. None for the founder.
+    /// Known members and their addresses, used until it has a map. Empty for the founder.
     pub seeds: Vec<(NodeId, Vec<String>)>,
-    /// The group's times.
+    /// Raft's timing.
     pub raft: raft::Timing,
-    /// The runtime's times.
+    /// The runtime's timing.
     pub timing: RuntimeTiming,
     /// How to reach the other nodes.
     pub transport: Arc<dyn Transport>,
@@ -69,7 +69,7 @@ impl std::fmt::Debug for Start {
 pub struct Bootstrap {
     /// The cluster's number, not 0.
     pub cluster: u128,
-    /// How many shards, as bits.
+    /// The number of shards, as a power of two.
     pub shard_bits: u8,
     /// The format version.
     pub version: u32,
@@ -90,12 +90,12 @@ pub enum StartError {
     Incarnation {
         /// The directory.
         directory: PathBuf,
-        /// Why.
+        /// The cause.
         source: std::io::Error,
     },
 }
 
-/// Why there is no new cluster.
+/// Why the cluster could not be created.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BootstrapError {
     /// The directory is not pristine.
@@ -127,10 +127,10 @@ impl Drop for Cluster {
 }
 
 impl Cluster {
-    /// Opens the node's log, and takes part. Returns at once; see [`Cluster::ready`].
+    /// Opens the node's log and starts participating. Returns immediately; see [`Cluster::ready`].
     ///
     /// # Errors
-    /// [`StartError`]: the disk does not hold what a member must have.
+    /// [`StartError`]: the member's state on disk is missing or unusable.
     pub async fn start(start: Start) -> Result<Arc<Self>, StartError> {
         let directory = start.directory.clone();
         let counted = tokio::task::spawn_blocking(move || incarnation::next(&directory, 0)).await;
@@ -205,7 +205,8 @@ impl Cluster {
         }
     }
 
-    /// Waits until the cluster knows this start of the node and this node its map; `false` when it is not so `within`.
+    /// Waits until the cluster has registered this start and this node has the map; `false` if that takes longer
+    /// than `within`.
     pub async fn ready(&self, within: Duration) -> bool {
         let (me, incarnation) = (self.core.me, self.core.clone());
         let mut versions = self.core.shared_map.versions();
@@ -216,8 +217,8 @@ impl Cluster {
         tokio::time::timeout(within, ready).await.is_ok_and(|waited| waited.is_ok())
     }
 
-    /// Proposes `command`, here or at the leader, and again until it is answered or the time is over (5 s by default).
-    /// A refusal is an answer.
+    /// Proposes `command`, locally or through the leader, retrying until it is answered or times out (5 s by
+    /// default). A refusal counts as an answer.
     ///
     /// # Errors
     /// [`ProposeFailure`].
@@ -225,7 +226,7 @@ impl Cluster {
         self.core.propose(command).await
     }
 
-    /// Tells `shard_host` of every later change of the map, and has it release shards that move away.
+    /// Notifies `shard_host` of every later map change, and has it release shards that move away.
     pub fn set_shard_host(&self, shard_host: Arc<dyn ShardHost>) {
         self.core.shared_map.set_shard_host(shard_host);
     }
@@ -238,7 +239,7 @@ impl Cluster {
         }
     }
 
-    /// Reports what this node's shards cost, in microseconds of work in a second, with the next heartbeat.
+    /// Reports what this node's shards cost, in microseconds of work per second, with the next heartbeat.
     pub fn report_costs(&self, costs: Vec<(ShardId, balance::Cost)>) {
         self.core.report_costs(costs);
     }
@@ -249,19 +250,20 @@ impl Cluster {
         self.core.shared_map.current()
     }
 
-    /// Follows the version of the map.
+    /// Watches the map's version.
     #[must_use]
     pub fn map_changes(&self) -> watch::Receiver<u64> {
         self.core.shared_map.versions()
     }
 
-    /// Reads the facts of the state machine here: all of them, tokens and sealed keys too, where this node takes part
-    /// in Raft; empty elsewhere. `look` must be short.
+    /// Reads the local state machine. It is complete, including tokens and sealed keys, if this node takes part in
+    /// Raft, and empty otherwise. `look` must be short.
     pub fn facts<T>(&self, look: impl FnOnce(&Control) -> T) -> T {
         self.core.raft.facts().read(look)
     }
 
-    /// Returns once [`facts`](Self::facts) hold all that was acknowledged anywhere before the call. Only on the leader.
+    /// Returns once [`facts`](Self::facts) include everything acknowledged anywhere before the call. Only on the
+    /// leader.
     ///
     /// # Errors
     /// [`ReadError`].
@@ -281,14 +283,14 @@ impl Cluster {
         self.core.is_leader()
     }
 
-    /// The node part of the ids that this node makes; `None` before it has a map.
+    /// The node part of the ids that this node generates; `None` before it has a map.
     #[must_use]
     pub fn id_slot(&self) -> Option<u16> {
         self.core.shared_map.read(|map| map.members.get(&self.core.me).map(|member| member.id_slot))
     }
 
-    /// Whether no leader has confirmed this node for the time of a lease: it goes on appending, for the fence decides,
-    /// and what it says of presence and permissions may be old. Also before the first confirmation.
+    /// Whether no leader has confirmed this node for a full lease, or at all yet. The node keeps appending, since
+    /// the fence ensures safety, but its view of presence and permissions may be stale.
     #[must_use]
     pub fn coasting(&self) -> bool {
         self.core.lease.has_expired()
@@ -300,7 +302,7 @@ impl Cluster {
         self.core.status()
     }
 
-    /// Lets `node` serve what it has until it has handed everything over; returns when it has.
+    /// Drains `node`, which keeps serving its shards until they are handed over; returns when all have moved.
     ///
     /// # Errors
     /// [`OperationError::StillGoing`] when that takes longer than `within`.
@@ -308,7 +310,7 @@ impl Cluster {
         self.core.drain(node, within).await
     }
 
-    /// Takes a drain back: the node serves again when it is well.
+    /// Cancels a drain: the node serves again once it is healthy.
     ///
     /// # Errors
     /// [`OperationError`].
@@ -316,10 +318,11 @@ impl Cluster {
         self.core.undrain(node).await
     }
 
-    /// Drains `node` unless it is down, takes its vote, and ends its membership for ever.
+    /// Drains `node` unless it is down, removes it from the voters, and ends its membership permanently.
     ///
     /// # Errors
-    /// [`OperationError::StillGoing`] when that takes longer than `within`: it goes on until [`Cluster::undrain`].
+    /// [`OperationError::StillGoing`] when that takes longer than `within`: the removal continues unless cancelled
+    /// with [`Cluster::undrain`].
     pub async fn remove(&self, node: NodeId, within: Duration) -> Result<(), OperationError> {
         self.core.remove(node, within).await
     }
@@ -332,16 +335,17 @@ impl Cluster {
         self.core.move_shard(shard, to, within).await
     }
 
-    /// Before this process ends: hands over every shard and then the leadership. Go on ending whatever it says; a start
-    /// of the process brings the node back.
+    /// Hands over every shard and then the leadership, before this process exits. Continue shutting down whatever
+    /// the result; restarting the process brings the node back.
     ///
     /// # Errors
-    /// [`OperationError`]: something is still here after `within`, and others will take it when this process is gone.
+    /// [`OperationError`]: the handover is incomplete after `within`; other nodes take over the rest once this
+    /// process is gone.
     pub async fn leave(&self, within: Duration) -> Result<(), OperationError> {
         self.core.leave(within).await
     }
 
-    /// Returns when this member cannot go on, with the reason. The caller then shuts it down.
+    /// Returns the reason when this member has to stop. The caller then shuts it down.
     pub async fn ended(&self) -> StopReason {
         let mut stop_reason = self.core.stop_reason.subscribe();
         let told = stop_reason.wait_for(Option::is_some).await.ok().and_then(|stop_reason| stop_reason.clone());
@@ -352,7 +356,7 @@ impl Cluster {
         }
     }
 
-    /// Ends this member. Everything acknowledged is on disk already. The transport goes on: close it next.
+    /// Stops this member. Everything acknowledged is already on disk. The transport keeps running: close it next.
     pub async fn shut_down(&self) {
         self.core.stop.cancel();
         self.core.raft.shut_down().await;

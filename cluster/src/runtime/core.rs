@@ -38,13 +38,13 @@ use crate::{
 /// This node's state, as the node crate reports it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Report {
-    /// Whether its stores take writes.
+    /// Whether its stores accept writes.
     pub storage_ok: bool,
     /// How busy it is.
     pub load: Load,
 }
 
-/// See the module.
+/// The state shared by all tasks of a running member.
 pub(super) struct Core {
     pub(super) me: NodeId,
     pub(super) directory: PathBuf,
@@ -58,7 +58,7 @@ pub(super) struct Core {
     pub(super) superseded: AtomicBool,
     /// This node was the leader and stepped down, since it is leaving.
     pub(super) stepped_down: AtomicBool,
-    /// Who takes part in Raft, as the leader said last.
+    /// The Raft group, as last reported by the leader.
     pub(super) group_from_leader: Mutex<Group>,
     pub(super) shared_map: SharedMap,
     pub(super) reachability: Reachability,
@@ -72,16 +72,16 @@ pub(super) struct Core {
     pub(super) report: Mutex<Report>,
     /// What this node's most expensive shards cost.
     pub(super) own_costs: Mutex<Vec<(ShardId, Cost)>>,
-    /// What members reported of theirs, while this node leads.
+    /// The shard costs that members reported while this node is the leader.
     pub(super) cost_reports: super::cost_reports::CostReports,
-    /// The newest leader that peers have named.
+    /// The newest leader reported by peers.
     pub(super) gossip: Mutex<LeaderInfo>,
     /// A peer that knows a newer map.
     pub(super) newer_map: Mutex<Option<(NodeId, u64)>>,
     pub(super) map_requested: Notify,
     /// Sends a heartbeat now rather than at the next interval.
     pub(super) heartbeat_now: Notify,
-    /// Why this member cannot go on.
+    /// Why this member must stop.
     pub(super) stop_reason: watch::Sender<Option<StopReason>>,
     pub(super) stop: CancellationToken,
 }
@@ -97,7 +97,8 @@ impl Core {
         self.incarnation.load(Ordering::Relaxed)
     }
 
-    /// Who leads: what this node's Raft says, or what peers say of a later term. That this node leads, only Raft can say.
+    /// The leader according to this node's Raft, or according to peers that report a later term. Only Raft can
+    /// establish that this node itself is the leader.
     pub(super) fn leader_info(&self) -> LeaderInfo {
         let mut ours = self.raft.leader_info();
         if ours.leader == Some(self.me) && self.stepped_down.load(Ordering::Relaxed) {
@@ -108,19 +109,19 @@ impl Core {
         if newer && theirs.leader.is_some_and(|leader| leader != self.me) { theirs } else { ours }
     }
 
-    /// Whether this node leads, as far as it knows. Only a confirmed read is sure.
+    /// Whether this node leads, as far as it knows. Only a confirmed read gives certainty.
     pub(super) fn is_leader(&self) -> bool {
         self.leader_info().leader == Some(self.me)
     }
 
-    /// Who takes part in Raft: as our own log says if we do, else as the leader said last.
+    /// The Raft group: from our own log if we are part of it, otherwise as last reported by the leader.
     pub(super) fn group(&self) -> Group {
         let RaftStatus { voters, learners, .. } = self.raft.status();
         let takes_part = voters.contains(&self.me) || learners.contains(&self.me);
         if takes_part { Group { voters, learners } } else { self.group_from_leader.lock().clone() }
     }
 
-    /// A peer has named the leader.
+    /// Records the leader reported by a peer.
     pub(super) fn learn_leader(&self, leader_info: LeaderInfo) {
         let mut gossip = self.gossip.lock();
         if leader_info.leader.is_some() && leader_info.term > gossip.term {
@@ -153,7 +154,7 @@ impl Core {
             return;
         };
         let map = self.shared_map.current();
-        // Also those that are down: so a node that comes back learns who leads.
+        // Include nodes that are down, so that one that comes back learns who the leader is.
         for node in map.members.keys().filter(|node| **node != self.me) {
             // A peer without a link gets no ping, and will report that.
             let _ = self.transport.send_datagram(*node, envelope.clone());
@@ -161,7 +162,7 @@ impl Core {
     }
 }
 
-/// Heartbeats that wait.
+/// Heartbeats awaiting confirmation.
 #[derive(Debug, Default)]
 pub(super) struct Acks(pub(super) Mutex<Vec<oneshot::Sender<bool>>>);
 
@@ -172,17 +173,17 @@ pub(super) struct Handovers {
     pub(super) more: Notify,
 }
 
-/// Nodes whose removal this node has begun, and whether it is over.
+/// Nodes whose removal this node has started, and whether it has finished.
 pub(super) type Removals = Mutex<BTreeMap<NodeId, bool>>;
 
 /// Why a member must stop.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StopReason {
-    /// Removed for good.
+    /// Removed permanently.
     #[error("the cluster has removed this node, number {0}")]
     Removed(NodeId),
-    /// Its log or its snapshot cannot be written, or holds what only a later release understands. Another start of the
-    /// process may help.
+    /// Its log or snapshot cannot be written, or contains data that only a later release understands. Restarting
+    /// the process may help.
     #[error("this node cannot take part in the cluster's decisions any more: {0}")]
     RaftStopped(String),
 }

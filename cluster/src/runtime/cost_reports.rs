@@ -8,13 +8,13 @@ use tokio::time::Instant;
 
 use crate::{balance::Cost, control::Control};
 
-/// How old a report may be: nodes say what shards cost with every heartbeat.
+/// Maximum age of a report; nodes report their shard costs with every heartbeat.
 pub(super) const FRESH: Duration = Duration::from_secs(10);
 
 /// The last report of a node, and when it came.
 type CostReport = (Instant, Vec<(ShardId, Cost)>);
 
-/// The last cost report of each member; complete on the leader alone.
+/// The last cost report of each member; complete only on the leader.
 #[derive(Debug, Default)]
 pub(super) struct CostReports(pub(super) Mutex<BTreeMap<NodeId, CostReport>>);
 

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use super::{core::Core, epochs::Offer};
 use crate::control::{Command, EpochRenewal, shard::MOVES_MAX};
 
-/// How often a renewal is requested again: a proposal takes a few milliseconds, and its reply may be lost.
+/// Retry interval for a renewal: a proposal takes a few milliseconds, and its reply may be lost.
 const ASK_AGAIN: std::time::Duration = std::time::Duration::from_millis(500);
 
 impl Core {

@@ -1,9 +1,9 @@
-//! Fresh epochs: each is issued at most once, whatever the map says and however often the process starts.
+//! Fresh epochs: each is issued at most once, whatever the map says and however often the process restarts.
 //!
-//! The control plane gives an epoch of a shard to one owner only. Two activations of that owner must not share it either:
-//! an append of the earlier could then pass the fence of the later. So this process remembers the epochs it has issued,
-//! and uses a map only if that names its own incarnation: registering a new incarnation raises the epoch of every shard of
-//! the node above those that an earlier process could have issued.
+//! The control plane gives each epoch of a shard to one owner only. Two activations on that owner must not share an
+//! epoch either, or an append from the earlier one could pass the later one's fence. So this process remembers the
+//! epochs it has issued, and uses only a map that names its own incarnation: registering a new incarnation raises
+//! the epochs of all the node's shards above any that an earlier process could have issued.
 //!
 //! When the map has no fresh epoch, the owner proposes a higher one, for many shards in one command.
 
@@ -26,7 +26,7 @@ pub(super) struct IssuedEpochs(HashMap<ShardId, Epoch>);
 /// The answer to a request for an epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Offer {
-    /// This one; it is not issued again.
+    /// Use this epoch; it is never issued again.
     Fresh(Epoch),
     /// A higher one is needed.
     Renew(EpochRenewal),
@@ -37,7 +37,7 @@ pub(super) enum Offer {
 }
 
 impl IssuedEpochs {
-    /// Decides by `map` for the process of `me` with `incarnation`.
+    /// Decides from `map` which epoch to offer this `incarnation` of node `me`.
     pub(super) fn offer(
         &mut self,
         map: &Map,

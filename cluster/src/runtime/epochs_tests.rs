@@ -1,4 +1,4 @@
-//! No epoch is given twice, whatever the control plane does and however often the process starts.
+//! No epoch is issued twice, whatever the control plane does and however often the process restarts.
 
 use std::collections::BTreeSet;
 
@@ -19,11 +19,11 @@ enum Step {
     Want(u32, u64),
     /// The leader gives a shard to a node.
     Assign(u32, bool),
-    /// What was asked for, or a repeat of it, is carried out, perhaps with a fence that only the database knew.
+    /// A requested renewal, or a retry of it, is applied, possibly with a fence that only the database knew.
     Renew(u32, u64),
-    /// The map comes this many changes closer to the facts.
+    /// The map catches up with the control state by this many changes.
     Hear(usize),
-    /// The process starts again, on a map that may be old.
+    /// The process restarts, with a map that may be stale.
     Start(usize),
     /// The start is registered.
     Register,

@@ -1,10 +1,10 @@
-//! Taking work off a node: for good, for a while, or because its process ends.
+//! Takes work off a node: permanently, temporarily, or because its process is exiting.
 //!
 //! # Order of effects
 //!
-//! A node that leaves gets no new shards, hands over those it has, and last the leadership: moving shards needs a leader.
-//! openraft 0.9 cannot transfer leadership, so a leader that leaves stops its heartbeats, and the first voter whose
-//! timeout ends stands for election: after 1.9 to 2.8 s.
+//! A leaving node gets no new shards, hands over those it has, and gives up the leadership last, since moving
+//! shards needs a leader. openraft 0.9 cannot transfer leadership, so a leaving leader stops its heartbeats, and
+//! the first voter to time out starts an election, after 1.9 to 2.8 s.
 
 use std::{
     future::Future,
@@ -22,7 +22,7 @@ use crate::control::{Answer, Command, Member, MemberState, Refusal, ShardMove};
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 /// Longest wait for another leader after our last heartbeat: twice the longest election measured (ADR 0010).
 const SUCCESSION_WITHIN: Duration = Duration::from_secs(5);
-/// Longest wait until our map has a drain that the leader has taken.
+/// Longest wait for our map to show a drain that the leader has accepted.
 const MAP_WITHIN: Duration = Duration::from_secs(10);
 
 /// Why an operator's request failed.
@@ -53,7 +53,7 @@ fn accepted(answer: Answer) -> Result<Answer, OperationError> {
 }
 
 impl Core {
-    /// Waits until `is`; `false` when it is not by `deadline`.
+    /// Waits until `is` returns true; `false` if `deadline` passes first.
     async fn until(&self, deadline: Instant, is: impl Fn(&Self) -> bool) -> bool {
         let mut versions = self.shared_map.versions();
         while !is(self) {
@@ -95,7 +95,7 @@ impl Core {
         accepted(self.propose(Command::Leave { node, leaving: false }).await?).map(drop)
     }
 
-    /// Ends the membership of `node`. What is not over in time goes on, unless the drain is taken back.
+    /// Ends the membership of `node`. After a timeout the removal continues, unless the drain is cancelled.
     pub(super) async fn remove(self: &Arc<Self>, node: NodeId, within: Duration) -> Result<(), OperationError> {
         let deadline = Instant::now() + within;
         if self.is_removed(node) {
@@ -116,7 +116,7 @@ impl Core {
     }
 
     fn is_removed(&self, node: NodeId) -> bool {
-        // Who removes itself may never be sent the map that says so.
+        // A node that removes itself may never receive the map that shows its removal.
         self.removals.lock().get(&node) == Some(&true) || self.shared_map.read(|map| map.revoked.contains(&node))
     }
 
@@ -187,13 +187,13 @@ impl Core {
         drained
     }
 
-    /// Whether another member can take what this node orders: there is none for the last one to stop.
+    /// Whether another member can take this node's shards; false for the last node to stop.
     fn others_are_up(&self) -> bool {
         let is_other = |(node, member): (&NodeId, &Member)| *node != self.me && member.state == MemberState::Up;
         self.shared_map.read(|map| map.members.iter().any(is_other))
     }
 
-    /// Hands over what this node orders, as long as somebody is there to take it.
+    /// Hands over this node's shards, as long as another member is up to take them.
     async fn hand_over(&self, deadline: Instant) -> Result<(), OperationError> {
         accepted(self.propose(Command::Leave { node: self.me, leaving: true }).await?)?;
         let is_over = |core: &Self| core.owns_nothing(core.me) || !core.others_are_up();
@@ -214,7 +214,7 @@ impl Core {
         }
     }
 
-    /// Runs `work` until the end of this member.
+    /// Runs `work` until this member stops.
     pub(super) fn spawn(&self, work: impl Future<Output = ()> + Send + 'static) {
         let stop = self.stop.clone();
         tokio::spawn(async move {

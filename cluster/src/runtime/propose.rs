@@ -32,13 +32,13 @@ pub(super) const CONTROL: Stream = Stream { class: Class::Control, number: 0 };
 /// Why a proposal has no answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ProposeFailure {
-    /// Nobody could be asked in time. Nothing was carried out.
+    /// No leader was reached in time. Nothing was applied.
     #[error("no leader could be reached: a majority of the voters must be up")]
     NoLeader,
-    /// It was asked, and may be carried out yet: look before it is repeated.
+    /// The proposal was sent and may still be applied: check before retrying.
     #[error("the leader has not confirmed it in time: it may be carried out yet")]
     Unknown,
-    /// It never fits an entry.
+    /// The command is too large for a log entry.
     #[error("the change is too large")]
     TooLarge,
     /// Raft has stopped here, or this node is shutting down.
@@ -110,7 +110,7 @@ impl Core {
         }
     }
 
-    /// Returns when another node than `leader` leads: the one that was asked may be dead.
+    /// Returns when a node other than `leader` becomes the leader, since `leader` may be dead.
     async fn another_leader(&self, leader: NodeId) {
         while self.leader_info().leader.is_none_or(|leader_info| leader_info == leader) {
             tokio::time::sleep(AGAIN_AFTER).await;

@@ -6,13 +6,14 @@ use parking_lot::Mutex;
 
 use crate::control::RequestId;
 
-/// Reusable request ids. An id has one request in flight at a time, so there are as many as there were concurrent ones.
+/// Reusable request ids. Each has one request in flight at a time, so their number is the peak of concurrent
+/// requests.
 #[derive(Debug, Default)]
 pub(super) struct RequestIds {
     free: Mutex<Vec<RequestId>>,
     /// Proposals since the start.
     pub(super) proposals: AtomicU64,
-    /// Those of them that had no answer in time.
+    /// Proposals that timed out.
     pub(super) failed: AtomicU64,
 }
 

@@ -1,4 +1,4 @@
-//! Members that cannot go on, and what becomes of the others; and a change of the voters whose leader is gone.
+//! Members that have to stop, and the effect on the others; also a change of voters that loses its leader.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -76,7 +76,7 @@ impl World {
         cluster.shut_down().await;
     }
 
-    /// Members that may vote, three of which do.
+    /// Members eligible to vote, three of which are voters.
     async fn of(size: u8) -> Self {
         let folder = tempfile::tempdir().expect("a directory");
         let mut world = Self { folder, network: MemoryNetwork::new(1), nodes: BTreeMap::new() };
@@ -119,7 +119,7 @@ async fn a_leader_whose_raft_has_ended_says_so_hands_over_and_loses_its_vote() {
     let broken = until("somebody leads", || world.leader()).await;
     let (me, path) = (broken.core.me, world.path(broken.core.me));
     kills::kill_after(&path, 0);
-    // Its answer is lost with its Raft.
+    // The answer is lost when its Raft stops.
     drop(broken.core.raft.propose(crate::control::Request { id: None, command: samples::finalize(1) }).await);
     let why = tokio::time::timeout(PATIENCE, broken.ended()).await.expect("its disk has failed");
     assert!(matches!(why, StopReason::RaftStopped(_)), "{why}");
@@ -174,8 +174,8 @@ async fn a_removed_member_is_told_while_it_runs_after_it_was_cut_off_and_when_it
     world.end().await;
 }
 
-/// A leader that died between the two entries of a change left the cluster needing a majority of the old voters too, for
-/// ever.
+/// Regression test: a leader that died between the two entries of a change left the cluster permanently needing a
+/// majority of the old voters too.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_next_leader_finishes_a_change_of_the_voters() {
     let mut world = World::of(3).await;
@@ -184,12 +184,12 @@ async fn the_next_leader_finishes_a_change_of_the_voters() {
     let voters: BTreeSet<NodeId> = world.nodes.keys().copied().filter(|node| *node != me).collect();
     old.core.raft.begin_change(Change::SetVoters { voters: voters.clone() }).await;
     let others: Vec<_> = world.nodes.values().map(|(cluster, _)| cluster).filter(|one| one.core.me != me).collect();
-    // They may still be about to hear that the three vote.
+    // They may not have learnt yet that all three are voters.
     let knows = |one: &&Arc<Cluster>| one.core.raft.status().next_voters.as_ref() == Some(&voters);
     until("the others know", || others.iter().all(knows).then_some(())).await;
     world.kill(me).await;
     drop(old);
-    // It may take the lost voter back in for as long as it takes it to be well.
+    // The new leader may add the lost voter back while it still considers it healthy.
     until("another leads, and the change is over", || world.leader().filter(|next| !next.status().voters_changing))
         .await;
     world.end().await;

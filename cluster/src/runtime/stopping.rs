@@ -1,8 +1,9 @@
-//! Why this member must stop: the cluster has removed it, or its Raft has stopped. The caller of
-//! [`Cluster::ended`](super::Cluster::ended) learns it and shuts the member down.
+//! Detects why this member must stop: the cluster has removed it, or its Raft has stopped. The caller of
+//! [`Cluster::ended`](super::Cluster::ended) gets the reason and shuts the member down.
 //!
-//! A removed node loses its links as soon as the others know, perhaps before it has learnt of it. Then the first member
-//! that it dials tells it, over a connection on which that member has proved its identity: nobody else can stop a node.
+//! A removed node loses its links as soon as the others know of the removal, possibly before it does. It then finds
+//! out from the first member that it dials, over a connection on which that member is authenticated: only a member
+//! can stop a node.
 
 use std::sync::{Arc, atomic::Ordering};
 
@@ -18,7 +19,7 @@ impl Core {
             () = self.transport.removed() => StopReason::Removed(self.me),
             Ok(_) = removed => StopReason::Removed(self.me),
         };
-        // A regular shutdown stops Raft too, and is no reason.
+        // A normal shutdown also stops Raft, and is not reported.
         if !self.stop.is_cancelled() {
             self.superseded.fetch_or(matches!(stop_reason, StopReason::Removed(_)), Ordering::Relaxed);
             self.stop_reason.send_replace(Some(stop_reason));

@@ -1,8 +1,8 @@
-//! A [`Transport`](super::Transport) between nodes of one process, for tests and simulation: no sockets, no certificates, no clock but
-//! tokio's, and faults on demand.
+//! A [`Transport`](super::Transport) between nodes in one process, for tests and simulation: no sockets, no
+//! certificates, only tokio's clock, and faults on demand.
 //!
-//! Frames are encoded and decoded as on a socket, and pass the same queues and the same links. Addresses mean nothing:
-//! nodes find each other by number. A cut breaks links at once, where a socket needs
+//! Frames are encoded and decoded as on a socket, and pass through the same queues and links. Addresses are
+//! ignored: nodes find each other by number. A cut breaks links immediately, whereas a socket takes
 //! [`LINK_SILENCE_MAX`](super::limits::LINK_SILENCE_MAX) to notice.
 
 mod network;
@@ -24,12 +24,12 @@ use self::network::{Network, Node, State, pair};
 
 pub use transport::MemoryTransport;
 
-/// Nodes that reach each other, as far as nothing is cut.
+/// A network of nodes that can reach each other unless they are cut off.
 #[derive(Debug, Clone)]
 pub struct MemoryNetwork(Arc<Network>);
 
 impl MemoryNetwork {
-    /// A network without faults. `seed` decides which datagrams are lost, once some are to be.
+    /// A network without faults. `seed` determines which datagrams are dropped once loss is enabled.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let state = State {
@@ -44,7 +44,7 @@ impl MemoryNetwork {
         Self(Arc::new(Network { state: Mutex::new(state), changes: watch::Sender::new(0) }))
     }
 
-    /// Node `me` starts, as a new run. What arrives for it goes to `inbox`.
+    /// Starts a new incarnation of node `me`. Its incoming messages go to `inbox`.
     #[must_use]
     pub fn join(&self, me: NodeId, inbox: Arc<dyn PeerInbox>) -> MemoryTransport {
         let mut state = self.0.state.lock();
@@ -56,7 +56,7 @@ impl MemoryNetwork {
         MemoryTransport(node)
     }
 
-    /// Breaks what links two nodes, and lets no new link be made.
+    /// Breaks the links between two nodes and prevents new ones.
     pub fn cut(&self, one: NodeId, other: NodeId) {
         let ends = {
             let mut state = self.0.state.lock();
@@ -68,13 +68,13 @@ impl MemoryNetwork {
         }
     }
 
-    /// Takes all cuts back.
+    /// Undoes all cuts.
     pub fn heal(&self) {
         self.0.state.lock().cuts.clear();
         self.0.changed();
     }
 
-    /// How long each batch of frames is on its way.
+    /// Sets how long each batch of frames is in transit.
     pub fn set_latency(&self, latency: Duration) {
         self.0.state.lock().latency = latency;
     }

@@ -42,12 +42,12 @@ use crate::{
 pub use fault::HelloRefusal;
 pub use fault::{PeerFault, TransportError};
 
-/// What a node's transport needs to begin.
+/// The configuration of a node's transport.
 #[derive(Debug)]
 pub struct QuicConfig {
     /// Where to listen (UDP); port 0 takes a free one.
     pub listen: SocketAddr,
-    /// This node's certificate, which names it, and key.
+    /// This node's certificate, which identifies it, and its key.
     pub credentials: Credentials,
     /// Verifies the certificates of others.
     pub trust: Arc<Trust>,
@@ -60,10 +60,10 @@ pub struct QuicConfig {
 pub struct QuicTransport(Arc<Shared>);
 
 impl QuicTransport {
-    /// Listens, and hands to `inbox` what peers send. Must be called inside a tokio runtime.
+    /// Starts listening, and delivers peers' messages to `inbox`. Must be called inside a tokio runtime.
     ///
     /// # Errors
-    /// [`TransportError`]: the port is taken, or the credentials are not of this cluster.
+    /// [`TransportError`]: the port is in use, or the credentials do not belong to this cluster.
     pub fn start(config: QuicConfig, inbox: Arc<dyn PeerInbox>) -> Result<Self, TransportError> {
         let QuicConfig { listen, credentials, trust, incarnation } = config;
         let me = trust.node_in(&credentials.certificate).ok_or(TransportError::NotOurCertificate)?;
@@ -114,7 +114,7 @@ impl QuicTransport {
     /// [`TransportError::NoCipher`].
     pub fn open_join_endpoint(&self, service: &Arc<JoinService>) -> Result<(), TransportError> {
         let endpoint = JoinEndpoint::new(service, self.0.certificate.clone()).ok_or(TransportError::NoCipher)?;
-        // The first join endpoint goes on.
+        // The first join endpoint stays in use.
         drop(self.0.join_endpoint.set(endpoint));
         Ok(())
     }

@@ -1,4 +1,5 @@
-//! Clusters of several members in one process: a network in memory, Raft logs on a real disk, actors that only listen.
+//! Clusters of several members in one process: an in-memory network, Raft logs on a real disk, and actors that only
+//! record calls.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -34,7 +35,7 @@ pub(crate) const SHARD_BITS: u8 = 5;
 const VERSIONS: VersionRange = VersionRange { min: 1, max: 1 };
 const TOKEN: TokenId = TokenId(1);
 
-/// Shorter than in a cluster, long enough for a busy machine.
+/// Shorter than in production, but long enough for a busy machine.
 pub(crate) const RAFT: Timing = Timing {
     heartbeat_ms: 60,
     election_ms_min: 400,
@@ -43,11 +44,11 @@ pub(crate) const RAFT: Timing = Timing {
     kept_entries: 50,
 };
 
-/// What the actors of a node have heard.
+/// The notifications that a node's actors have received.
 #[derive(Debug, Default)]
 pub(crate) struct Actors {
     cluster: Mutex<Option<std::sync::Weak<Cluster>>>,
-    /// Every change of a place, as it was when it was told.
+    /// Every ownership change, as it was reported at the time.
     pub(crate) told: Mutex<Vec<(ShardId, Ownership)>>,
     pub(crate) released: Mutex<Vec<ShardId>>,
     pub(crate) links: Mutex<BTreeSet<NodeId>>,
@@ -120,7 +121,7 @@ pub(crate) fn member(number: u8, role: Role) -> NewMember {
     }
 }
 
-/// Waits for `look`, and says in vain for what.
+/// Waits until `look` returns a value; on timeout, fails with `what`.
 pub(crate) async fn until<T>(what: &str, mut look: impl AsyncFnMut() -> Option<T>) -> T {
     let seen = tokio::time::timeout(PATIENCE, async {
         loop {
@@ -165,14 +166,14 @@ impl World {
         self.nodes.insert(node, Node { cluster, actors, transport });
     }
 
-    /// Ends the process of `node` without a word.
+    /// Stops the process of `node` without warning.
     pub(crate) async fn kill(&mut self, node: NodeId) {
         let Node { cluster, transport, .. } = self.nodes.remove(&node).unwrap();
         transport.close().await;
         cluster.shut_down().await;
     }
 
-    /// A founded cluster of one.
+    /// A bootstrapped cluster with one member.
     pub(crate) async fn of_one() -> Self {
         Self::of_one_with(RuntimeTiming::for_tests(), RAFT).await
     }
@@ -192,7 +193,7 @@ impl World {
         world
     }
 
-    /// A member that may vote, joined and started.
+    /// Joins and starts a member with `role`.
     pub(crate) async fn join(&mut self, number: u8, role: Role) -> NodeId {
         let command = Command::Join { token: TOKEN, node: member(number, role), now_ms: 0 };
         let any = self.nodes.values().next().unwrap().cluster.clone();
@@ -204,7 +205,7 @@ impl World {
         node
     }
 
-    /// `size` members that may vote, all up, each with its share.
+    /// `size` members eligible to vote, all up, each with its share of the shards.
     pub(crate) async fn of(size: u8) -> Self {
         let mut world = Self::of_one().await;
         for number in 2..=size {
@@ -222,7 +223,8 @@ impl World {
         self.nodes.keys().copied().collect()
     }
 
-    /// Waits until all who run are up in everyone's map, have their shares, and `voters` vote.
+    /// Waits until all running nodes are up in every map and have their share of the shards, and there are `voters`
+    /// voters.
     pub(crate) async fn settled(&self, voters: usize) {
         until("the cluster has settled", async || {
             let leader = self.nodes.values().find(|node| node.cluster.is_leader())?;
@@ -234,7 +236,7 @@ impl World {
                 state == Some(MemberState::Up) && map.shards_of(*node) >= share
             };
             let moving = self.moving(&map);
-            // A follower learns who votes by the next append, after the leader has it.
+            // A follower learns the voters later than the leader, with the next append.
             let know_voters = self.nodes.values().all(|node| {
                 let status = node.cluster.status();
                 status.voters.len() == voters && !status.voters_changing
@@ -248,7 +250,7 @@ impl World {
         map.shards.iter().filter(|place| place.state != hubbub_cluster::control::ShardState::Stable).count()
     }
 
-    /// The node that leads, in the eyes of itself and all others.
+    /// The leader that all nodes agree on, including itself.
     pub(crate) async fn leader(&self) -> NodeId {
         until("all know one leader", async || {
             let leader = self.nodes.iter().find(|(_, node)| node.cluster.is_leader())?;
@@ -263,14 +265,15 @@ impl World {
         self.ids().into_iter().find(|node| *node != leader).unwrap()
     }
 
-    /// The shards that `node` orders, in the eyes of `by`.
+    /// The shards that `node` owns, according to `by`.
     pub(crate) fn shards_of(&self, by: NodeId, node: NodeId) -> BTreeMap<ShardId, Epoch> {
         let map = self.node(by).map();
         let ours = map.each_shard().filter(|(_, place)| place.owner == node);
         ours.map(|(shard, place)| (shard, place.epoch)).collect()
     }
 
-    /// Waits until all of `before`, the shards of `lost`, are others' in the eyes of `by`, and holds their epochs higher.
+    /// Waits until `by` sees all shards of `lost` on other nodes, and asserts that their epochs are higher than in
+    /// `before`.
     pub(crate) async fn until_taken(&self, by: NodeId, lost: NodeId, before: &BTreeMap<ShardId, Epoch>) {
         let map = until("others have its shards", async || {
             let map = self.node(by).map();

@@ -1,5 +1,5 @@
-//! A cluster of three over QUIC on loopback: the same stories as in memory are told in `runtime.rs`; this one shows that
-//! links, certificates and sizes are right.
+//! A cluster of three over QUIC on loopback. `runtime.rs` covers the same scenarios in memory; this test checks
+//! links, certificates and sizes.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -17,7 +17,7 @@ use hubbub_protocol::ids::NodeId;
 use crate::support::{PATIENCE, Quic, World as _};
 
 const VERSIONS: VersionRange = VersionRange { min: 1, max: 1 };
-/// A snapshot every few entries, so that who joins gets one.
+/// A snapshot every few entries, so that a joining node receives one.
 const RAFT: Timing = Timing {
     heartbeat_ms: 60,
     election_ms_min: 400,

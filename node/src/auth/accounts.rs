@@ -30,9 +30,9 @@ pub struct NewAccount {
     pub name: String,
     /// Its password; without one nobody can sign in by password.
     pub password: Option<String>,
-    /// The name that is shown; `name` when absent.
+    /// The display name; defaults to `name`.
     pub display: Option<String>,
-    /// A mail address.
+    /// An email address.
     pub email: Option<String>,
     /// Whether it owns the installation.
     pub owner: bool,
@@ -48,15 +48,15 @@ pub(super) fn unavailable(error: StoreError) -> Refusal {
     store_refusal(&error)
 }
 
-/// How often a change is repeated that another node was faster than.
+/// Maximum attempts at a change that keeps losing a race with another node.
 const TRIES_MAX: u32 = 20;
-/// How often the store is asked while it does not answer.
+/// Maximum attempts while the store does not respond.
 const STORE_TRIES_MAX: u32 = 4;
-/// After this time it is not asked again: one that hangs takes four seconds to fail.
+/// No retries after this time: a hanging store takes four seconds to fail.
 const STORE_TRIED_FOR: Duration = Duration::from_secs(5);
 /// Pause between two tries.
 const STORE_PAUSE: Duration = Duration::from_millis(250);
-/// How long a repeated registration is taken for a retry whose answer was lost.
+/// How long a repeated registration counts as a retry after a lost response.
 const REPEAT_MS: u64 = 10 * 60 * 1_000;
 
 fn name_taken() -> Refusal {
@@ -65,8 +65,8 @@ fn name_taken() -> Refusal {
     refusal
 }
 
-/// Asks the store, and again while it does not answer: a database that is busy for some seconds costs nobody the form that
-/// they filled in. One that is away is told at once. Only for what may be done twice.
+/// Calls the store and retries while it does not respond, so that a few seconds of database load do not cost users
+/// the form they filled in. An unreachable database is reported immediately. Only for idempotent operations.
 async fn patiently<T, F>(ask: impl Fn() -> F) -> Result<T, StoreError>
 where
     F: Future<Output = Result<T, StoreError>>,
@@ -85,7 +85,7 @@ where
     ask().await
 }
 
-/// Validates a new account, as far as that needs no store.
+/// Runs the checks on a new account that do not need the store.
 fn check(account: &NewAccount) -> Result<(), Refusal> {
     check_name(&account.name)?;
     account.display.as_deref().map_or(Ok(()), |display| check_not_reserved("display", display))?;
@@ -97,7 +97,7 @@ fn check(account: &NewAccount) -> Result<(), Refusal> {
 fn apply(user: &mut User, change: &rest::UpdateMe) -> Result<(), Refusal> {
     if let Some(display) = &change.display {
         let display = check_display(display)?;
-        // Somebody who is already called so may stay so.
+        // A user who already has this display name may keep it.
         if display != user.display {
             check_not_reserved("display", &display)?;
         }
@@ -112,8 +112,8 @@ fn apply(user: &mut User, change: &rest::UpdateMe) -> Result<(), Refusal> {
 }
 
 impl Auth {
-    /// Reads an account, changes it and writes it back; one at a time here, and repeated when another node changed it
-    /// meanwhile.
+    /// Reads an account, changes it and writes it back. Serialised on this node, and retried if another node
+    /// changed the account in the meantime.
     pub(super) async fn change(
         &self,
         id: UserId,
@@ -138,8 +138,8 @@ impl Auth {
         found.map_err(unavailable)?.map_or(Ok(()), |_| Err(name_taken()))
     }
 
-    /// Creates an account, as an operator. Communities that were imported earlier belong to the first one, and to the
-    /// first owner.
+    /// Creates an account on behalf of an operator. The first account, or the first owner, inherits previously
+    /// imported communities.
     ///
     /// # Errors
     /// `bad_request` with the field, `conflict` for a name that is taken, `busy`, `unavailable`.
@@ -184,7 +184,7 @@ impl Auth {
         Ok(user)
     }
 
-    /// Writes a new account. One whose first write was not answered may be there already, under its own id.
+    /// Writes a new account. If an earlier write got no response, the account may already exist under the same id.
     async fn write_new(&self, user: &User, hash: Option<&str>) -> Result<(), StoreError> {
         match self.store().create_user(user, hash).await {
             Err(StoreError::Taken { .. }) if self.store().user(user.id).await?.is_some() => Ok(()),
@@ -192,7 +192,7 @@ impl Auth {
         }
     }
 
-    /// Turns the account that owned imported communities into this user, who owns them then.
+    /// Turns the placeholder owner of imported communities into this user, who then owns them.
     async fn replace_placeholder(&self, id: UserId, user: &User, hash: Option<&str>) -> Result<(), StoreError> {
         self.store().apply(&[Effect::PutUser(Box::new(user.clone()))]).await?;
         if let Some(hash) = hash {
@@ -201,12 +201,13 @@ impl Auth {
         community::forget_placeholder_owner(self.store()).await
     }
 
-    /// Creates an account for someone who registers; returns the invite that was used. Communities that were imported
-    /// earlier belong to the first one if `is_local`: from elsewhere, a stranger could be faster than who imported them.
+    /// Registers an account; returns the invite that was used. The first account inherits previously imported
+    /// communities only if `is_local`: a remote stranger could otherwise register before the person who imported
+    /// them.
     ///
     /// # Errors
-    /// `registration_closed`, and those of [`Auth::create`]. An invite is used before the account is
-    /// made, and given back when there is none for it.
+    /// `registration_closed`, and those of [`Auth::create`]. The invite is consumed before the account is created,
+    /// and restored if no account results.
     pub async fn register(
         &self,
         account: NewAccount,
@@ -248,8 +249,8 @@ impl Auth {
         Ok((made?, used))
     }
 
-    /// Restores the use of an invite when no account was made. A failed write may have made one: then its name is
-    /// taken, and if that cannot be looked up, the invite stays used.
+    /// Gives an invite its use back when no account was created. A failed write may still have created one, which
+    /// shows as its name being taken; if that cannot be checked, the invite stays used.
     async fn restore_invite_use(&self, invite: &Invite, refusal: &Refusal, name: &str) {
         let none_made =
             refusal.code != ErrorCode::Unavailable || matches!(self.store().user_by_name(name).await, Ok(None));
@@ -261,25 +262,25 @@ impl Auth {
     /// The account that `name` and `password` belong to.
     ///
     /// # Errors
-    /// `unauthorized` whatever was wrong, after the same time; `busy`, `unavailable`.
+    /// `unauthorized`, after the same delay whatever was wrong; `busy`, `unavailable`.
     pub async fn authenticate(&self, name: &str, password: &str) -> Result<User, Refusal> {
         let (user, _) = self.verified_account(name, password).await?;
         self.check_not_one_time(&user).await?;
         Ok(user)
     }
 
-    /// The account of somebody who registers again with the same name and password, since the first answer was lost.
-    /// Nobody learns more than by signing in.
+    /// The account of a user who registers again with the same name and password because the first response was
+    /// lost. This reveals no more than signing in would.
     ///
     /// # Errors
-    /// `unauthorized` when it is no repeat, `busy`, `unavailable`.
+    /// `unauthorized` when it is not a retry, `busy`, `unavailable`.
     pub async fn recently_registered(&self, name: &str, password: &str) -> Result<User, Refusal> {
         let user = self.authenticate(name, password).await?;
         let is_new = self.now().ms_since(user.created_at) <= REPEAT_MS;
         Some(user).filter(|_| is_new).ok_or_else(unauthorized)
     }
 
-    /// The account that `name` and `password` belong to, also with a one-time password, and its hash.
+    /// The account that `name` and `password` belong to, and its password hash. Also accepts a one-time password.
     pub(super) async fn verified_account(
         &self,
         name: &str,
@@ -303,7 +304,7 @@ impl Auth {
         let (user, hash) = self.verified_account(name, password).await?;
         self.check_not_one_time(&user).await?;
         let (session, signed) = self.start(&user, self.new_session(device)).await?;
-        // A change of password ends the sessions there are: check again, now that ours exists.
+        // A password change ends only existing sessions, so check again now that ours exists.
         if self.store().password_hash(user.id).await.map_err(unavailable)? != hash {
             self.end(session.id).await?;
             return Err(unauthorized());
@@ -311,11 +312,10 @@ impl Auth {
         Ok(signed)
     }
 
-    /// Makes the owner of a new installation.
+    /// Creates the owner of a new installation.
     ///
     /// # Errors
-    /// `unauthorized` for a wrong or used token, and those of [`Auth::create`], after which the
-    /// token is good still.
+    /// `unauthorized` for a wrong or used token, and those of [`Auth::create`], which leave the token valid.
     pub async fn set_up(&self, token: &str, account: NewAccount) -> Result<User, Refusal> {
         self.check_name_free(&account).await?;
         if !setup::claim(self.store(), token).await.map_err(unavailable)? {
@@ -332,8 +332,8 @@ impl Auth {
         }
     }
 
-    /// Changes one's own account; a new password ends one's other sessions, tokens of programs included, unless they are
-    /// to be kept.
+    /// Changes the caller's own account. A new password ends their other sessions, including program tokens, unless
+    /// the request asks to keep them.
     ///
     /// # Errors
     /// `bad_request` with the field; `forbidden` for a wrong `current_password`.

@@ -1,6 +1,6 @@
-//! Admits a new user: creates the account, and joins the community of the invite.
+//! Admits a new user: creates the account and joins the invite's community.
 //!
-//! It is apart from any route, so that every way of signing up can share it.
+//! It is independent of any route, so that every sign-up method can share it.
 
 use hubbub_actors::{Caller, answer::unavailable, communities::Communities};
 use hubbub_protocol::{error::Refusal, ids::DeviceId};

@@ -1,16 +1,16 @@
-//! Refresh tokens: opaque, good for one use, each giving the next.
+//! Refresh tokens: opaque and single-use, each exchanged for the next.
 //!
-//! A token is `SESSION.SECRET`: the session's id, then 32 bytes and a tag of 16 in base64url. The first secret of a
-//! session is random; each next one is an HMAC of the one before, under a key that only the store has. So a client
-//! that lost the answer and asks again gets the same successor, on any node.
-//! The store keeps the SHA-256 of the secret in force and of the one before, never a secret.
+//! A token is `SESSION.SECRET`: the session's id, then 32 bytes and a 16-byte tag in base64url. The first secret of
+//! a session is random; each later one is an HMAC of its predecessor, under a key that only the store has. So a
+//! client that lost the response and retries gets the same successor, on any node. The store keeps the SHA-256 of
+//! the current and the previous secret, never a secret itself.
 //!
 //! # Invariants
 //!
-//! * The tag proves that a token was issued here. Whoever knows only a session's id cannot present a token that looks
-//!   *used*, and so cannot end the session.
-//! * [`judge`] ends a family exactly when an issued token comes back that is neither the one in force nor the one
-//!   before within [`REPEAT_MS`]. After a restore it may also be a later one: see `restored.rs`.
+//! * The tag proves that a token was issued here. Someone who knows only a session's id cannot present a token that
+//!   looks *used*, and so cannot end the session.
+//! * [`judge`] ends a family exactly when an issued token is presented that is neither the current one nor, within
+//!   [`REPEAT_MS`], the previous one. After a restore it may also be a later one: see `restored.rs`.
 
 use std::fmt;
 
@@ -22,7 +22,7 @@ use sha2::{Digest, Sha256};
 
 use super::mac::{HmacSha256, hmac};
 
-/// How long the token just used may be repeated, in milliseconds.
+/// How long a token that was just used may be presented again, in milliseconds.
 pub const REPEAT_MS: u64 = 30_000;
 const SECRET_BYTES: usize = 32;
 const TAG_BYTES: usize = 16;
@@ -42,20 +42,20 @@ impl fmt::Debug for RefreshToken {
 }
 
 impl RefreshToken {
-    /// The first of a session.
+    /// The first token of a session.
     #[must_use]
     pub fn first(sid: DeviceId) -> Self {
         Self { sid, secret: rand::random() }
     }
 
-    /// What the store keeps of it.
+    /// The hash that the store keeps.
     #[must_use]
     pub fn hash(&self) -> [u8; 32] {
         Sha256::digest(self.secret).into()
     }
 }
 
-/// Makes, writes and reads refresh tokens.
+/// Creates, encodes and parses refresh tokens.
 #[derive(Clone)]
 pub struct RefreshTokens {
     key: HmacSha256,
@@ -103,7 +103,7 @@ impl RefreshTokens {
         format!("{}.{}", token.sid, URL_SAFE_NO_PAD.encode(bytes))
     }
 
-    /// Reads a token; `None` when it was never ours.
+    /// Parses a token; `None` if we did not issue it.
     #[must_use]
     pub fn read(&self, text: &str) -> Option<RefreshToken> {
         let (sid, rest) = text.split_once('.')?;
@@ -121,17 +121,17 @@ impl RefreshTokens {
 /// What is to be done with a refresh token that was presented.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// It is the one in force: replace it.
+    /// It is the current token: replace it.
     Rotate,
-    /// It was just used: give the answer of then, of the time it was used.
+    /// It was just used, at this time: repeat that response.
     Repeat(Timestamp),
     /// It was used before: end the family.
     Reused,
-    /// The session is over: say no.
+    /// The session has ended: refuse.
     Ended,
 }
 
-/// Decides what is to be done at `now` with a token of `hash` that is ours.
+/// Decides what to do at `now` with a token that we issued, given its `hash`.
 #[must_use]
 pub fn judge(session: &Session, hash: &[u8; 32], now: Timestamp) -> Verdict {
     if session.ended_at.is_some() || session.expires_at <= now {

@@ -1,14 +1,15 @@
 //! Keeps people signed in when the store is restored from a backup.
 //!
-//! A restored session expects the refresh token of the time of the backup, but its client has rotated that since. The
-//! client's token carries our tag, so it was issued here, either before the stored one or after it. Successors can be
-//! computed: a token that leads to the stored one is older, and was used. Any other is newer, and replaces it.
+//! A restored session expects the refresh token from the time of the backup, but its client has rotated that since.
+//! The client's token carries our tag, so it was issued here, either before or after the stored one. Successors can
+//! be computed: a token that leads to the stored one is older, and was already used. Any other is newer, and
+//! replaces it.
 //!
 //! # Invariants
 //!
-//! * Only a session that stands and has not been rotated since the restore catches up. From then on reuse is detected
-//!   as usual: of two holders of different tokens, the second ends the session.
-//! * A session that the backup does not have is never made up. Its token names no user, and a restore may be meant to
+//! * Only a valid session that has not been rotated since the restore catches up. From then on reuse is detected as
+//!   usual: if two clients hold different tokens, the second to present one ends the session.
+//! * A session missing from the backup is never recreated. Its token names no user, and the restore may be meant to
 //!   undo exactly that sign-in.
 
 use std::time::Duration;
@@ -21,11 +22,11 @@ use super::{
     refresh::{RefreshToken, RefreshTokens},
 };
 
-/// Successors that are always tried; one takes under a microsecond.
+/// Minimum number of successors to try; each takes under a microsecond.
 const STEPS_MIN: u64 = 4_096;
-/// Further ones for each lifetime of an access token in the session's age. A client rotates about once in that time.
+/// Additional successors per access token lifetime in the session's age. A client rotates about once per lifetime.
 const STEPS_PER_LIFETIME: u64 = 4;
-/// The most that are tried: over ten years of rotating every quarter of an hour.
+/// Maximum number of successors to try: over ten years of rotating every 15 minutes.
 const STEPS_MAX: u64 = 400_000;
 /// Successors computed before other tasks get a turn.
 const STEPS_AT_ONCE: u64 = 256;
@@ -63,7 +64,7 @@ impl Auth {
         self.parts.restored_at
     }
 
-    /// Whether `token`, which is not the stored one of `session`, was issued after the backup that it comes from.
+    /// Whether `token`, which differs from the one stored in `session`, was issued after the backup was taken.
     pub(super) async fn is_newer_than_backup(&self, session: &Session, token: &RefreshToken) -> bool {
         let parts = &*self.parts;
         if parts.restored_at.is_none_or(|restored_at| rotated_at(session) >= restored_at) {
@@ -73,9 +74,10 @@ impl Auth {
         !leads_to(&parts.refresh, token, &session.refresh_hash, steps).await
     }
 
-    /// Makes `token` the stored one of `session`, unless another request has changed that meanwhile.
+    /// Stores `token` as the current token of `session`, unless another request has changed it in the meantime.
     pub(super) async fn catch_up(&self, session: &Session, token: &RefreshToken) -> Result<(), StoreError> {
-        // Dated as before, so that the replaced token does not count as just used, which could be repeated.
+        // Keep the old timestamp: otherwise the replaced token would count as just used, and could be presented
+        // again.
         let (at, ends) = (rotated_at(session), session.expires_at);
         let hash = token.hash();
         self.store().rotate_session(session.id, &session.refresh_hash, &hash, at, ends, None).await.map(drop)

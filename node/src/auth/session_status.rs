@@ -1,8 +1,9 @@
-//! Which sessions are valid: needed for every request, and nearly always cached.
+//! Tracks which sessions are valid. Every request needs this, and the result is nearly always cached.
 //!
-//! The store is the truth. Its answers are cached for [`KNOWN_FOR`]; sessions that ended through this process are
-//! remembered for as long as one of their tokens could be valid, and take precedence. So an ended session is refused
-//! from the moment its end is answered, whatever was being looked up, and a restart forgets nothing.
+//! The store is the source of truth, and its results are cached for [`KNOWN_FOR`]. Sessions ended through this
+//! process are remembered for as long as one of their tokens could be valid, and take precedence over the cache. A
+//! session is therefore refused as soon as its end is acknowledged, even if a lookup was in flight, and a restart
+//! loses nothing.
 //!
 //! # Invariants
 //!
@@ -23,13 +24,13 @@ use hubbub_protocol::{
 use hubbub_storage::{BatchLoadError, BatchLoader, Store, StoreError};
 use parking_lot::Mutex;
 
-/// How long an answer of the store is believed. A session ended through another node is told of at once; when that
-/// is lost because a link is broken, this bounds how long the session is still served.
+/// How long a result from the store is cached. A node that ends a session notifies the others at once; if a broken
+/// link loses the notification, this bounds how long the session is still served.
 const KNOWN_FOR: Duration = Duration::from_secs(6);
-/// Sessions remembered: at about 100 bytes each, 20 MB.
+/// Maximum number of cached sessions: 20 MB at about 100 bytes each.
 const KNOWN_MAX: u64 = 200_000;
-/// An ended session is remembered this much longer than a token of it lives, in milliseconds: more
-/// than [`KNOWN_FOR`] and any look-up take together.
+/// How long an ended session is remembered beyond the lifetime of its tokens, in milliseconds. Longer than
+/// [`KNOWN_FOR`] plus any lookup.
 const ENDED_MARGIN_MS: i64 = 120_000;
 
 /// Cached states of sessions.
@@ -41,8 +42,8 @@ pub struct SessionStatuses {
     token_ms: i64,
 }
 
-/// Ended sessions and when they may be forgotten. Each cost its client a sign-in, which takes a core
-/// some 20 ms: within the quarter of an hour a token lives two cores end at most about 100,000.
+/// Ended sessions and when they may be forgotten. Each one required a sign-in, which takes about 20 ms of CPU, so
+/// two cores can end at most about 100,000 within a token's 15-minute lifetime.
 #[derive(Debug, Default)]
 struct EndedSessions {
     until: HashMap<DeviceId, Timestamp>,
@@ -60,7 +61,7 @@ impl EndedSessions {
 }
 
 impl SessionStatuses {
-    /// Knows nothing yet. An access token lives for `access_ttl`.
+    /// Creates an empty cache. `access_ttl` is the lifetime of an access token.
     #[must_use]
     pub fn new(store: Arc<dyn Store>, access_ttl: Duration) -> Self {
         Self {
@@ -71,10 +72,10 @@ impl SessionStatuses {
         }
     }
 
-    /// Whose session `sid` is; `None` when it is over, was never begun, or its user is disabled.
+    /// The user of session `sid`; `None` if the session has ended or never existed, or its user is disabled.
     ///
     /// # Errors
-    /// When it has to be looked up and cannot.
+    /// A lookup is needed and fails.
     pub async fn of(&self, sid: DeviceId) -> Result<Option<UserId>, BatchLoadError> {
         let user = match self.known.get(&sid) {
             Some(known) => known,
@@ -95,7 +96,7 @@ impl SessionStatuses {
     }
 }
 
-/// Those of `sids` that stand, with whose they are.
+/// The valid sessions among `sids`, with their users.
 async fn look_up(store: Arc<dyn Store>, sids: Vec<DeviceId>) -> Result<Vec<(DeviceId, UserId)>, StoreError> {
     let mut standing = store.sessions(&sids).await?;
     standing.retain(|session| session.ended_at.is_none());
@@ -131,7 +132,7 @@ mod tests {
         standing.known.insert(sid, Some(user));
         assert_eq!(standing.of(sid).await.expect("known"), Some(user));
         standing.ended(sid, Timestamp(0));
-        // What the look-up had read before the end arrives after it.
+        // A lookup that read the session before it ended completes afterwards.
         standing.known.insert(sid, Some(user));
         assert_eq!(standing.of(sid).await.expect("known"), None);
     }

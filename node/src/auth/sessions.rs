@@ -22,22 +22,22 @@ use super::{
     unauthorized,
 };
 
-/// Characters kept of what a device calls itself: browsers tell their own name at the end of 80 to 200.
+/// Maximum characters kept of a device name. Browsers put their own name at the end of 80 to 200 characters.
 const DEVICE_CHARS_KEPT: usize = 256;
-/// Ended sessions that are sent to other nodes before waiting, far fewer than a link queues.
+/// How many ended sessions are sent to other nodes before waiting; far fewer than a link can queue.
 const TOLD_AT_ONCE: usize = 256;
 
-/// What somebody signs in or goes on with.
+/// The device that signs in or refreshes a session.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Device<'a> {
-    /// What it calls itself; of a browser the whole `User-Agent`, cut to 256 characters.
+    /// Its self-reported name; for a browser, the whole `User-Agent`, truncated to 256 characters.
     pub name: &'a str,
-    /// Its address, if it came over a network.
+    /// Its address, if it connected over a network.
     pub address: Option<IpAddr>,
 }
 
 impl Device<'_> {
-    /// The address as people write it.
+    /// The address in canonical text form.
     pub(super) fn address(&self) -> Option<String> {
         self.address.map(|address| address.to_canonical().to_string())
     }
@@ -49,7 +49,7 @@ pub(super) struct NewSession {
     pub(super) address: Option<String>,
     /// How long its first access token lives.
     pub(super) life: Duration,
-    /// Whether it is a program's token, and ends with that.
+    /// Whether this is a program's token, in which case the session ends when the token expires.
     pub(super) token: bool,
 }
 
@@ -67,8 +67,8 @@ impl Auth {
         after(now, self.parts.config.refresh_ttl)
     }
 
-    /// The answer that goes with `refresh`, which came into force at `issued`, with an access token that lives for `life`.
-    /// Given the same it is the same answer: EdDSA signs the same text with the same bytes.
+    /// Builds the response for the token `refresh`, which took effect at `issued`, with an access token valid for
+    /// `life`. The same inputs give the same response, because EdDSA signatures are deterministic.
     async fn answer(
         &self,
         user: &User,
@@ -101,15 +101,15 @@ impl Auth {
         })
     }
 
-    /// Begins a session of `user` on `device`.
+    /// Begins a session for `user` on `device`.
     ///
     /// # Errors
-    /// `unauthorized` for a user who is, or is just being, disabled; `unavailable`.
+    /// `unauthorized` if the user is disabled or is being disabled; `unavailable`.
     pub async fn begin(&self, user: &User, device: Device<'_>) -> Result<rest::SignedIn, Refusal> {
         self.start(user, self.new_session(device)).await.map(|(_, signed)| signed)
     }
 
-    /// The session that signing in on `device` starts.
+    /// Prepares a session for a sign-in on `device`.
     pub(super) fn new_session(&self, device: Device<'_>) -> NewSession {
         let name = device.name.chars().take(DEVICE_CHARS_KEPT).collect();
         NewSession { name, address: device.address(), life: self.parts.config.access_ttl, token: false }
@@ -136,7 +136,7 @@ impl Auth {
         };
         let created = self.store().create_session(&session).await;
         created.map_err(|error| store_refusal(&error))?;
-        // Disabling a user ends the sessions there are: check again, now that ours exists.
+        // Disabling a user ends only existing sessions, so check again now that ours exists.
         self.enabled(user.id).await?;
         let signed = self.answer(user, &refresh, now, life).await?;
         Ok((session, signed))
@@ -147,10 +147,10 @@ impl Auth {
         user.map_err(|error| store_refusal(&error))?.filter(|user| !user.disabled).ok_or_else(unauthorized)
     }
 
-    /// Replaces a refresh token by its successor; `address` is where it came from.
+    /// Rotates a refresh token. `address` is the client's address.
     ///
     /// # Errors
-    /// `unauthorized` for a token that is not good; one that was used before ends its family.
+    /// `unauthorized` for an invalid token. Reusing a token revokes its whole family.
     pub async fn refresh(&self, text: &str, address: Option<IpAddr>) -> Result<rest::SignedIn, Refusal> {
         let old = self.parts.refresh.read(text).ok_or_else(unauthorized)?;
         let lost = |error: StoreError| store_refusal(&error);
@@ -161,7 +161,7 @@ impl Auth {
             let session = session.ok_or_else(unauthorized)?;
             let next = self.parts.refresh.next(&old);
             let usual = self.parts.config.access_ttl;
-            // A program's token has an end that nothing moves.
+            // A program's token has a fixed expiry that is never extended.
             let life = if session.token { usual.min(remaining(&session, now)) } else { usual };
             match judge(&session, &old.hash(), now) {
                 Verdict::Rotate => {
@@ -176,7 +176,7 @@ impl Auth {
                         .rotate_session(old.sid, &old.hash(), &next.hash(), now, ends, address.as_deref())
                         .await
                         .map_err(lost)?;
-                    // Another request with the same token was faster: look at it again.
+                    // Another request with the same token won the race, so check the token again.
                     if rotated {
                         return self.answer(&user, &next, now, life).await;
                     }
@@ -199,18 +199,17 @@ impl Auth {
         }
     }
 
-    /// When the access token of a repeated answer counts as issued: when it first was, unless more
-    /// than half of its life is over, as with lives of seconds in tests, or a clock was ahead then.
+    /// The issue time of the access token in a repeated response. This is the original time, unless more than half
+    /// of the token's lifetime has passed (tests use lifetimes of seconds) or a clock was ahead back then.
     fn repeat_issued(&self, used: Timestamp, now: Timestamp) -> Timestamp {
         let half_ms = self.parts.config.access_ttl.as_millis() / 2;
         if used <= now && u128::from(now.ms_since(used)) <= half_ms { used } else { now }
     }
 
-    /// Ends a session: its tokens are refused and its sockets closed, on every node that can be reached, once this
-    /// returns.
+    /// Ends a session. Once this returns, every reachable node refuses its tokens and has closed its sockets.
     ///
     /// # Errors
-    /// `unavailable`: it may stand still.
+    /// `unavailable`: the session may still be valid.
     pub async fn end(&self, sid: DeviceId) -> Result<(), Refusal> {
         let now = self.now();
         let ended = self.store().end_session(sid, now).await;
@@ -226,7 +225,7 @@ impl Auth {
         self.parts.sessions.ended(sid, self.now());
     }
 
-    /// The sessions of `user` that stand, newest first.
+    /// The valid sessions of `user`, newest first.
     ///
     /// # Errors
     /// `unavailable`.
@@ -235,10 +234,10 @@ impl Auth {
         sessions.map_err(|error| store_refusal(&error))
     }
 
-    /// Ends every session of `user` but `kept`, and those of programs if `tokens` says so.
+    /// Ends every session of `user` except `kept`. Programs' tokens are included only if `tokens` is set.
     ///
     /// # Errors
-    /// `unavailable`: all may stand still.
+    /// `unavailable`: all of them may still be valid.
     pub async fn end_all(&self, user: UserId, kept: Option<DeviceId>, tokens: bool) -> Result<(), Refusal> {
         let now = self.now();
         let ended = self.store().end_sessions(user, kept, tokens, now).await;

@@ -22,44 +22,44 @@ use serde::{Deserialize, Serialize};
 
 use super::keys::{Keys, SigningKey};
 
-/// `typ` of our access tokens (RFC 9068), so that no other JWT is taken for one.
+/// `typ` of our access tokens (RFC 9068), so that no other JWT is mistaken for one.
 const TYPE: &str = "at+jwt";
-/// Longest token looked at, in bytes; ours have about 400.
+/// Maximum token length in bytes; ours are about 400.
 pub const TOKEN_BYTES_MAX: usize = 4_096;
 
-/// What a token says.
+/// The claims of a token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claims {
     /// Who issued it.
     pub iss: String,
-    /// For whom.
+    /// The audience.
     pub aud: String,
     /// The user.
     pub sub: UserId,
-    /// When it ends, in seconds since the Unix epoch.
+    /// When it expires, in seconds since the Unix epoch.
     pub exp: i64,
     /// When it was issued, likewise.
     pub iat: i64,
-    /// Its own number.
+    /// The token's unique id.
     pub jti: String,
     /// The signed-in device.
     pub sid: DeviceId,
 }
 
 impl Claims {
-    /// Who asks.
+    /// The caller that the token identifies.
     #[must_use]
     pub const fn caller(&self) -> Caller {
         Caller { user: self.sub, device: self.sid }
     }
 
-    /// Whether the token was made to last, for a program that does not refresh it.
+    /// Whether this is a long-lived token for a program that does not refresh it.
     #[must_use]
     pub const fn lasts(&self) -> bool {
         self.exp.saturating_sub(self.iat) > ACCESS_TTL_MAX.as_secs().cast_signed()
     }
 
-    /// When the token ends.
+    /// When the token expires.
     #[must_use]
     pub const fn expires_at(&self) -> Timestamp {
         Timestamp(self.exp.saturating_mul(1_000))
@@ -69,10 +69,10 @@ impl Claims {
 /// Why a token is not accepted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
-    /// It is none of ours, or was tampered with.
+    /// We did not issue it, or it was tampered with.
     #[error("the token is not valid")]
     Invalid,
-    /// It was ours, and its time is over.
+    /// We issued it, but it has expired.
     #[error("the token has expired")]
     Expired,
 }
@@ -124,7 +124,7 @@ pub fn verify(token: &str, keys: &Keys, issuer: &str, audience: &str) -> Result<
     decode::<Claims>(token, &key.decoding_key, &rules).map(|token| token.claims).map_err(|_| TokenError::Invalid)
 }
 
-/// Whether a token has expired by its own claim, for a holder who cannot verify it.
+/// Whether a token has expired according to its own claim, for holders that cannot verify it.
 #[must_use]
 pub fn has_expired(token: &str, now: Timestamp) -> bool {
     let claims = token.split('.').nth(1).and_then(|claims| URL_SAFE_NO_PAD.decode(claims).ok());
@@ -132,8 +132,8 @@ pub fn has_expired(token: &str, now: Timestamp) -> bool {
     claims.is_some_and(|claims| claims.expires_at() <= now)
 }
 
-/// Checks the times of verified claims. One that seems to be issued later than now is of a clock that was ahead, here or on
-/// another node, and as good as any: whoever has it would be signed out.
+/// Checks the times of verified claims. An issue time in the future is accepted: it means that a clock was ahead,
+/// here or on another node, and rejecting the token would sign its holder out.
 ///
 /// # Errors
 /// [`TokenError::Expired`] once `exp` is reached.
@@ -141,7 +141,7 @@ pub fn check_times(claims: &Claims, now: Timestamp) -> Result<(), TokenError> {
     if claims.exp <= now.0.div_euclid(1_000) { Err(TokenError::Expired) } else { Ok(()) }
 }
 
-/// Longest life of an access token.
+/// Maximum lifetime of an access token.
 pub const ACCESS_TTL_MAX: Duration = Duration::from_secs(15 * 60);
 
 #[cfg(test)]
@@ -181,7 +181,7 @@ mod tests {
         URL_SAFE_NO_PAD.encode(value.to_string())
     }
 
-    /// Signs any header and claims with the key in force.
+    /// Signs any header and claims with the current key.
     fn signed(header: &Header, claims: &Value) -> String {
         encode(header, claims, &keys().current().encoding_key).expect("the key works")
     }
@@ -291,7 +291,7 @@ mod tests {
             let mut bytes = token.clone().into_bytes();
             bytes[at] = if bytes[at] == b'B' { b'C' } else { b'B' };
             let changed = String::from_utf8(bytes).expect("ASCII");
-            // The last character of base64 has bits that mean nothing; the decoder wants them 0.
+            // The last base64 character has unused bits, which the decoder requires to be 0.
             assert_eq!(check(&changed), Err(TokenError::Invalid), "{at}");
         }
         let long = format!("{token}{}", "A".repeat(TOKEN_BYTES_MAX));

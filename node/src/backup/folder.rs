@@ -1,7 +1,8 @@
-//! A folder of backups: names, listing, and removal of old ones.
+//! A folder of backups: naming, listing and pruning.
 //!
-//! `hubbub-20261219T213000Z.backup` holds the store as it was at that time (UTC); a sealed one ends in `.age`, as the
-//! program `age` has it. An unfinished one is hidden, has another name, and is locked by its writer.
+//! `hubbub-20261219T213000Z.backup` holds the store as it was at that time (UTC). An encrypted backup ends in
+//! `.age`, following the `age` tool's convention. An unfinished one is hidden, has a different name, and is locked
+//! by its writer.
 
 use std::{
     fs::{self, File},
@@ -20,34 +21,34 @@ use serde::Serialize;
 use super::sealing;
 use crate::failure::Failure;
 
-/// How the names of backups begin and end.
+/// Prefix and suffix of a backup's file name.
 const BEGIN: &str = "hubbub-";
 const END: &str = ".backup";
 const SEALED_END: &str = ".backup.age";
-/// How the name of one that is not whole begins and ends.
+/// Prefix and suffix of an unfinished backup's file name.
 pub(super) const PART_BEGIN: &str = ".hubbub-";
 pub(super) const PART_END: &str = ".part";
-/// Most bytes that are read to find a header: it lists the tables and the settings.
+/// Maximum bytes read to find the header, which lists the tables and the settings.
 const HEADER_BYTES_MAX: usize = 1024 * 1024;
-/// The last frame lies within so many bytes from the end of the file.
+/// The last frame lies within this many bytes of the end of the file.
 const END_REACH: u64 = 64;
 
-/// What one look at a file tells.
+/// The result of a quick check of a backup file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = BackupState)]
 pub enum State {
-    /// Its beginning and its end are there; `verify` looks at the rest.
+    /// Its start and end are present; `verify` checks the rest.
     Complete,
-    /// What is in it shows with its passphrase.
+    /// Encrypted: inspecting it requires the passphrase.
     Sealed,
     /// Its end is missing.
     CutShort,
-    /// Of a later release.
+    /// Written by a later release.
     Newer,
     /// Its beginning cannot be read.
     Damaged,
-    /// Whoever looks may not read it, or its disk fails.
+    /// This user may not read it, or the disk is failing.
     Unreadable,
 }
 
@@ -58,21 +59,21 @@ pub struct Entry {
     /// The file.
     #[schema(value_type = String)]
     pub file: PathBuf,
-    /// The moment that it holds, as its name says.
+    /// The time of the snapshot, taken from the file name.
     pub cut: Timestamp,
     /// Its size.
     pub bytes: u64,
-    /// What is wrong with it at first sight.
+    /// The result of a quick check.
     pub state: State,
-    /// Version of Hubbub that made it.
+    /// Version of Hubbub that created it.
     pub hubbub: Option<String>,
-    /// Store that it is of.
+    /// The store it was taken from.
     pub store: Option<String>,
     /// Messages and other events in it.
     pub events: Option<u64>,
 }
 
-/// The name of a backup of the moment `cut`.
+/// The file name for a backup taken at `cut`.
 #[must_use]
 pub fn name(cut: Timestamp, sealed: bool) -> String {
     let time: String = cut.to_string().chars().filter(|letter| !matches!(letter, '-' | ':')).collect();
@@ -80,7 +81,7 @@ pub fn name(cut: Timestamp, sealed: bool) -> String {
     format!("{BEGIN}{time}Z{}", if sealed { SEALED_END } else { END })
 }
 
-/// The moment that a name tells; `None` for a file that is called otherwise.
+/// Parses the time from a backup's file name; `None` for any other name.
 fn moment(name: &str) -> Option<Timestamp> {
     let rest = name.strip_prefix(BEGIN)?;
     let time = rest.strip_suffix(SEALED_END).or_else(|| rest.strip_suffix(END))?;
@@ -107,7 +108,7 @@ fn read_failure(folder: &Path, error: &io::Error) -> Failure {
     }
 }
 
-/// The files of a folder that are called as backups are, the newest first.
+/// The files in a folder that are named like backups, newest first.
 ///
 /// # Errors
 /// The folder cannot be read.
@@ -122,13 +123,13 @@ pub fn files(folder: &Path) -> Result<Vec<(Timestamp, PathBuf)>, Failure> {
     Ok(found)
 }
 
-/// The newest `most` backups of a folder, the newest first.
+/// Lists up to `most` backups in a folder, newest first.
 ///
 /// # Errors
 /// The folder cannot be read.
 pub fn list(folder: &Path, most: usize) -> Result<Vec<Entry>, Failure> {
     let entry = |(cut, file): (Timestamp, PathBuf)| {
-        // One that has just been removed is none.
+        // Skip a file that has just been removed.
         let bytes = fs::metadata(&file).ok()?.len();
         let (state, header) = inspect(&file).unwrap_or((State::Unreadable, None));
         let (hubbub, store, events) = match header {
@@ -159,12 +160,12 @@ fn inspect(path: &Path) -> io::Result<(State, Option<Header>)> {
     file.seek(SeekFrom::Start(length.saturating_sub(END_REACH)))?;
     file.read_to_end(&mut end)?;
     let last = Frame::bytes(Kind::End, &header.rows.to_le_bytes());
-    // Eight bytes of gzip's own follow it.
+    // It is followed by gzip's eight-byte trailer.
     let whole = end.len().checked_sub(8).is_some_and(|until| end[..until].windows(last.len()).any(|at| at == last));
     Ok((if whole { State::Complete } else { State::CutShort }, Some(header)))
 }
 
-/// Reads as much of an unpacked backup as its header takes, and gives that too.
+/// Reads the header of a decompressed backup, and also returns the bytes consumed.
 ///
 /// # Errors
 /// [`Flaw`].
@@ -190,11 +191,11 @@ pub fn header(backup: &mut impl Read) -> Result<(Header, Vec<u8>), Flaw> {
     }
 }
 
-/// Removes all but the newest `keep` backups, of which `made` is one whatever its name says: the clock may have been wrong
-/// when others were made. Gives those that are gone.
+/// Removes all but the newest `keep` backups, and returns the removed files. `made` always counts among the newest,
+/// whatever its name, because the clock may have been wrong when the others were created.
 ///
 /// # Errors
-/// The folder cannot be read, or a file stays.
+/// The folder cannot be read, or a file cannot be removed.
 pub fn prune(folder: &Path, keep: usize, made: &Path) -> Result<Vec<PathBuf>, Failure> {
     let others =
         files(folder)?.into_iter().map(|(_, file)| file).filter(|file| file.file_name() != made.file_name());
@@ -207,7 +208,7 @@ pub fn prune(folder: &Path, keep: usize, made: &Path) -> Result<Vec<PathBuf>, Fa
     Ok(old)
 }
 
-/// Removes what interrupted backups have left.
+/// Removes files left behind by interrupted backups.
 pub(super) fn remove_unfinished(folder: &Path) {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let parts = entries.filter(|entry| {
@@ -222,7 +223,7 @@ pub(super) fn remove_unfinished(folder: &Path) {
     }
 }
 
-/// Where they are in a data directory, unless another folder is named.
+/// The default backup folder within a data directory.
 pub const FOLDER: &str = "backups";
 
 #[cfg(test)]
@@ -255,7 +256,7 @@ mod tests {
         let gone = prune(folder.path(), 2, &at(&days[3])).expect("they can be removed");
         assert_eq!(gone, [at(&days[1]), at(&days[0])]);
         assert!(at(&days[3]).exists() && at(&days[2]).exists() && at("notes.txt").exists());
-        // Those there are were made while the clock was ahead.
+        // The existing backups were created while the clock was ahead.
         fs::write(at(&days[0]), "").expect("a writable folder");
         prune(folder.path(), 1, &at(&days[0])).expect("they can be removed");
         assert!(at(&days[0]).exists() && !at(&days[3]).exists());

@@ -1,4 +1,4 @@
-//! When the next backup is due: pure, in milliseconds of UTC.
+//! Computes when the next backup is due. Pure; times are UTC milliseconds.
 
 use std::time::Duration;
 
@@ -11,13 +11,13 @@ const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// How often, and at what time of day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Plan {
-    /// Time from one to the next.
+    /// The interval between backups.
     pub every: Duration,
     /// Milliseconds after midnight; `every` then counts in whole days.
     pub at: Option<i64>,
 }
 
-/// The first moment from `from` on that has this time of day.
+/// The first time at or after `from` with the time of day `at`.
 const fn next(at: i64, from: i64) -> i64 {
     from + (at - from).rem_euclid(DAY_MS)
 }
@@ -27,7 +27,7 @@ impl Plan {
         i64::try_from(self.every.as_millis()).unwrap_or(i64::MAX / 4)
     }
 
-    /// When the one after `last` is due; the first one, for a node that has run since `since`.
+    /// When the backup after `last` is due. The first backup is scheduled from `since`, when the node started.
     #[must_use]
     pub fn due(self, last: Option<Timestamp>, since: Timestamp) -> Timestamp {
         let every = self.every_ms();
@@ -35,12 +35,12 @@ impl Plan {
             (None, None) => since.0,
             (None, Some(last)) => last.0 + every,
             (Some(at), None) => next(at, since.0),
-            // The one of today may have begun a moment late.
+            // Today's backup may have started slightly late.
             (Some(at), Some(last)) => next(at, last.0 + MINUTE_MS + (every - DAY_MS).max(0) / DAY_MS * DAY_MS),
         })
     }
 
-    /// Whether one that was due at `due` has been missed by `now`: it may take its time, and a failure is tried again.
+    /// Whether a backup due at `due` counts as missed at `now`. A grace period allows for slow backups and retries.
     #[must_use]
     pub fn is_missed(self, due: Timestamp, now: Timestamp) -> bool {
         now.0 - due.0 > (self.every_ms() / 4).clamp(10 * MINUTE_MS, 6 * 60 * MINUTE_MS)

@@ -1,11 +1,11 @@
-//! What a restore changes in a store, so that nothing from after the backup is trusted.
+//! The changes that a restore makes to a store, so that no state from after the backup is trusted.
 //!
-//! A restored log ends earlier, and its sequence numbers are used again. So:
+//! A restored log ends earlier, and its sequence numbers are reused. Therefore:
 //!
-//! * The store records the time of the restore, which `hello` passes on to clients. It is a row like any other: every
-//!   node reads the same, and later backups and moves keep it.
-//! * The keys of resume tokens and of hints in Redis are removed. The next start makes new ones, so older sessions are
-//!   closed with 4007 and older hints are ignored.
+//! * The store records the time of the restore, which `hello` passes on to clients. It is an ordinary row: every
+//!   node reads the same value, and later backups and moves preserve it.
+//! * The keys for resume tokens and for hints in Redis are removed. The next start generates new ones, so older
+//!   sessions are closed with 4007 and older hints are ignored.
 //!
 //! The search index compares its last event with the log by itself, and pages are cached in memory only.
 
@@ -14,7 +14,7 @@ use hubbub_storage::transfer::backup::SecretChange;
 
 use crate::{auth::resume_token, cache, store::restored::RESTORED_AT, store_cluster};
 
-/// The changes of a restore at `now`. The store stays that of its cluster only if that is `cluster`.
+/// The changes for a restore at `now`. The store remains bound to its cluster only if that cluster is `cluster`.
 #[must_use]
 pub fn changes(now: Timestamp, cluster: Option<u128>) -> Vec<SecretChange> {
     let cluster = cluster.map(|cluster| cluster.to_be_bytes().to_vec()).unwrap_or_default();

@@ -1,12 +1,15 @@
-//! Seals a backup by a passphrase, in the format of `age` (age-encryption.org/v1), so that program opens it too.
+//! Encrypts a backup with a passphrase in the `age` format (age-encryption.org/v1), so the `age` tool can decrypt
+//! it too.
 //!
-//! A key that scrypt makes of the passphrase seals the file's own key. That one seals the content in chunks of 64 KiB
-//! with ChaCha20-Poly1305, each numbered and the last one marked, so none can be changed, moved or cut off unnoticed.
+//! A key derived from the passphrase with scrypt wraps the file key. The file key encrypts the content in 64 KiB
+//! chunks with ChaCha20-Poly1305. Chunks are numbered and the last one is marked, so any modification, reordering
+//! or truncation is detected.
 //!
 //! # Failure
 //!
-//! What cannot be opened is an [`OpenError`]; a changed chunk is `InvalidData`, a missing end `UnexpectedEof`. A last
-//! chunk that was changed looks like one that is cut: that is `UnexpectedEof` by [`UnfitEnd`].
+//! A file that cannot be opened yields an [`OpenError`], a modified chunk `InvalidData`, and a missing end
+//! `UnexpectedEof`. A modified last chunk is indistinguishable from a truncated one: both yield `UnexpectedEof`
+//! with [`UnfitEnd`] as the cause.
 
 use std::{
     fmt,
@@ -25,19 +28,19 @@ use ring::{
 
 use crate::failure::Failure;
 
-/// How a sealed file begins.
+/// The first bytes of an encrypted file.
 pub const MAGIC: &[u8] = b"age-encryption.org/v1\n";
 /// Hashed with the salt, so that the key serves no other purpose.
 const LABEL: &[u8] = b"age-encryption.org/v1/scrypt";
-/// What a guess costs, as a power of two: 128 MiB of memory and some tenths of a second.
+/// The scrypt work factor, as a power of two. Each guess costs 128 MiB of memory and a few tenths of a second.
 const WORK: u8 = 17;
-/// The most that a file may ask for: 1 GiB.
+/// The highest work factor accepted from a file: 1 GiB.
 const WORK_MAX: u8 = 20;
 const CHUNK_BYTES: usize = 64 * 1024;
 const TAG_BYTES: usize = 16;
 /// Longest line of the header; ours have 64 characters at most.
 const LINE_BYTES_MAX: u64 = 200;
-/// Largest file with a passphrase.
+/// Maximum size of a passphrase file.
 const FILE_BYTES_MAX: u64 = 16 * 1024;
 
 /// A passphrase, never shown.
@@ -51,13 +54,13 @@ impl fmt::Debug for Passphrase {
 }
 
 impl Passphrase {
-    /// Takes a text, unless it is empty.
+    /// Wraps `text`; `None` if it is empty.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         (!text.is_empty()).then(|| Self(text.to_owned()))
     }
 
-    /// The text, for the node that is to seal a backup with it.
+    /// The plain text, for passing to the node that will encrypt the backup.
     #[must_use]
     pub fn expose(&self) -> &str {
         &self.0
@@ -66,7 +69,7 @@ impl Passphrase {
     /// Reads the first line of `file`; `-` is standard input.
     ///
     /// # Errors
-    /// It cannot be read, is no text, or is empty.
+    /// The file is unreadable, not text, or empty.
     pub fn read(file: &Path) -> Result<Self, Failure> {
         let unread = |error: io::Error| Failure::unread(file, &error);
         let source: Box<dyn Read> = if file.as_os_str() == "-" {
@@ -81,7 +84,7 @@ impl Passphrase {
         Self::new(text.lines().next().unwrap_or_default()).ok_or_else(|| Failure::Usage(empty()))
     }
 
-    /// The key that seals a file's own.
+    /// Derives the key that wraps the file key.
     fn key(&self, salt: &[u8], work: u8) -> Option<LessSafeKey> {
         let params = scrypt::Params::new(work, 8, 1).ok()?;
         let mut key = [0; 32];
@@ -90,16 +93,16 @@ impl Passphrase {
     }
 }
 
-/// Why a sealed file is not opened.
+/// Why an encrypted file cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// The passphrase is another one.
+    /// The passphrase is wrong.
     #[error("does not open with this passphrase; if it is the right one, the file is damaged: take another backup")]
     Passphrase,
-    /// It is sealed for keys, or for more than one passphrase, or its header was changed.
+    /// It is encrypted to keys or with more than one passphrase, or its header was modified.
     #[error("is sealed in a way that Hubbub does not know, or damaged: open it with `age`, or take another backup")]
     Unknown,
-    /// The system cannot read it.
+    /// Reading it failed.
     #[error("cannot be read: {0}")]
     Io(#[from] io::Error),
 }
@@ -108,7 +111,7 @@ fn aead(key: &[u8; 32]) -> LessSafeKey {
     LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, key).expect("the key of this cipher has 32 bytes"))
 }
 
-/// A key made of the file's own for one purpose.
+/// Derives a key for one purpose from the file key.
 fn derived(file_key: &[u8], salt: &[u8], purpose: &[u8]) -> [u8; 32] {
     let mut key = [0; 32];
     let made = hkdf::Salt::new(hkdf::HKDF_SHA256, salt).extract(file_key);
@@ -121,12 +124,12 @@ fn mac_key(file_key: &[u8]) -> hmac::Key {
     hmac::Key::new(hmac::HMAC_SHA256, &derived(file_key, &[], b"header"))
 }
 
-/// The numbers of chunks.
+/// The chunk counter.
 #[derive(Debug, Default)]
 struct Chunks(u64);
 
 impl Chunks {
-    /// That of the next one: eleven bytes that count, one that is 1 for the last.
+    /// The next chunk's nonce: an 11-byte counter, then a byte that is 1 for the last chunk.
     fn next(&mut self, last: bool) -> Nonce {
         let mut nonce = [0; 12];
         nonce[3..11].copy_from_slice(&self.0.to_be_bytes());
@@ -136,7 +139,7 @@ impl Chunks {
     }
 }
 
-/// Seals what is written to it.
+/// A writer that encrypts its input.
 #[derive(Debug)]
 pub struct Sealer<W> {
     out: W,
@@ -146,10 +149,10 @@ pub struct Sealer<W> {
 }
 
 impl<W: Write> Sealer<W> {
-    /// Begins a sealed file.
+    /// Starts an encrypted file.
     ///
     /// # Errors
-    /// Those of `out`.
+    /// Writing to `out` fails.
     pub fn new(mut out: W, passphrase: &Passphrase) -> io::Result<Self> {
         let (file_key, salt, nonce): ([u8; 16], [u8; 16], [u8; 16]) = rand::random();
         let mut sealed = file_key.to_vec();
@@ -177,10 +180,10 @@ impl<W: Write> Sealer<W> {
         Ok(())
     }
 
-    /// Seals the end, and gives back what it wrote to.
+    /// Encrypts the last chunk and returns the underlying writer.
     ///
     /// # Errors
-    /// Those of `out`.
+    /// Writing to `out` fails.
     pub fn finish(mut self) -> io::Result<W> {
         self.seal(true)?;
         Ok(self.out)
@@ -189,7 +192,7 @@ impl<W: Write> Sealer<W> {
 
 impl<W: Write> Write for Sealer<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        // A full chunk is kept until the next byte: it may be the last one.
+        // Hold a full chunk until another byte arrives, because it may be the last chunk.
         if self.chunk.len() == CHUNK_BYTES {
             self.seal(false)?;
         }
@@ -203,7 +206,7 @@ impl<W: Write> Write for Sealer<W> {
     }
 }
 
-/// Opens what was sealed.
+/// A reader that decrypts its input.
 #[derive(Debug)]
 pub struct Opener<R> {
     sealed: R,
@@ -281,7 +284,7 @@ impl<R: BufRead> Read for Opener<R> {
 mod tests {
     use super::*;
 
-    /// Sealed by `age` 1.1.1 with the passphrase `correct horse`.
+    /// Encrypted by `age` 1.1.1 with the passphrase `correct horse`.
     const BY_AGE: &str = "YWdlLWVuY3J5cHRpb24ub3JnL3YxCi0+IHNjcnlwdCBNK3lHYkh2SFhISzI3S01uN1B4cTZBIDE4Cm1SSzZxNDFZRjJs\
                           RnVZcmlEVFc1V3dQbnZ1akNyS3lRS1FPbFVwdDhHTEEKLS0tIHVBbWl0U3hPUlZ1Z0hROU5oVW9pc2dNM2ZCbXJUY0JC\
                           d1JSS1B6eHBuWjAKxt32lyKcEmkv2FuuPJHO3+0wAy57EkjagEeg4ZiM7+J3J1PYpy9E2khMHecp+dURHJ9GRZJMDqM2\
@@ -311,7 +314,7 @@ mod tests {
         let mut sealer = Sealer::new(Vec::new(), &passphrase("secret")).expect("memory");
         sealer.write_all(&text).expect("memory");
         let sealed = sealer.finish().expect("memory");
-        // One key for all: making it is what takes time.
+        // Reuse one key throughout, because deriving it is the slow part.
         let mut first = Opener::new(&*sealed, &passphrase("secret")).expect("its passphrase");
         let begin = sealed.len() - first.sealed.len();
         let mut plain = Vec::new();

@@ -1,4 +1,4 @@
-//! How a node was set, as its backup keeps it: a configuration file of all that is not as it was delivered.
+//! A node's settings as stored in its backup: a configuration file with every non-default value.
 
 use std::fmt::Write;
 
@@ -34,7 +34,7 @@ pub fn changed(config: &NodeConfig) -> String {
     text
 }
 
-/// What a backup says of the node that is set by `config`.
+/// The metadata that a backup records about a node configured with `config`.
 #[must_use]
 pub fn about(config: &NodeConfig, now: Timestamp) -> BackupInfo {
     BackupInfo {

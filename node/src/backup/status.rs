@@ -22,19 +22,21 @@ use tokio_util::sync::CancellationToken;
 use super::{folder::FOLDER, plan::Plan, settings::about};
 use crate::config::{BackupSettings, NodeConfig, values::time_of_day};
 
-/// Youngest that the last backup may be when an owner asks for another: each one takes room, and none is removed for it.
+/// Minimum age of the last backup before an owner may request another. Each takes disk space, and a requested
+/// backup prunes no older ones.
 const ASKED_AFTER_MS: u64 = 10 * 60 * 1_000;
 
-/// Clocks of nodes differ by less. What is dated later was made while a clock was wrong, and says nothing of when the next
-/// is due.
+/// Node clocks differ by less than this. A backup dated further in the future was created while a clock was wrong,
+/// and is ignored for scheduling.
 const AHEAD_MS: i64 = 10 * 60 * 1_000;
 
 /// How a backup was made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// As `[backup]` says: into its folder, sealed, and followed by its command. The next is due from this one.
+    /// Created according to `[backup]`: in its folder, encrypted, and followed by its command. The next one is
+    /// scheduled from it.
     Routine,
-    /// Into a folder that somebody named. It does not replace a routine one, so it postpones none.
+    /// Written to an explicitly given folder. It does not replace or postpone a routine backup.
     Manual,
 }
 
@@ -51,7 +53,7 @@ impl Kind {
 /// The last backup that was made.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct LastBackup {
-    /// The moment that it holds.
+    /// The time of the snapshot.
     pub cut: Timestamp,
     /// Its file, on the machine of the node that made it.
     pub file: String,
@@ -61,35 +63,35 @@ pub struct LastBackup {
     pub node: NodeId,
 }
 
-/// A backup that is being made.
+/// A backup in progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct RunningBackup {
-    /// When it was begun.
+    /// When it started.
     pub since: Timestamp,
-    /// Rows that are in it.
+    /// Rows written so far.
     pub rows: u64,
-    /// Rows that will be; 0 until they are counted.
+    /// Total rows; 0 until they are counted.
     pub rows_total: u64,
 }
 
-/// How the backups of an installation stand.
+/// The backup status of an installation.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[schema(as = BackupStanding)]
 pub struct BackupStatus {
-    /// Whether the node that answers is set to make them.
+    /// Whether the responding node is configured for scheduled backups.
     pub scheduled: bool,
     /// Whether it has a `folder`, `passphrase_file` or `command` for them, scheduled or not.
     #[serde(default)]
     pub configured: bool,
-    /// The last one, by whichever node.
+    /// The last backup by any node.
     pub last: Option<LastBackup>,
     /// When the next one is due.
     pub due: Option<Timestamp>,
-    /// Whether it should have been made by now.
+    /// Whether it is overdue.
     pub missed: bool,
-    /// Why the last try of this node failed, or the command after it.
+    /// Why this node's last attempt, or the command after it, failed.
     pub failure: Option<String>,
-    /// The one that the node that answers is making.
+    /// The backup in progress on the responding node.
     #[serde(default)]
     pub running: Option<RunningBackup>,
 }
@@ -123,18 +125,18 @@ pub struct Backups {
     failure: Mutex<Option<String>>,
     running: Mutex<Option<RunningBackup>>,
     requested: Notify,
-    /// Cancelled when the node makes no more of them.
+    /// Cancelled when the node stops creating backups.
     pub(crate) stopped: CancellationToken,
 }
 
 impl Backups {
-    /// Those of a node that is set by `config`, has its data in `data_dir` and starts now.
+    /// The initial state for a node that starts at `now` with `config` and `data_dir`.
     #[must_use]
     pub fn of(config: &NodeConfig, data_dir: &Path, now: Timestamp) -> Arc<Self> {
         let settings = config.backup.clone();
         let folder = match settings.folder.as_str() {
             "" => data_dir.join(FOLDER),
-            // Commands in another working directory are told this path.
+            // This path is passed to commands that run in a different working directory.
             named => std::path::absolute(named).unwrap_or_else(|_| named.into()),
         };
         Arc::new(Self {
@@ -151,13 +153,13 @@ impl Backups {
         })
     }
 
-    /// What a backup that is made now says of the node.
+    /// The node metadata for a backup created now.
     #[must_use]
     pub fn about(&self, now: Timestamp) -> BackupInfo {
         BackupInfo { now, ..self.about.clone() }
     }
 
-    /// How they are to be made.
+    /// The backup settings.
     #[must_use]
     pub const fn settings(&self) -> &BackupSettings {
         &self.settings
@@ -169,10 +171,10 @@ impl Backups {
         &self.folder
     }
 
-    /// Has the node make one now.
+    /// Requests a backup now.
     ///
     /// # Errors
-    /// `conflict` while one is being made, `rate_limited` soon after the last.
+    /// `conflict` while one is in progress, `rate_limited` soon after the last one.
     pub fn request(&self, now: Timestamp) -> Result<(), Refusal> {
         let cut = self.last_cut(Kind::Routine, now).max(self.last_cut(Kind::Manual, now));
         let age_ms = cut.map(|cut| now.ms_since(cut));
@@ -188,12 +190,12 @@ impl Backups {
         Ok(())
     }
 
-    /// Returns when somebody has asked for one, which has begun by then.
+    /// Waits until a backup is requested. It is already marked as running when this returns.
     pub async fn requested(&self) {
         self.requested.notified().await;
     }
 
-    /// Begins one; false while another is being made.
+    /// Marks a backup as running; false if another is in progress.
     #[must_use]
     pub fn begin(&self, now: Timestamp) -> bool {
         let mut running = self.running.lock();
@@ -202,20 +204,20 @@ impl Backups {
         is_free
     }
 
-    /// Tells how far the one is that is being made.
+    /// Reports the progress of the running backup.
     pub fn set_progress(&self, rows: u64, rows_total: u64) {
         if let Some(running) = self.running.lock().as_mut() {
             *running = RunningBackup { rows, rows_total, ..*running };
         }
     }
 
-    /// Ends it, with the reason if it failed.
+    /// Marks the backup as finished, with the reason if it failed.
     pub fn finish(&self, failure: Option<String>) {
         self.set_failure(failure);
         self.end();
     }
 
-    /// Records why the last try failed, or that it did not.
+    /// Records why the last attempt failed, or clears the failure.
     pub(crate) fn set_failure(&self, failure: Option<String>) {
         *self.failure.lock() = failure;
     }
@@ -232,7 +234,7 @@ impl Backups {
         }
     }
 
-    /// The moment of the last one, unless that is still to come.
+    /// The time of the last backup, unless it is in the future.
     fn last_cut(&self, kind: Kind, now: Timestamp) -> Option<Timestamp> {
         let cut = self.last_of(kind).lock().as_ref().map(|last| last.cut);
         cut.filter(|cut| *cut <= now.plus_ms(AHEAD_MS))
@@ -245,13 +247,13 @@ impl Backups {
     /// The current state, as far as this node knows.
     #[must_use]
     pub fn status(&self, now: Timestamp) -> BackupStatus {
-        // One that is dated in the future comes last.
+        // A backup dated in the future ranks lowest.
         let newest = [Kind::Manual, Kind::Routine].into_iter().max_by_key(|kind| self.last_cut(*kind, now));
         let last = newest.and_then(|kind| self.last_of(kind).lock().clone());
         let BackupSettings { folder, passphrase_file, command, .. } = &self.settings;
         let scheduled = !folder.is_empty();
         let configured = scheduled || !passphrase_file.is_empty() || !command.is_empty();
-        // A node may have begun while its clock was ahead.
+        // The node may have started while its clock was ahead.
         let due = scheduled.then(|| self.plan().due(self.last_cut(Kind::Routine, now), self.since.min(now)));
         let missed = due.is_some_and(|due| self.plan().is_missed(due, now));
         let (failure, running) = (self.failure.lock().clone(), *self.running.lock());

@@ -15,7 +15,7 @@ use hubbub_archive::textfile;
 
 use super::keys::PREFIX;
 
-/// How the parser marks a date or a time, which TOML has without quotes.
+/// The parser's marker for a date or time, which TOML writes without quotes.
 const BARE_TIME: &str = "$__toml_private_datetime";
 
 /// Where a value comes from.
@@ -25,14 +25,14 @@ pub enum Origin {
     Default,
     /// The file.
     File(PathBuf),
-    /// A variable of the environment.
+    /// An environment variable.
     Variable(String),
-    /// A flag of the command line.
+    /// A command-line flag.
     Flag(&'static str),
 }
 
 impl Origin {
-    /// Whether it may have been meant for something else: a variable without the two `_`.
+    /// Whether it may be meant for something else: a variable without the double underscore.
     #[must_use]
     pub fn is_doubtful(&self) -> bool {
         matches!(self, Self::Variable(name) if !name.to_ascii_uppercase().starts_with(PREFIX))
@@ -64,18 +64,18 @@ impl fmt::Display for Origin {
 /// One value that was given.
 #[derive(Debug, Clone)]
 pub struct RawValue {
-    /// The key, as it was written, with that of its table.
+    /// The key as written, prefixed with its table.
     pub key: String,
     /// The value.
     pub value: Value,
-    /// Where it stands.
+    /// Where it was set.
     pub origin: Origin,
 }
 
-/// What a file gives.
+/// Reads the values in a file.
 ///
 /// # Errors
-/// The file is not there, or is no TOML.
+/// The file is missing or is not valid TOML.
 pub fn of_file(path: &Path) -> Result<Vec<RawValue>, Problem> {
     let origin = Origin::File(path.to_owned());
     let trouble = |message: String| Problem { key: None, origin: origin.clone(), message };
@@ -113,7 +113,7 @@ pub(super) fn flatten(above: &str, dict: Dict, take: &mut impl FnMut(String, Val
     }
 }
 
-/// The first typographic quote or blank, as word processors and web pages insert.
+/// Finds the first typographic quote or space, such as word processors and web pages insert.
 fn typographic_character(text: &str) -> Option<String> {
     let is_typeset = |letter: &char| matches!(letter, '\u{a0}' | '“' | '”' | '„' | '‘' | '’');
     let (line, letter) =
@@ -123,7 +123,7 @@ fn typographic_character(text: &str) -> Option<String> {
     Some(format!("line {line} has {meant}"))
 }
 
-/// Reduces a parser's message to one line, without the drawing of the place.
+/// Reduces a parser's message to one line, dropping the source snippet.
 fn one_line(error: &Error) -> String {
     let text = error.to_string();
     let lines =
@@ -133,12 +133,12 @@ fn one_line(error: &Error) -> String {
     lines.replace(&default, "").replace("TOML parse error ", "")
 }
 
-/// One thing that is wrong.
+/// A configuration problem.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Problem {
-    /// The key it is about, if it is about one.
+    /// The key it concerns, if any.
     pub key: Option<String>,
-    /// Where it stands.
+    /// Where the value was set.
     pub origin: Origin,
     /// What is wrong, and what to do.
     pub message: String,

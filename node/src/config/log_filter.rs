@@ -4,36 +4,36 @@ use std::fmt;
 
 use tracing_subscriber::EnvFilter;
 
-/// Longest filter in bytes: a level for each of our modules and of a few others.
+/// Maximum filter length in bytes: enough for a level for each of our modules and a few others.
 const FILTER_BYTES_MAX: usize = 2_000;
 
 /// Levels, from none to all.
 const LEVELS: [&str; 6] = ["off", "error", "warn", "info", "debug", "trace"];
 
-/// The most that libraries tell which nobody has named.
+/// The most verbose level for libraries that the filter does not name.
 const LIBRARIES: &str = "warn";
 
-/// Why levels are not changed.
+/// Why the log levels could not be changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LevelsError {
-    /// The text is no filter.
+    /// The text is not a valid filter.
     #[error(
         "`{filter}` cannot be read ({why}): give levels by module, such as `info,hubbub_actors=debug`; a level is off, \
          error, warn, info, debug or trace"
     )]
     Unreadable {
-        /// What was given, or its beginning.
+        /// The input, possibly truncated.
         filter: String,
         /// What is wrong with it.
         why: String,
     },
-    /// This process does not log by a filter of its own.
+    /// This process has no log filter of its own.
     #[error("this process does not log: start the node with `hubbub serve`")]
     NoLog,
 }
 
-/// Reads a filter. A word alone that is no level would count as a module that tells everything: it is a slip of the
-/// pen, and refused.
+/// Parses a filter. A bare word that is not a level would enable all logging for a module of that name, so it is
+/// rejected as a typo.
 ///
 /// # Errors
 /// [`LevelsError::Unreadable`].
@@ -55,8 +55,9 @@ pub fn filter(text: &str) -> Result<EnvFilter, LevelsError> {
     EnvFilter::try_new(with_quiet_libraries(&parts)).map_err(|error| unreadable(&error))
 }
 
-/// The same levels, where the one for all modules is for those of this program. Libraries warn and no more; openraft,
-/// which warns several times a second of each member that is away, is silent. Whoever names one hears it.
+/// Rewrites a filter so that its default level applies only to this program's modules. Libraries log warnings at
+/// most. openraft is silenced, because it warns several times a second about each unreachable member. Naming a
+/// library in the filter overrides this.
 pub(crate) fn with_quiet_libraries(parts: &[&str]) -> String {
     let (general, named): (Vec<&str>, Vec<&str>) = parts.iter().partition(|part| !part.contains('='));
     let Some(level) = general.last() else { return named.join(",") };

@@ -1,21 +1,21 @@
-//! The addresses in `[cluster]`: where a node listens for its peers, and how they name it.
+//! The addresses in `[cluster]`: where a node listens for its peers, and the address they use to reach it.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
-/// The port between nodes, unless another is named.
+/// The default port for traffic between nodes.
 pub const PORT: u16 = 7400;
 
 /// `cluster.listen`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PeerListen {
-    /// What fits the address that the others are told.
+    /// Derived from the advertised address.
     Auto,
-    /// This one.
+    /// An explicit address.
     At(SocketAddr),
 }
 
 impl PeerListen {
-    /// The address to listen on for a node that the others reach at `told`.
+    /// The address to listen on for a node that its peers reach at `advertised`.
     #[must_use]
     pub fn socket(self, advertised: &[String]) -> SocketAddr {
         let advertised = advertised.first().map_or("", String::as_str);
@@ -31,7 +31,7 @@ impl PeerListen {
     }
 }
 
-/// The address that `host` is, if it is no name; a name that always means this machine counts as its address.
+/// Parses `host` as an IP address. Names that always refer to this machine count as the loopback address.
 pub(crate) fn literal(host: &str) -> Option<IpAddr> {
     let host = host.trim_start_matches('[').trim_end_matches(']');
     let name = host.trim_end_matches('.');
@@ -41,10 +41,10 @@ pub(crate) fn literal(host: &str) -> Option<IpAddr> {
     host.parse().ok()
 }
 
-/// `text` as a host and a port, [`PORT`] where it names none.
+/// Normalises `text` to a host and port; the port defaults to [`PORT`].
 ///
 /// # Errors
-/// What it should be, in words that follow the name of an option.
+/// The expected form, phrased to follow an option's name.
 pub fn host_port(text: &str) -> Result<String, String> {
     let wrong = || format!("`{text}` is no host and port: write it as chat-1.internal:{PORT}");
     if let Ok(address) = text.trim_start_matches('[').trim_end_matches(']').parse::<Ipv6Addr>() {

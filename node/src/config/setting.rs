@@ -15,31 +15,31 @@ use super::{
 
 /// A type that a key can have.
 pub trait Setting: Sized {
-    /// Reads it from a file, a variable or a flag; nothing when it is not of this type.
+    /// Reads it from a file, a variable or a flag; `None` if the value is not of this type.
     fn read(value: &Value) -> Option<Self>;
 
-    /// Writes it as TOML does.
+    /// Formats it as TOML.
     fn toml(&self) -> String;
 
-    /// Writes it for programs.
+    /// Converts it to JSON, for programs.
     fn json(&self) -> serde_json::Value {
         serde_json::Value::String(self.toml().trim_matches('"').to_owned())
     }
 }
 
-/// Which values of its type a key takes.
+/// Which values of its type a key accepts.
 #[derive(Debug)]
 pub enum Rule<T> {
-    /// All of them: what they are.
+    /// Any value. Holds a description.
     Any(&'static str),
-    /// Those from the first to the last: what they are, and an example.
+    /// An inclusive range. Holds a description, the bounds and an example.
     Within(&'static str, T, T, &'static str),
-    /// Those for which it holds: what they are.
+    /// Values that satisfy a predicate. Holds a description and the predicate.
     Where(&'static str, fn(&T) -> bool),
 }
 
 impl<T: Setting + PartialOrd> Rule<T> {
-    /// What is accepted, in words that follow "must be".
+    /// Describes the accepted values, phrased to follow "must be".
     pub fn words(&self) -> String {
         match self {
             Self::Any(what) | Self::Where(what, _) => (*what).to_owned(),
@@ -67,17 +67,18 @@ fn bare(value: &impl Setting) -> String {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Size(pub u64);
 
-/// A text in the quotes of TOML.
+/// Quotes `text` as a TOML string.
 pub fn quoted(text: &str) -> String {
-    // A JSON text is a TOML text, for everything that JSON escapes.
+    // Every escape that JSON produces is also valid in a TOML string.
     serde_json::Value::String(text.to_owned()).to_string()
 }
 
-/// The same text without the password that a URL in it carries.
+/// Masks the password of a URL in `text`.
 pub fn masked(text: &str) -> String {
     let Some((scheme, rest)) = text.split_once("://") else { return text.to_owned() };
     let end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
-    // A password with one of these as it is ends later: at the last `@`, when what seems to be the port is none.
+    // A password may contain one of these characters unescaped. If the apparent port is not a valid one, the
+    // password extends to the last `@`.
     let is_cut = !rest[..end].contains('@')
         && rest[..end].rsplit_once(':').is_some_and(|(_, port)| {
             port.trim_end_matches(']').parse::<u16>().is_err() || rest[end..].starts_with('#')
@@ -111,14 +112,14 @@ fn of_number(number: Num) -> String {
     }
 }
 
-/// A number without a fraction or sign.
+/// A non-negative integer.
 fn whole(value: &Value) -> Option<u64> {
     let number = value.to_num()?;
     let signed = number.to_i128().and_then(|number| u64::try_from(number).ok());
     signed.or_else(|| number.to_u128().and_then(|number| u64::try_from(number).ok()))
 }
 
-/// The text of a value; a variable whose text looks like a number is a text all the same.
+/// The value as a string. A variable that looks like a number also counts as a string.
 fn text(value: &Value) -> Option<String> {
     match value {
         Value::String(_, text) => Some(text.clone()),
@@ -158,7 +159,7 @@ impl Setting for SocketAddr {
     }
 }
 
-/// One of some words.
+/// A setting that takes one of a fixed set of words.
 macro_rules! words {
     ($($Type:ty),+) => {$(
         impl Setting for $Type {

@@ -28,24 +28,24 @@ pub enum LogFormat {
     Json,
 }
 
-/// Open files that a node keeps for its own: 15 of the store, 64 of operators' connections, 64 of
-/// refusals, and the rest for an import or export beside.
+/// File descriptors that a node reserves for itself: 15 for the store, 64 for operators' connections, 64 for
+/// refusing connections, and the rest for a concurrent import or export.
 const FILES_OF_OUR_OWN: u64 = 256;
 
-/// Most connections that can be asked for: at 20 KiB each, 200 GB of memory.
+/// The highest configurable connection limit: 200 GB of memory at 20 KiB each.
 pub(crate) const CONNECTIONS_MAX: u64 = 10_000_000;
 
 /// How many connections an operator allows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd)]
 pub enum Connections {
-    /// What the open files leave.
+    /// As many as the open-file limit allows.
     Auto,
     /// This many.
     AtMost(u64),
 }
 
 impl Connections {
-    /// Whether it is a number that a node can have.
+    /// Whether the number is within the supported range.
     #[must_use]
     pub fn is_sensible(&self) -> bool {
         match self {
@@ -54,10 +54,10 @@ impl Connections {
         }
     }
 
-    /// How many they are for a process that may open `files`, or any number of files.
+    /// The connection limit for a process whose open-file limit is `files` (`None` for unlimited).
     #[must_use]
     pub fn of(self, files: Option<u64>) -> u64 {
-        // A process that may open very little gives half of it to clients.
+        // With a very low open-file limit, clients get half of it.
         let left =
             files.map_or(CONNECTIONS_MAX, |files| files.saturating_sub(FILES_OF_OUR_OWN).max(files / 2).max(1));
         match self {

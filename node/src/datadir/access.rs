@@ -20,16 +20,16 @@ fn user_name(uid: u32) -> Option<String> {
     line.split(':').next().map(str::to_owned)
 }
 
-/// The command that gives `path` to a user.
+/// The command that changes the owner of `path`.
 pub(super) fn chown(uid: u32, gid: u32, path: &Path) -> String {
     let owner = user_name(uid).map_or_else(|| format!("{uid}:{gid}"), |name| format!("{name}:"));
     format!("`chown -R {owner} {}`", path.display())
 }
 
-/// Refuses a data directory in which a file that the node needs belongs to another user and is closed to this one.
+/// Rejects a data directory in which a required file belongs to another user and is inaccessible to this one.
 ///
 /// # Errors
-/// [`Failure::Failed`], with the command that mends it.
+/// [`Failure::Failed`], with the command that fixes it.
 pub(super) fn check(data_dir: &Path) -> Result<(), Failure> {
     let (uid, gid) = (geteuid().as_raw(), getegid().as_raw());
     let cluster = data_dir.join("cluster");
@@ -55,5 +55,5 @@ pub(super) fn check(data_dir: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The file that says so.
+/// The file that records the data directory's format version.
 pub(super) const FORMAT_FILE: &str = "format";

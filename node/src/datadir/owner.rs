@@ -1,17 +1,18 @@
-//! Keeps a data directory its owner's when root runs a command in it.
+//! Preserves the ownership of a data directory when root runs a command in it.
 //!
-//! An operator restores as root, since only root can read the backup, and the service then runs as another user. So
-//! what a command of root's has made or changed there is given to the directory's owner when the command ends.
+//! Operators restore as root, because only root can read the backup, but the service runs as another user. So when
+//! a command run by root ends, the files it created or changed are transferred to the directory's owner.
 //!
 //! # Invariants
 //!
-//! * Only what belongs to root and has changed since the command began is given away.
-//! * The owner can put anything into the directory meanwhile. So no symbolic link is followed, a file with a second
-//!   name is left alone, and each file is judged and changed through one descriptor.
+//! * Only files that belong to root and have changed since the command began are transferred.
+//! * The owner can put anything in the directory meanwhile. So symbolic links are never followed, files with more
+//!   than one hard link are skipped, and each file is checked and changed through the same descriptor.
 //!
 //! # Failure
 //!
-//! What a killed command leaves stays root's. The node's next start names the file and the cure: see [`check`].
+//! Files left by a killed command still belong to root. The node's next start reports the file and the remedy: see
+//! [`check`].
 
 use std::{
     fs::{self, File, Metadata},
@@ -29,7 +30,7 @@ use rustix::{
 use super::{DataDir, access::chown};
 use crate::failure::Failure;
 
-/// Levels of folders that are looked into; the node's own are three deep.
+/// Maximum folder depth to traverse; the node's own folders are three deep.
 const DEPTH_MAX: usize = 8;
 
 /// A command that root runs in the data directory of another user.
@@ -37,12 +38,12 @@ const DEPTH_MAX: usize = 8;
 pub struct Handover {
     data_dir: PathBuf,
     owner: Metadata,
-    /// When the command began, in seconds; one early, since file systems have a coarser clock.
+    /// When the command began, in seconds, minus one because file systems have a coarser clock.
     since: i64,
 }
 
 impl Handover {
-    /// `None` unless this process is root's and `data_dir` is somebody else's.
+    /// `None` unless this process runs as root and `data_dir` belongs to another user.
     #[must_use]
     pub fn begin(data_dir: &Path) -> Option<Self> {
         let owner = fs::metadata(data_dir).ok().filter(|about| geteuid().is_root() && about.uid() != 0)?;
@@ -50,10 +51,10 @@ impl Handover {
         Some(Self { data_dir: data_dir.to_owned(), owner, since: now - 1 })
     }
 
-    /// Gives the owner everything that the command has made in the directory.
+    /// Transfers everything that the command created in the directory to its owner.
     ///
     /// # Errors
-    /// A sentence with the remedy.
+    /// A message with the remedy.
     pub fn finish(self) -> Result<(), Failure> {
         if !DataDir::has_data(&self.data_dir) {
             return Ok(());
@@ -62,10 +63,10 @@ impl Handover {
         given.map_err(|error| self.failed(&self.data_dir, &error))
     }
 
-    /// Gives the owner one file or folder that the command has made, wherever it is.
+    /// Transfers one file or folder that the command created, in any location, to the owner.
     ///
     /// # Errors
-    /// A sentence with the remedy.
+    /// A message with the remedy.
     pub fn give(&self, path: &Path) -> Result<(), Failure> {
         let file = openat(CWD, path, open_flags(), Mode::empty()).map_err(io::Error::from);
         file.and_then(|file| self.give_open(&file.into())).map_err(|error| self.failed(path, &error))

@@ -1,7 +1,7 @@
-//! The operator's socket in a data directory, however long the directory's path is.
+//! The operator's socket in a data directory, for paths of any length.
 //!
-//! The address of a socket has room for [`ADDRESS_BYTES_MAX`] only. A longer path is reached through its folder, which
-//! is held open: `/proc/self/fd/7/admin.sock`.
+//! A socket address is limited to [`ADDRESS_BYTES_MAX`]. A longer path is reached through an open descriptor of its
+//! folder: `/proc/self/fd/7/admin.sock`.
 
 use std::{
     fs::{self, File},
@@ -14,11 +14,11 @@ use tokio::net::{UnixListener, UnixStream};
 
 use crate::failure::Failure;
 
-/// Bytes of a path that are an address of a socket, without the zero at its end.
+/// Maximum length of a socket path in bytes, excluding the terminating NUL.
 const ADDRESS_BYTES_MAX: usize = 107;
 
-/// `path`, or another one to the same place that is an address of a socket. Its folder is held open from then on: a
-/// node needs its socket to the end, and a command ends soon.
+/// Returns `path`, or an equivalent path that fits in a socket address. The folder then stays open for good: a node
+/// needs its socket until it exits, and a command is short-lived.
 ///
 /// # Errors
 /// The folder cannot be opened.
@@ -33,14 +33,14 @@ pub fn address(path: &Path) -> io::Result<PathBuf> {
     Ok(Path::new("/proc/self/fd").join(folder.to_string()).join(name))
 }
 
-/// Listens on the socket of the node that holds `data_dir`.
+/// Listens on the socket of the node that has locked `data_dir`.
 ///
 /// # Errors
-/// It cannot be made.
+/// The socket cannot be created.
 pub fn listen(data_dir: &Path) -> Result<UnixListener, Failure> {
     let path = admin_socket(data_dir);
     let failed = |error: io::Error| Failure::Failed(format!("cannot listen on {}: {error}", path.display()));
-    // The directory is held, so a socket that is there belongs to a node that is gone.
+    // We hold the directory's lock, so any existing socket is stale.
     let _ = fs::remove_file(&path);
     let socket = UnixListener::bind(&path).map_err(failed)?;
     fs::set_permissions(&path, fs::Permissions::from_mode(0o600)).map_err(failed)?;
@@ -50,16 +50,16 @@ pub fn listen(data_dir: &Path) -> Result<UnixListener, Failure> {
 /// Connects to the socket at `path`.
 ///
 /// # Errors
-/// As connecting does.
+/// The connection fails.
 pub async fn connect(path: &Path) -> io::Result<UnixStream> {
     UnixStream::connect(address(path)?).await
 }
 
-/// The operator's socket of the node that holds `path`, as this process reaches it.
+/// The path by which this process reaches the operator's socket of the data directory `path`.
 #[must_use]
 pub fn admin_socket(path: &Path) -> PathBuf {
     let socket = path.join("admin.sock");
-    // Without such a directory, connecting reports that.
+    // If the directory is missing, connecting will report it.
     address(&socket).unwrap_or(socket)
 }
 

@@ -1,4 +1,4 @@
-//! What the facts mean. Pure: the same facts give the same findings.
+//! Evaluates the facts. Pure: the same facts give the same findings.
 
 mod backup;
 mod cache;

@@ -1,8 +1,8 @@
-//! Collects the facts: of a running node in its own process, of a stopped one from its data.
+//! Collects the facts: in-process for a running node, and from its data for a stopped one.
 //!
 //! # Failure
 //!
-//! Nothing here fails: what cannot be read is a fact itself, or is left out.
+//! Nothing here fails: a read error is either recorded as a fact or omitted.
 
 use std::{
     fs,
@@ -39,7 +39,7 @@ use crate::{
     store_cluster,
 };
 
-/// Longest wait for one answer of the store: what the server itself takes before it gives a statement up.
+/// Timeout for one store query, matching the server's own statement timeout.
 const STORE_WITHIN: Duration = Duration::from_secs(5);
 
 impl DoctorSettings {
@@ -54,7 +54,7 @@ impl DoctorSettings {
     }
 }
 
-/// The facts of the running node that `app` is of. Takes up to 7 s while shards move.
+/// Collects the facts of the running node `app`. Takes up to 7 s while shards are moving.
 pub async fn running(app: &AppState) -> Facts {
     let here = &app.doctor_settings;
     let member = app.member.get();
@@ -64,7 +64,8 @@ pub async fn running(app: &AppState) -> Facts {
             None => None,
         }
     };
-    // An earlier release may have founded a cluster over the store of this single node, whose next start would fail.
+    // An earlier release may have founded a cluster on this standalone node's store, which would make the node's
+    // next start fail.
     let data_fault = conflict(async {
         if member.is_none() { store_cluster::check(app.store(), &app.settings.store, None).await } else { Ok(()) }
     });
@@ -75,7 +76,7 @@ pub async fn running(app: &AppState) -> Facts {
         data_fault
     );
     if let Some(cluster) = &mut cluster {
-        // Asked first and alone, so that nothing else delays the answers.
+        // Query the clocks first and on their own, so that nothing else delays the responses.
         let clocks = clocks::of_members(&app.hub, &*app.clock).await;
         for member in &mut cluster.members {
             member.clock = clocks.get(&member.node).copied();
@@ -100,7 +101,7 @@ pub async fn running(app: &AppState) -> Facts {
     }
 }
 
-/// The facts of a node that runs and does not serve yet.
+/// The facts of a node that is running but not yet serving.
 pub async fn starting(startup: &Startup) -> Facts {
     let (data_dir, config) = (&*startup.data_dir, &startup.config);
     let here = DoctorSettings::of(data_dir, config);
@@ -125,7 +126,7 @@ pub async fn starting(startup: &Startup) -> Facts {
     }
 }
 
-/// The facts of the node over `data_dir`, which does not run.
+/// The facts of the stopped node in `data_dir`.
 pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
     let here = DoctorSettings::of(data_dir, config);
     let store = inspect_store(data_dir, config).await;
@@ -152,7 +153,7 @@ pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
     }
 }
 
-/// Locks the data directory for a moment, if there is one; returns the member that it is of, if it is one's.
+/// Briefly locks the data directory, if it exists, and returns its cluster membership, if any.
 fn membership(data_dir: &Path, config: &NodeConfig) -> Result<Option<Membership>, String> {
     if !data_dir.exists() {
         return Err(format!(
@@ -172,7 +173,8 @@ fn membership(data_dir: &Path, config: &NodeConfig) -> Result<Option<Membership>
     Ok(member)
 }
 
-/// Why the node may not serve over its store: it has moved away from it, or that is another cluster's.
+/// Why the node must not use its store: the node has moved to another store, or this one belongs to another
+/// cluster.
 async fn wrong_store(
     data_dir: &Path,
     config: &NodeConfig,
@@ -223,7 +225,7 @@ fn identity(data_dir: &Path) -> IdentityFacts {
     }
 }
 
-/// Waits for an answer of the store, and measures how long that took.
+/// Waits for a store query and measures how long it takes.
 async fn timed<T, E: std::error::Error + 'static>(
     answer: impl Future<Output = Result<T, E>>,
 ) -> Result<(T, Duration), String> {
@@ -235,7 +237,7 @@ async fn timed<T, E: std::error::Error + 'static>(
     }
 }
 
-/// Whether the cache at `url` answers, where there is to be one.
+/// Checks whether the cache at `url` responds, if one is configured.
 async fn probe_cache(url: &str, cache: &dyn HintCache) -> Option<CacheFacts> {
     if url.is_empty() {
         return None;
@@ -252,8 +254,8 @@ async fn probe_configured_cache(url: &str, config: &NodeConfig) -> Option<CacheF
 }
 
 async fn probe_store(store: &dyn Store, clock: &dyn Clock) -> StoreFacts {
-    // Problems with writes are looked for before one is tried. The first read may include connecting; the second
-    // shows the store at work.
+    // Check for write problems before attempting a write. The first read may include connecting, so the second one
+    // measures the store's latency.
     let probe = [RoomId::from_raw(0)];
     let (first, writes) = tokio::join!(timed(store.heads(&probe)), timed(store.check_writes()));
     if let Err(why) = first {
@@ -299,7 +301,7 @@ async fn inspect_store(data_dir: &Path, config: &NodeConfig) -> StoreFacts {
     };
     match timed(PostgresStore::inspect(&url)).await {
         Ok((info, took)) => {
-            // The database's clock is read at the end, after connecting took most of the time.
+            // The database's clock is read last, and connecting takes most of the time before that.
             let after = SystemClock.now();
             let before = Timestamp(after.0.saturating_sub(i64::try_from(took.as_millis()).unwrap_or(i64::MAX)));
             let ahead = info.clock.map(|theirs| ahead(before, theirs, after));

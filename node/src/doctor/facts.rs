@@ -1,4 +1,4 @@
-//! What `doctor` knows of a node before it judges: plain values.
+//! The plain values that `doctor` collects about a node before evaluating them.
 
 use std::time::Duration;
 
@@ -10,38 +10,38 @@ use crate::{
     backup::status::BackupStatus, config::values::Connections, net::proxies::SharedAddress, search::SearchStatus,
 };
 
-/// Everything.
+/// All facts about a node.
 #[derive(Debug, Clone)]
 pub struct Facts {
     /// Whether the node runs.
     pub running: bool,
     /// What it waits for before it serves.
     pub waits_for: Option<String>,
-    /// The data directory, as it was named.
+    /// The data directory, as given.
     pub data_dir: String,
-    /// Why the data directory, or a file of the membership in it, cannot be used.
+    /// Why the data directory, or a membership file in it, cannot be used.
     pub data_fault: Option<String>,
     /// This machine's time.
     pub now: Timestamp,
-    /// The disk of the data directory; `None` where that does not tell.
+    /// The disk of the data directory; `None` if no information is available.
     pub disk: Option<DiskFacts>,
     /// Open files.
     pub files: FileFacts,
-    /// Buffers of sockets; `None` for a node that is no member, and where the system does not tell.
+    /// Socket buffers; `None` if the node is not a cluster member or the system does not report them.
     pub sockets: Option<SocketFacts>,
     /// The address behind which clients cannot be told apart, if there is one.
     pub shared_address: Option<SharedAddress>,
     /// The store.
     pub store: StoreFacts,
-    /// The cache; `None` for a node that is to have none.
+    /// The cache; `None` if none is configured.
     pub cache: Option<CacheFacts>,
-    /// The backups, of a node that runs.
+    /// The backup status, for a running node.
     pub backups: Option<BackupStatus>,
-    /// The search index, of a node that runs.
+    /// The search index, for a running node.
     pub search: Option<SearchStatus>,
-    /// Certificates, of a member.
+    /// Certificates, for a cluster member.
     pub identity: Option<IdentityFacts>,
-    /// The cluster, of a member that runs.
+    /// The cluster, for a running member.
     pub cluster: Option<ClusterFacts>,
 }
 
@@ -57,29 +57,29 @@ pub struct DiskFacts {
 /// Open files.
 #[derive(Debug, Clone, Copy)]
 pub struct FileFacts {
-    /// How many a node may have; `None` for any number.
+    /// The open-file limit; `None` if unlimited.
     pub may_open: Option<u64>,
     /// `limits.connections`.
     pub wanted: Connections,
 }
 
-/// What the kernel lets a UDP socket buffer.
+/// The kernel's limits on UDP socket buffers.
 #[derive(Debug, Clone, Copy)]
 pub struct SocketFacts {
     /// `net.core.rmem_max`, in bytes.
     pub receive_bytes_max: u64,
     /// `net.core.wmem_max`, in bytes.
     pub send_bytes_max: u64,
-    /// What a link between nodes asks for.
+    /// The buffer size that a link between nodes requests.
     pub wanted_bytes: u64,
 }
 
 /// The store.
 #[derive(Debug, Clone)]
 pub enum StoreFacts {
-    /// It was never opened: a node that has not served yet.
+    /// It was never opened, because the node has not served yet.
     Absent,
-    /// It does not answer, and why.
+    /// It does not respond; holds the reason.
     Unreachable(String),
     /// It answers.
     Reached(Box<ReachedStore>),
@@ -88,22 +88,22 @@ pub enum StoreFacts {
 /// A store that answers.
 #[derive(Debug, Clone)]
 pub struct ReachedStore {
-    /// How long a read took; not known where a connection had to be made first.
+    /// How long a read took; unknown if a connection had to be opened first.
     pub read: Option<Duration>,
     /// How long a write took, or why it failed; only a running node writes.
     pub write: Option<Result<Duration, String>>,
-    /// What it says of itself.
+    /// What the store reports about itself.
     pub info: StoreInfo,
     /// How far its clock is ahead of this machine's; `None` when it has no clock of its own.
     pub ahead: Option<ClockFacts>,
 }
 
-/// Two clocks.
+/// The offset between two clocks.
 #[derive(Debug, Clone, Copy)]
 pub struct ClockFacts {
     /// How far the other one is ahead, in milliseconds.
     pub ahead_ms: i64,
-    /// By how much that may be wrong: half of the time that the answer took.
+    /// The margin of error: half the round-trip time.
     pub unsure_ms: u64,
 }
 
@@ -112,20 +112,20 @@ pub struct ClockFacts {
 pub struct CacheFacts {
     /// Where it is, without a password.
     pub url: String,
-    /// How long an answer took, or why there was none.
+    /// The response time, or why there was no response.
     pub answer: Result<Duration, String>,
 }
 
 /// Certificates.
 #[derive(Debug, Clone)]
 pub struct IdentityFacts {
-    /// The node's own, as it stands on disk; `None` when it cannot be read.
+    /// The node's certificate on disk; `None` if it cannot be read.
     pub certificate: Option<ValidityFacts>,
     /// The roots that can be read.
     pub roots: Vec<ValidityFacts>,
 }
 
-/// When a certificate is good.
+/// A certificate's validity period.
 #[derive(Debug, Clone, Copy)]
 pub struct ValidityFacts {
     /// From when.
@@ -141,13 +141,13 @@ pub struct ClusterFacts {
     pub me: NodeId,
     /// The node does not serve yet.
     pub starting: bool,
-    /// The cluster has removed it, for ever.
+    /// The cluster has permanently removed it.
     pub removed: bool,
     /// It was removed, or another process runs under its number.
     pub superseded: bool,
-    /// What keeps the cluster from deciding anything, and which nodes would help.
+    /// Why the cluster cannot make decisions, and which nodes would help.
     pub problem: Option<String>,
-    /// Who leads.
+    /// The leader.
     pub leader: Option<NodeId>,
     /// No leader has confirmed this node for longer than its lease.
     pub coasting: bool,
@@ -161,11 +161,11 @@ pub struct ClusterFacts {
     pub members: Vec<MemberFacts>,
     /// How many shards there are.
     pub shards: usize,
-    /// How many of them have an owner that is down, still joining, or no member.
+    /// How many have an owner that is down, still joining, or not a member.
     pub orphans: usize,
     /// How many have an owner that should serve and that this node has no link to.
     pub unreached: usize,
-    /// How many are on their way for longer than a move takes.
+    /// How many have been moving for longer than a move should take.
     pub hanging: usize,
 }
 
@@ -176,24 +176,24 @@ pub struct MemberFacts {
     pub node: NodeId,
     /// Its name.
     pub name: String,
-    /// Where it stands.
+    /// Its state.
     pub state: MemberState,
-    /// Whether somebody asked it to hand everything over.
+    /// Whether it has been asked to hand everything over.
     pub leaving: bool,
     /// Whether it votes.
     pub votes: bool,
-    /// Whether it may be given a vote.
+    /// Whether it may become a voter.
     pub may_vote: bool,
-    /// Where the others are told that it is.
+    /// Its advertised address.
     pub address: String,
     /// Whether this node has a link to it.
     pub linked: bool,
-    /// Why there is no link, as it was found the last time.
+    /// The last known reason why there is no link.
     pub fault: Option<String>,
-    /// Whether its store took writes, as it said last; only the leader knows.
+    /// Whether its store accepted writes at its last report; only the leader knows.
     pub storage_ok: Option<bool>,
-    /// The formats it speaks.
+    /// The formats it supports.
     pub versions: VersionRange,
-    /// How far its clock is ahead of this machine's, as it told this node.
+    /// How far its reported clock is ahead of this machine's.
     pub clock: Option<ClockFacts>,
 }

@@ -2,24 +2,24 @@
 
 use serde::{Deserialize, Serialize};
 
-/// How something stands, from well to bad.
+/// The severity of a finding, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
     /// As it should be.
     Ok,
-    /// It works, and somebody should know.
+    /// It works, but needs attention.
     Warning,
-    /// It does not work, or messages are in danger.
+    /// It does not work, or messages are at risk.
     Fault,
 }
 
 /// What one check found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Finding {
-    /// What was looked at, such as `disk`; docs/trouble.md lists them.
+    /// The name of the check, such as `disk`; docs/trouble.md lists them.
     pub check: String,
-    /// How it stands.
+    /// The severity.
     pub state: State,
     /// What was found, as a sentence.
     pub found: String,
@@ -34,7 +34,7 @@ impl Finding {
         Self { check: check.to_owned(), state: State::Ok, found: found.into(), remedy: None }
     }
 
-    /// Somebody should know.
+    /// Something needs attention.
     #[must_use]
     pub fn warning(check: &str, found: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self { check: check.to_owned(), state: State::Warning, found: found.into(), remedy: Some(remedy.into()) }

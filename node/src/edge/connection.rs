@@ -1,11 +1,11 @@
 //! One connection: hello, identify or resume, requests, heartbeats, goodbye.
 //!
-//! One task per connection reads, watches the timeouts, and writes what could not be written at once. It
-//! owns no buffer while the client is silent, and reads nothing while too many replies wait for the client.
+//! One task per connection reads, watches the timeouts, and writes any data that could not be written immediately.
+//! It holds no buffer while the client is idle, and stops reading while too many replies are queued for the client.
 //!
 //! # Failure
 //!
-//! A client's mistake closes its own connection with a documented code, and nothing else.
+//! A client error closes only that client's connection, with a documented code.
 
 use std::{io, pin::pin, sync::Arc, time::Duration};
 
@@ -35,9 +35,9 @@ use crate::{
     net::Stream,
 };
 
-/// How long a client whose token has expired may take to bring a new one.
+/// How long a client has to supply a new token after its token expires.
 const REAUTH_WITHIN_MS: i64 = 60_000;
-/// Bytes read at once, on the stack of the call that reads.
+/// Size of the read buffer, which lives on the stack.
 const READ_BYTES: usize = 16 * 1024;
 
 /// The session that this connection has begun or resumed.
@@ -59,7 +59,7 @@ struct ClientConnection {
 
 /// Serves one connection until it ends. `leftover` are bytes that came with the upgrade.
 pub async fn serve(edge: Arc<Edge>, stream: Stream, leftover: Bytes, format: Format) {
-    // Without this a small frame waits for the acknowledgement of the one before.
+    // Without this, a small frame waits until the previous one is acknowledged.
     if stream.set_nodelay().is_err() {
         return;
     }
@@ -150,8 +150,8 @@ impl ClientConnection {
         }
     }
 
-    /// Tells a client without a session when to reconnect, each at another time. One with a session is told by the
-    /// session's actor.
+    /// Tells a client without a session when to reconnect, staggering the times. Clients with a session are told by
+    /// the session's actor.
     fn reconnect_later(&self) -> CloseCode {
         let after_ms = self.edge.config.reconnect_after_ms;
         let after_ms = after_ms / 2 + rand::random_range(0..=after_ms);
@@ -159,7 +159,7 @@ impl ClientConnection {
         CloseCode::GoingAway
     }
 
-    /// Reads what the socket has, and handles it.
+    /// Reads and handles the available data.
     async fn read(&mut self, reader: &mut Reader) -> Result<(), Option<CloseCode>> {
         let mut messages = Vec::new();
         match read_available(&self.socket, reader, &mut messages) {
@@ -188,7 +188,7 @@ impl ClientConnection {
         for message in messages {
             match (message, self.socket.format()) {
                 (Incoming::Text(payload), Format::Json) | (Incoming::Binary(payload), Format::MessagePack) => {
-                    // Boxed, so that the task of a silent connection stays small.
+                    // Boxed, so that the task of an idle connection stays small.
                     Box::pin(self.handle_request(&payload)).await.map_err(Some)?;
                 }
                 (Incoming::Text(_) | Incoming::Binary(_), _) => return Err(Some(CloseCode::BadFrame)),
@@ -204,7 +204,7 @@ impl ClientConnection {
         let request = Request::decode(payload, self.socket.format()).map_err(|_| CloseCode::BadFrame)?;
         let Request { id, op } = request;
         if self.session.is_none() && !matches!(op, Ok(Op::Identify { .. } | Op::Resume { .. })) {
-            // An `identify` with a broken field is answered; anything else closes the connection.
+            // An `identify` with an invalid field gets a reply; anything else closes the connection.
             let is_broken_identify = op.as_ref().is_err_and(|_| begins_session(payload, self.socket.format()));
             if !is_broken_identify {
                 return Err(CloseCode::NotIdentified);
@@ -239,7 +239,7 @@ impl ClientConnection {
                 let asked_at = self.edge.hub.now();
                 let verified = self.verify(&token).await?;
                 if self.socket.stream().is_given_up() {
-                    // The client has given this connection up, and may have resumed the session on another.
+                    // The client has abandoned this connection, and may have resumed the session on another.
                     return Err(CloseCode::GoingAway);
                 }
                 let (sessions, connection) = (self.edge.hub.sessions(), self.connection.clone());
@@ -256,8 +256,8 @@ impl ClientConnection {
         Ok(())
     }
 
-    /// Verifies once more when a session has begun: a sign-out or a stop of the node in between found no session to
-    /// close.
+    /// Verifies the token again after the session has begun, because a sign-out or node shutdown in between would
+    /// have found no session to close.
     async fn verify_again(&self, token: &str) -> Result<(), CloseCode> {
         self.verify(token).await?;
         if self.edge.stopping.is_cancelled() { Err(self.reconnect_later()) } else { Ok(()) }
@@ -349,7 +349,7 @@ impl ClientConnection {
     }
 }
 
-/// Reads what the socket has; `false` when the client has gone.
+/// Reads the available data; `false` if the client has disconnected.
 fn read_available(socket: &Socket, reader: &mut Reader, messages: &mut Vec<Incoming>) -> Result<bool, CloseCode> {
     let mut bytes = [0; READ_BYTES];
     match socket.stream().try_read(&mut bytes) {
@@ -360,7 +360,7 @@ fn read_available(socket: &Socket, reader: &mut Reader, messages: &mut Vec<Incom
     }
 }
 
-/// Whether a request with a broken field is an `identify` or `resume`.
+/// Whether a request with an invalid field is an `identify` or `resume`.
 fn begins_session(payload: &[u8], format: Format) -> bool {
     let value = format.read(payload).unwrap_or_default();
     matches!(value.get("op").and_then(|op| op.as_str()), Some("identify" | "resume"))
@@ -376,7 +376,7 @@ fn pong(payload: &[u8]) -> Vec<u8> {
 mod tests {
     use super::*;
 
-    /// Bytes of the task that a function of four arguments makes.
+    /// The size in bytes of the future that a four-argument function returns.
     const fn task_bytes<A, B, C, D, F>(_task: fn(A, B, C, D) -> F) -> usize {
         size_of::<F>()
     }

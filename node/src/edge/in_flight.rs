@@ -1,9 +1,9 @@
-//! The requests of one connection that have no answer yet: their number is bounded, and each is timed.
+//! Bounds and times the unanswered requests of one connection.
 //!
 //! # Invariants
 //!
 //! * At most [`IN_FLIGHT_MAX`] are in flight.
-//! * A connection without a request in flight owns no memory for them.
+//! * A connection with no requests in flight allocates no memory for them.
 
 use std::sync::{
     Arc,
@@ -23,11 +23,11 @@ struct PendingRequest {
     since: Stamp,
 }
 
-/// Counts and times them.
+/// Counts and times the requests in flight.
 #[derive(Debug)]
 pub struct InFlight {
     count: AtomicUsize,
-    /// In the order in which they came. Two requests with the same id may have their times mixed up.
+    /// In order of arrival. Two requests with the same id may have their times mixed up.
     pending: Mutex<Vec<PendingRequest>>,
     meters: Arc<EdgeMeters>,
 }
@@ -39,7 +39,7 @@ impl InFlight {
         Self { count: AtomicUsize::new(0), pending: Mutex::new(Vec::new()), meters }
     }
 
-    /// What is measured.
+    /// The metrics.
     #[must_use]
     pub fn meters(&self) -> &EdgeMeters {
         &self.meters
@@ -58,7 +58,7 @@ impl InFlight {
         true
     }
 
-    /// The request that `answer` answers is done.
+    /// Marks the request that `answer` replies to as done.
     pub fn end(&self, answer: &Frame) {
         self.count.fetch_sub(1, Ordering::AcqRel);
         let Some(answers) = answer.answers().filter(|_| self.meters.times.is_on()) else { return };

@@ -7,18 +7,18 @@ use tokio_util::{sync::CancellationToken, task::TaskTracker};
 
 use crate::{auth::Auth, clock::millis, config::NodeConfig, meters::EdgeMeters, state::App};
 
-/// How connections are treated.
+/// Connection settings.
 #[derive(Debug, Clone)]
 pub struct EdgeConfig {
-    /// The node's name, told in `hello`.
+    /// The node's name, sent in `hello`.
     pub node: String,
     /// Milliseconds between two heartbeats of a client.
     pub heartbeat_ms: u64,
-    /// Origins of pages that may connect, beside our own.
+    /// Origins of pages that may connect, in addition to our own.
     pub origins: Vec<String>,
-    /// Whether clients are limited in how much they ask.
+    /// Whether clients are rate-limited.
     pub rate_limits: bool,
-    /// Milliseconds within which clients are told to come back when the node stops.
+    /// The window in which clients are told to reconnect when the node stops, in milliseconds.
     pub reconnect_after_ms: u64,
 }
 
@@ -29,9 +29,9 @@ pub struct Edge {
     pub hub: Hub,
     /// Verifies tokens.
     pub auth: Auth,
-    /// How connections are treated.
+    /// Connection settings.
     pub config: EdgeConfig,
-    /// What is measured of connections.
+    /// Connection metrics.
     pub meters: Arc<EdgeMeters>,
     /// The tasks of all connections.
     pub connections: TaskTracker,
@@ -40,7 +40,7 @@ pub struct Edge {
 }
 
 impl Edge {
-    /// What connections to the node of `app` share.
+    /// Creates the state shared by the connections of `app`.
     #[must_use]
     pub fn start(app: &App, config: &NodeConfig, stopping: &CancellationToken) -> Arc<Self> {
         Arc::new(Self {

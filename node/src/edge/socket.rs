@@ -1,13 +1,12 @@
 //! One client's socket as the actors see it: [`Connection`] over TCP.
 //!
-//! A frame is written at once, on the caller's thread, when nothing else waits: no task is woken for a delivery. What
-//! the socket does not take is queued, and written by the connection's task when the socket is writable.
+//! When nothing is queued, a frame is written immediately on the caller's thread, so a delivery wakes no task. Data
+//! that the socket does not accept is queued, and the connection's task writes it when the socket is writable.
 //!
 //! # Invariants
 //!
-//! * Frames are written in the order of the calls: each call holds the lock while it writes or
-//!   queues.
-//! * A frame written in part is finished before anything else is written.
+//! * Frames are written in call order: each call holds the lock while it writes or queues.
+//! * A partly written frame is finished before anything else is written.
 
 mod backlog;
 mod closing;
@@ -41,17 +40,17 @@ use crate::{meters::EdgeMeters, net::Stream};
 
 pub use self::backlog::Backlog;
 
-/// How long the outbox may be full, or no reply may leave it, before the connection is closed as too slow.
+/// How long the outbox may stay full, or replies may stall in it, before the connection is closed as too slow.
 const STUCK: Duration = Duration::from_millis(OUTBOX_STUCK_MS);
 
 #[derive(Debug)]
 struct WriteState {
     outbox: Outbox,
-    /// When the oldest waiting event was accepted, for the delivery's latency.
+    /// When the oldest queued event was accepted, for measuring delivery latency.
     behind_since: Stamp,
-    /// Since when events are dropped: the outbox was full, and has not had capacity since.
+    /// When events started being dropped: the outbox filled up and has had no capacity since.
     full_since: Option<Instant>,
-    /// Since when too many replies wait, and not a byte has left.
+    /// When the reply backlog grew too large, if no byte has been written since.
     replies_full_since: Option<Instant>,
     /// The close code, once it is decided; nothing more is queued after it.
     closing: Option<CloseCode>,
@@ -59,7 +58,7 @@ struct WriteState {
 }
 
 impl WriteState {
-    /// Notes how full the outbox is. Returns whether the client has just begun to be too slow.
+    /// Records how full the outbox is. Returns whether the client has just become too slow.
     fn update_stuck(&mut self) -> bool {
         let before = self.stuck_at().is_some();
         if self.outbox.is_full() {
@@ -75,7 +74,7 @@ impl WriteState {
         !before && self.stuck_at().is_some()
     }
 
-    /// Starts the latency of `frame`, unless an event before it waits, too.
+    /// Starts measuring latency from `frame`, unless an earlier event is still queued.
     fn time_oldest(&mut self, frame: &Frame) {
         if self.behind_since.is_none() && self.outbox.has_more() {
             self.behind_since = Stamp::from_raw(frame.since());
@@ -95,7 +94,7 @@ pub struct Socket {
     writing: Mutex<WriteState>,
     /// Wakes the connection's task: there is something to write, or the connection is over.
     wake: Notify,
-    /// Wakes requests that wait to make a long reply: one was written, or the connection is over.
+    /// Wakes requests that are waiting to build a long reply, when a reply is written or the connection ends.
     drained: Notify,
     in_flight: InFlight,
     is_over: AtomicBool,
@@ -138,12 +137,12 @@ impl Socket {
         &self.in_flight
     }
 
-    /// Sends a frame that answers no request in flight.
+    /// Sends a frame that is not a reply to a request in flight.
     pub fn send(&self, frame: &Frame) {
         self.send_bytes(frame.wire(self.format).clone());
     }
 
-    /// Sends a WebSocket frame that is no message: a pong.
+    /// Sends a WebSocket frame that is not a message, namely a pong.
     pub fn send_raw(&self, bytes: Vec<u8>) {
         self.send_bytes(Bytes::from(bytes));
     }
@@ -175,14 +174,14 @@ impl Socket {
         writing.time_oldest(frame);
     }
 
-    /// Queues an event behind what waits, or drops it.
+    /// Appends an event to the queue, or drops it.
     fn queue(&self, writing: &mut WriteState, room: RoomId, seq: Seq, frame: &Frame, kind: Kind) {
         if !writing.outbox.push_event(room, seq, frame, kind) {
             self.in_flight.meters().count_dropped(kind == Kind::Replay);
         }
     }
 
-    /// Writes as many of `events` at once as the socket takes, and queues the rest.
+    /// Writes as many of `events` as the socket accepts in one go, and queues the rest.
     fn deliver_all(&self, room: RoomId, events: &[(Seq, Arc<Frame>)]) {
         let mut writing = self.writing.lock();
         if writing.closing.is_some() || writing.broken {
@@ -204,7 +203,7 @@ impl Socket {
     }
 
     fn try_write_all(&self, writing: &mut WriteState, room: RoomId, events: &[(Seq, Arc<Frame>)]) {
-        // On the stack: on the heap it would be an allocation for every subscriber.
+        // On the stack, to avoid an allocation for every subscriber.
         let mut slices = [IoSlice::new(&[]); SLICES_MAX];
         for (slice, (_, frame)) in slices.iter_mut().zip(events) {
             *slice = IoSlice::new(frame.wire(self.format));
@@ -231,7 +230,7 @@ impl Socket {
         }
     }
 
-    /// Leaves to the connection's task what TLS has buffered.
+    /// Has the connection's task flush any data that TLS has buffered.
     fn flush_soon(&self) {
         if self.stream.has_more() {
             self.wake.notify_one();
@@ -240,13 +239,13 @@ impl Socket {
 
     fn update_stuck(&self, writing: &mut WriteState) {
         if writing.update_stuck() {
-            // The connection's task sets its timer.
+            // Wake the connection's task so that it sets its timer.
             self.wake.notify_one();
         }
         self.flush_soon();
     }
 
-    /// Writes at once what the socket takes, and queues what is left.
+    /// Writes as much as the socket accepts, and queues the rest.
     fn try_write(&self, writing: &mut WriteState, bytes: &Bytes, kind: Kind) {
         let written = match self.stream.try_write(bytes) {
             Ok(written) if written == bytes.len() => {
@@ -265,7 +264,7 @@ impl Socket {
         self.wake.notify_one();
     }
 
-    /// `None` while the connection is open; else the code to close it with, if the node closes it.
+    /// `None` while the connection is open. Otherwise holds the close code, if the node is the one closing it.
     #[must_use]
     pub fn closed_with(&self) -> Option<Option<CloseCode>> {
         self.is_over.load(Ordering::Acquire).then(|| self.writing.lock().closing)
@@ -282,7 +281,7 @@ impl Socket {
         self.wake.notified().await;
     }
 
-    /// Writes what waits, as far as the socket takes it.
+    /// Writes as much queued data as the socket accepts.
     ///
     /// # Errors
     /// The connection is broken.

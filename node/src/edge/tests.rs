@@ -1,7 +1,7 @@
-//! What ends a connection after minutes, on clocks that nobody waits for.
+//! Tests of connection timeouts that take minutes, run on simulated clocks.
 //!
-//! The runtime's clock stands still while a client is at work, which has a thread of its own, and jumps to the next
-//! timer while everybody waits.
+//! The runtime's clock is paused while a client works on its own thread, and jumps to the next timer when
+//! everything is idle.
 
 use std::{
     net::{SocketAddr, TcpListener, TcpStream},
@@ -31,11 +31,11 @@ use super::{
 };
 use crate::{meters::EdgeMeters, net::Stream, testing::World};
 
-/// More than the system keeps for a connection whose client reads nothing.
+/// More than the kernel buffers for a connection whose client is not reading.
 const SYSTEM_BYTES: usize = 6 * 1024 * 1024;
 const LONG: usize = 7_000;
 
-/// A node whose connections are served as they come.
+/// A node that serves connections as they arrive.
 struct Scene {
     world: World,
     edge: Arc<Edge>,
@@ -62,7 +62,7 @@ impl Scene {
         Self { world, edge }
     }
 
-    /// Somebody's connection, after `identify`. The client's system keeps so many bytes for it.
+    /// A user's connection, after `identify`. `keeps` is the size of the client's receive buffer in bytes.
     async fn identified(&self, signed: &Value, keeps: u32) -> Raw {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("an address");
@@ -82,7 +82,7 @@ impl Scene {
         client
     }
 
-    /// Lets time pass, by the node's clock and by the runtime's.
+    /// Advances both the node's clock and the runtime's.
     async fn pass(&self, time: Duration) {
         let until = Instant::now() + time;
         while Instant::now() < until {
@@ -100,7 +100,7 @@ async fn connected(address: SocketAddr, keeps: u32) -> TcpStream {
     stream
 }
 
-/// A client talks with the node, on a thread of its own.
+/// Runs a client's exchange with the node on its own thread.
 async fn at_work<T: Send + 'static>(
     mut client: Raw,
     work: impl FnOnce(&mut Raw) -> T + Send + 'static,
@@ -112,7 +112,7 @@ async fn at_work<T: Send + 'static>(
     worked.await.expect("the client was answered")
 }
 
-/// Asks, and gives the answer.
+/// Sends a request and returns the reply.
 async fn ask(client: Raw, request: Value) -> (Raw, Value) {
     at_work(client, move |client| {
         client.ask(&request);
@@ -185,7 +185,7 @@ async fn who_never_reads_is_closed_after_half_a_minute() {
         }
     })
     .await;
-    // The close frame is tried, not promised.
+    // The close frame is best effort.
     assert!(matches!(ended, Said::Close(4008) | Said::End), "{ended:?}");
 }
 

@@ -39,9 +39,9 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 pub struct Node {
     /// Its number.
     pub node: NodeId,
-    /// Whether it is the one that answers.
+    /// Whether it is the responding node.
     pub this: bool,
-    /// What it says of itself.
+    /// The status it reports.
     #[serde(flatten)]
     pub standing: NodeStatus,
 }
@@ -49,15 +49,15 @@ pub struct Node {
 /// The nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Nodes {
-    /// Those that answered, by number.
+    /// The nodes that responded, sorted by number.
     pub items: Vec<Node>,
-    /// Always null: all nodes are told at once.
+    /// Always null: all nodes are returned on one page.
     pub next: Option<String>,
-    /// Those that were asked and did not answer within 1.5 s. A member that is down is not asked.
+    /// Nodes that did not respond within 1.5 s. Members that are down are not queried.
     pub silent: Vec<NodeId>,
 }
 
-/// A shard, and who orders it.
+/// A shard and the node that orders it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Shard {
     /// Its number.
@@ -83,7 +83,7 @@ pub struct Place {
     pub owner: NodeId,
 }
 
-/// The nodes, and how each says that it is; a node with a store of its own is the only one.
+/// Lists the nodes with the status that each reports. A node with its own store is the only node.
 #[utoipa::path(
     get, path = "/v1/admin/nodes", tag = "admin",
     responses(
@@ -97,7 +97,7 @@ async fn nodes(State(app): State<App>, _: Operator) -> Json<Nodes> {
     for (node, answer) in app.hub.node_statuses().await {
         let here = node == this;
         let standing = match answer.as_deref().and_then(NodeStatus::read) {
-            // It listens to nobody: its parts are up for one command.
+            // This node is not listening: its components were started for a single command.
             None if here => Some(NodeStatus::of(&app, 0)),
             answer => answer,
         };
@@ -137,7 +137,7 @@ async fn shards(
     Ok(Json(page(shards.collect(), limit, |shard| shard.shard)))
 }
 
-/// Where a room, or the log of a community, is.
+/// Locates a room or a community's log.
 #[utoipa::path(
     get, path = "/v1/admin/rooms/{r}/where", tag = "admin", params(("r" = RoomId, Path)),
     responses(
@@ -156,7 +156,7 @@ async fn place(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<RoomI
     Ok(Json(Place { room, shard, owner: app.placement.ownership(shard).owner }))
 }
 
-/// How the node that answers runs.
+/// The settings of the responding node.
 #[utoipa::path(
     get, path = "/v1/admin/settings", tag = "admin",
     responses(

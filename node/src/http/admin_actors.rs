@@ -1,7 +1,7 @@
-//! Single actors of the node that answers, as an operator who looks for a fault asks for them.
+//! Lets an operator inspect individual actors on the responding node when troubleshooting.
 //!
-//! `state` says how an actor was found: `here`, `silent` when it did not answer in time, `not_here`
-//! when it is not in this node's memory. Only what is `here` says more of itself.
+//! `state` is `here`, `silent` if the actor did not respond in time, or `not_here` if it is not in this node's
+//! memory. Details are included only for `here`.
 
 use axum::{Json, extract::State};
 use hubbub_actors::{
@@ -28,7 +28,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(supervisors)).routes(routes!(of_room)).routes(routes!(of_user))
 }
 
-/// An actor that was asked.
+/// The result of querying an actor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(tag = "state", rename_all = "snake_case")]
 pub enum Asked<T> {
@@ -55,20 +55,20 @@ impl<T> Asked<T> {
 pub struct RoomActor {
     /// The newest seq on disk.
     pub head: Seq,
-    /// Events on their way to the disk.
+    /// Events being written to disk.
     pub in_flight: u64,
-    /// Requests that wait for something to be read.
+    /// Requests waiting for a read to finish.
     pub held: u64,
 }
 
 /// A room's relay.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct RelayActor {
-    /// The newest seq handed on.
+    /// The newest seq forwarded.
     pub head: Seq,
-    /// Sessions that are sent events.
+    /// Sessions that receive events.
     pub live: u64,
-    /// Sessions that are sent counts.
+    /// Sessions that receive counts.
     pub unread: u64,
 }
 
@@ -81,16 +81,16 @@ pub struct RoomActors {
     pub relay: Asked<RelayActor>,
 }
 
-/// A user who is here, or whose presence somebody watches.
+/// A user who is present, or whose presence is being watched.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct UserActor {
-    /// What the user said last.
+    /// The status that the user last set.
     pub status: Status,
     /// Devices that are connected.
     pub devices: u64,
-    /// Sessions that are told of the user's presence.
+    /// Sessions that watch the user's presence.
     pub watchers: u64,
-    /// Whether the last device has gone, and not for long enough to say so.
+    /// Whether the last device has disconnected, but too recently for that to be announced.
     pub away: bool,
 }
 
@@ -99,7 +99,7 @@ pub struct UserActor {
 pub struct SessionActor {
     /// The signed-in device it belongs to.
     pub device: DeviceId,
-    /// Whether its client is connected, rather than waited for.
+    /// Whether its client is connected; otherwise the session is waiting for it.
     pub connected: bool,
     /// Rooms it follows.
     pub rooms: u64,
@@ -130,12 +130,12 @@ pub struct FailingRoom {
     pub failures: u64,
 }
 
-/// What supervisors know of faults.
+/// The faults known to the supervisors.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Supervisors {
     /// Rooms that failed within the last minute.
     pub failing: Vec<FailingRoom>,
-    /// Users and sessions that failed since the start; null when their supervisor is silent.
+    /// Users and sessions that have failed since startup; null if their supervisor did not respond.
     pub people_failed: Option<u64>,
     /// Shards whose supervisor did not answer.
     #[schema(value_type = Vec<u32>)]
@@ -163,7 +163,7 @@ fn session_view(session: SessionStatus) -> SessionActor {
     SessionActor { device, connected, rooms: count(rooms), watched: count(watched), connections }
 }
 
-/// What the supervisors of the node that answers know of faults.
+/// The faults known to the supervisors on the responding node.
 #[utoipa::path(
     get, path = "/v1/admin/supervisors", tag = "admin",
     responses(
@@ -193,7 +193,7 @@ async fn supervisors(State(app): State<App>, _: Operator) -> Json<Supervisors> {
     Json(Supervisors { failing, people_failed, silent })
 }
 
-/// How the actors of a room, or of the log of a community, stand on the node that answers.
+/// The state of the actors of a room or a community's log on the responding node.
 #[utoipa::path(
     get, path = "/v1/admin/rooms/{r}/actors", tag = "admin", params(("r" = RoomId, Path)),
     responses(
@@ -207,7 +207,7 @@ async fn of_room(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<Roo
     Json(RoomActors { room: Asked::of(observed.room, room_view), relay: Asked::of(observed.relay, relay_view) })
 }
 
-/// How the actors of a user stand on the node that answers.
+/// The state of a user's actors on the responding node.
 #[utoipa::path(
     get, path = "/v1/admin/users/{id}/actors", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
@@ -222,7 +222,7 @@ async fn of_user(
     _: Operator,
     ApiPath(named): ApiPath<String>,
 ) -> ApiResult<Json<UserActors>> {
-    // What is asked by id needs no store, which may be what fails.
+    // A lookup by id avoids the store, which may be the part that is failing.
     let user = match named.parse::<UserId>() {
         Ok(id) => id,
         Err(_) => account(&app, &named).await?.id,

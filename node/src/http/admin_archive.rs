@@ -1,7 +1,7 @@
-//! Archives and backups over HTTP: taken in as they stream, written out as they are read.
+//! Archives and backups over HTTP, streamed in both directions.
 //!
-//! An import is answered at once with a stream of reports, one JSON object a line, the last of which
-//! says how it ended: the status of the answer only says that it began.
+//! An import responds immediately with a stream of reports, one JSON object per line. The last report gives the
+//! outcome; the HTTP status only means that the import started.
 
 pub mod backup;
 pub mod create_backup;
@@ -40,9 +40,9 @@ use crate::{scratch, state::App};
 
 pub use self::streaming::ImportQuery;
 
-/// Reports that may wait for a slow reader; the import waits with them.
+/// Reports buffered for a slow reader; the import pauses when the buffer is full.
 const REPORTS_AHEAD: usize = 16;
-/// Names looked up at once, of each kind: two thousand of 30 bytes are 60 KB, a quarter of a body.
+/// Maximum names of each kind per lookup. 2,000 names of 30 bytes take 60 KB, a quarter of the body limit.
 pub const NAMES_MAX: usize = 1_000;
 
 #[inline]
@@ -65,7 +65,7 @@ pub struct ArchiveNames {
     pub users: Vec<String>,
 }
 
-/// What those names stand for.
+/// The ids that those names resolve to.
 #[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct ArchiveIds {
     /// The community.
@@ -74,7 +74,7 @@ pub struct ArchiveIds {
     pub rooms: Vec<RoomId>,
     /// Accounts, in the order of their names.
     pub users: Vec<UserId>,
-    /// Rooms that got another name, since theirs reads like that of another room.
+    /// Rooms that were renamed because their name looks like another room's.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<LeftOut>,
 }
@@ -83,14 +83,14 @@ pub struct ArchiveIds {
 #[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ExportQuery {
-    /// Name of the community, in any case where that is one, or its id.
+    /// The community's name or id. Case is ignored if the name is then unambiguous.
     pub community: String,
-    /// Whether its private rooms too.
+    /// Whether to include its private rooms.
     #[serde(default)]
     pub private: bool,
 }
 
-/// Takes an archive in, once the imports before have ended.
+/// Imports an archive, after earlier imports have finished.
 #[utoipa::path(
     post, path = "/v1/admin/import", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "An archive, plain or gzip"),
@@ -121,7 +121,7 @@ async fn import(
     });
     let (reports, answer) = mpsc::channel(REPORTS_AHEAD);
     tokio::spawn(async move {
-        // The import goes on when the reader of its reports is gone.
+        // The import continues even if the client stops reading its reports.
         let done = Importer::import(app.hub.clone(), &query.community, batches(archive, BATCH_LINES), |progress| {
             let _ = reports.try_send(Ok(line(&Report::Progress(progress))));
         });
@@ -135,8 +135,8 @@ async fn import(
     Ok(stream(answer))
 }
 
-/// Finds the rooms and accounts that an archive's names stand for, and makes those that are missing, as
-/// an import does: for programs that bring an archive's messages in as clients.
+/// Resolves an archive's names to rooms and accounts, creating missing ones as an import does. For programs that
+/// send an archive's messages as clients.
 #[utoipa::path(
     post, path = "/v1/admin/import/names", tag = "admin", params(ImportQuery), request_body = ArchiveNames,
     responses(
@@ -165,7 +165,7 @@ async fn names(
     Ok(Json(ArchiveIds { community: importer.community(), rooms, users, left_out: importer.left_out() }))
 }
 
-/// Writes a community out as an archive.
+/// Exports a community as an archive.
 #[utoipa::path(
     get, path = "/v1/admin/export", tag = "admin", params(ExportQuery),
     responses(

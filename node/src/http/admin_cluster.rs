@@ -1,4 +1,5 @@
-//! Who may join the cluster, as an operator sees it: tokens. A token's secret is told once, when it is made.
+//! Operator routes for join tokens, which admit nodes to the cluster. A token's secret is shown only once, on
+//! creation.
 
 use std::time::Duration;
 
@@ -27,9 +28,9 @@ use crate::{
     state::{App, AppState},
 };
 
-/// Longest life of a token: a year; one that is needed for longer is made again.
+/// Maximum token lifetime: a year. After that, a new token must be created.
 const TTL_MAX: Duration = Duration::from_hours(365 * 24);
-/// When to ask again while the cluster has no leader: an election takes about that.
+/// Retry delay while the cluster has no leader: about the length of an election.
 const NO_LEADER_RETRY_MS: u64 = 1_000;
 
 #[inline]
@@ -69,18 +70,18 @@ impl From<Role> for TokenRole {
 #[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateJoinToken {
-    /// What its holders may become.
+    /// The role that its holders may take.
     pub role: TokenRole,
     /// How many nodes it admits, 1 to 1,000.
     pub uses: u32,
-    /// Milliseconds it is good for, up to a year.
+    /// Its lifetime in milliseconds, up to a year.
     pub ttl_ms: u64,
 }
 
-/// A token, told once.
+/// A new token, shown only once.
 #[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct MadeJoinToken {
-    /// The whole of it, for `hubbub join --token`.
+    /// The complete token, for `hubbub join --token`.
     pub token: String,
     /// Its public half.
     pub id: String,
@@ -97,13 +98,13 @@ impl std::fmt::Debug for MadeJoinToken {
 pub struct JoinTokenFacts {
     /// Its public half.
     pub id: String,
-    /// What its holders may become.
+    /// The role that its holders may take.
     pub role: TokenRole,
     /// How many nodes it may still admit.
     pub uses_left: u32,
-    /// When it ends.
+    /// When it expires.
     pub expires_at: Timestamp,
-    /// Whether it still admits anybody.
+    /// Whether it can still be used.
     pub admits: bool,
 }
 
@@ -115,16 +116,16 @@ impl JoinTokenFacts {
     }
 }
 
-/// The member that this node is.
+/// This node's cluster membership.
 pub(super) fn member(app: &AppState) -> Result<&Member, Refusal> {
     let alone = "this node is not one of a cluster: `hubbub init` founds one, `hubbub join` joins one";
     app.member.get().map(|member| &**member).ok_or_else(|| Refusal::new(ErrorCode::Conflict, alone))
 }
 
-/// The same for a request that the members have to agree on: where a majority is missing, it is answered at once.
+/// This node's membership, for a request that needs consensus. Fails immediately if there is no majority.
 ///
 /// # Errors
-/// `conflict` for a node that is alone, `unavailable` with the nodes that are awaited.
+/// `conflict` on a standalone node; `unavailable`, naming the missing nodes.
 pub(super) fn member_with_quorum(app: &AppState) -> Result<&Member, Refusal> {
     let member = member(app)?;
     match missing_voters(&member.cluster.status()) {
@@ -143,7 +144,7 @@ fn join_refusal(refusal: JoinRefusal) -> Refusal {
     }
 }
 
-/// The tokens that let nodes join, those that are over among them until a new one is made.
+/// Lists the join tokens. Tokens that are no longer valid stay listed until a new one is created.
 #[utoipa::path(
     get, path = "/v1/admin/join-tokens", tag = "admin",
     operation_id = "list_join_tokens",
@@ -160,7 +161,7 @@ async fn list(State(app): State<App>, _: Operator) -> ApiResult<Json<Page<JoinTo
     Ok(Json(Page { items, next: None }))
 }
 
-/// Makes a token that lets nodes join.
+/// Creates a token that lets nodes join.
 #[utoipa::path(
     post, path = "/v1/admin/join-tokens", tag = "admin", request_body = CreateJoinToken,
     operation_id = "create_join_token",
@@ -193,7 +194,7 @@ async fn create(
     Ok((StatusCode::CREATED, Json(MadeJoinToken { token: made.to_string(), id: made.id().to_string() })))
 }
 
-/// Takes a token back.
+/// Revokes a token.
 #[utoipa::path(
     post, path = "/v1/admin/join-tokens/{id}/drop", tag = "admin", params(("id" = String, Path)),
     responses(

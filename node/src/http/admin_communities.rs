@@ -1,4 +1,4 @@
-//! Communities, as an operator sees them: which there are, and whose.
+//! Operator routes for communities and their owners.
 
 use axum::{Json, extract::State};
 use hubbub_actors::briefs::user_brief;
@@ -25,7 +25,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(hand_over))
 }
 
-/// A community and whose it is.
+/// A community and its owner.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct OwnedCommunity {
     /// Its id.
@@ -40,11 +40,11 @@ pub struct OwnedCommunity {
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct CommunitiesQuery {
-    /// Only those of exactly this name.
+    /// Only communities with exactly this name.
     name: Option<String>,
     /// How many items, 1 to 100; 50 when absent.
     limit: Option<i64>,
-    /// Where to go on: `next` of the page before.
+    /// Where to continue: `next` from the previous page.
     cursor: Option<String>,
 }
 
@@ -58,7 +58,7 @@ async fn owned(app: &App, communities: Vec<Community>) -> ApiResult<Vec<OwnedCom
     Ok(named.collect())
 }
 
-/// Every community, by id, and whose it is.
+/// Lists every community with its owner, sorted by id.
 #[utoipa::path(
     get, path = "/v1/admin/communities", tag = "admin", params(CommunitiesQuery),
     operation_id = "admin_list_communities",
@@ -83,7 +83,7 @@ async fn list(
 #[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NextOwner {
-    /// Who owns it from now on, by id or name; becomes a member if need be.
+    /// The new owner, by id or name. Added as a member if necessary.
     pub user: String,
 }
 

@@ -1,4 +1,4 @@
-//! `GET /v1/admin/doctor`: what a look at the node that answers, and at its cluster from there, finds.
+//! `GET /v1/admin/doctor`: diagnoses the responding node, and its cluster as seen from that node.
 
 use axum::{Json, extract::State};
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -14,7 +14,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(doctor))
 }
 
-/// Looks at this node and its cluster. Takes some seconds when the store does not answer, or when shards move.
+/// Checks this node and its cluster. Takes a few seconds if the store does not respond or shards are moving.
 #[utoipa::path(
     get, path = "/v1/admin/doctor", tag = "admin",
     responses(

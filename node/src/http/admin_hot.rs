@@ -1,7 +1,7 @@
-//! `GET /v1/admin/rooms/hot`: the rooms that cost the cluster most, by time at work, deliveries or bytes.
+//! `GET /v1/admin/rooms/hot`: the rooms that cost the cluster most, by busy time, deliveries or bytes.
 //!
-//! Each node tells of the rooms that it orders or has followers of; what they cost is added up here. What the figures
-//! mean, and how sure they are, is said in docs/trouble.md, "Finding a hot room".
+//! Each node reports the rooms that it orders or has followers for, and the costs are summed here. docs/trouble.md,
+//! "Finding a hot room", explains the figures and their accuracy.
 
 use std::{collections::HashMap, time::Duration};
 
@@ -42,7 +42,7 @@ pub enum HotBy {
 }
 
 impl HotBy {
-    /// As it is written in a query.
+    /// Its name in a query string.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -60,7 +60,7 @@ impl HotBy {
         }
     }
 
-    /// So much of this measure, in the unit that a client sees: milliseconds of time, else plain numbers.
+    /// Converts a count to the unit that clients see: milliseconds for time, otherwise a plain number.
     #[expect(clippy::cast_precision_loss, reason = "a figure for people: 53 bits are enough")]
     fn in_client_unit(self, counted: u64) -> f64 {
         match self {
@@ -70,11 +70,11 @@ impl HotBy {
     }
 }
 
-/// What to tell.
+/// What to report.
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct HotQuery {
-    /// By what rooms are compared; `cpu` when absent.
+    /// The measure to rank rooms by; `cpu` when absent.
     #[serde(default)]
     #[param(inline)]
     pub by: HotBy,
@@ -82,13 +82,14 @@ pub struct HotQuery {
     pub limit: Option<i64>,
 }
 
-/// What was done in a second.
+/// Rates per second.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct HotRates {
-    /// Milliseconds at work, of one core: 10 are 1 %. Measured, by the clock on the wall: the room's actor and its relays
-    /// with their writes to sockets, and its share, by deliveries, of what connections wrote later.
+    /// Busy milliseconds of one core, so 10 is 1%. Measured in wall-clock time. Covers the room's actor, its relays
+    /// including their socket writes, and a share of the connections' deferred writes in proportion to its
+    /// deliveries.
     pub cpu_ms_per_s: f64,
-    /// Events times the connections they were handed to.
+    /// Events multiplied by the connections they were delivered to.
     pub deliveries_per_s: f64,
     /// Bytes handed to connections, as JSON.
     pub bytes_per_s: f64,
@@ -107,33 +108,34 @@ pub struct HotRoom {
     pub community: Option<CommunityId>,
     /// The node that orders it.
     pub owner: NodeId,
-    /// The nodes that told of it.
+    /// The nodes that reported it.
     pub nodes: Vec<NodeId>,
     /// What was counted.
     #[serde(flatten)]
     pub rates: HotRates,
-    /// How much more it may have been, by what rooms are compared by.
+    /// How much higher the true rate may be, in the measure used for ranking.
     pub unsure_per_s: f64,
 }
 
 /// The rooms that cost most.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct HotRooms {
-    /// By what they are compared.
+    /// The measure used for ranking.
     pub by: HotBy,
-    /// The time that the figures are of, in milliseconds.
+    /// The period that the figures cover, in milliseconds.
     pub period_ms: u64,
     /// What all rooms of all nodes cost together.
     pub total: HotRates,
-    /// The dearest first.
+    /// Most expensive first.
     pub rooms: Vec<HotRoom>,
-    /// Nodes that were asked and did not answer within 1.5 s: their part is missing. A member that is down is not asked.
+    /// Nodes that did not respond within 1.5 s, so their share is missing. Members that are down are not queried.
     pub silent: Vec<NodeId>,
 }
 
-/// The shortest time by which costs are divided: a node that has just begun tells no rates that it cannot know.
+/// The shortest period that costs are divided by, so that a node that has just started does not report unfounded
+/// rates.
 const PERIOD_MIN: Duration = Duration::from_secs(1);
-/// How long the names of all rooms are read for: a store that hangs would take seconds for each.
+/// Total time allowed for reading room names; a hung store would take seconds for each.
 const NAMES_WITHIN: Duration = Duration::from_millis(500);
 
 fn rounded(number: f64) -> f64 {
@@ -149,7 +151,7 @@ impl HotRates {
         self.events_per_s += HotBy::Deliveries.in_client_unit(cost.events) / seconds;
     }
 
-    /// One of them.
+    /// The rate for the measure `by`.
     #[must_use]
     pub const fn by(&self, by: HotBy) -> f64 {
         match by {
@@ -169,7 +171,7 @@ impl HotRates {
     }
 }
 
-/// What nodes tell of one room.
+/// The combined reports of all nodes for one room.
 #[derive(Debug, Default, PartialEq)]
 struct CombinedRoom {
     rates: HotRates,
@@ -177,7 +179,7 @@ struct CombinedRoom {
     nodes: Vec<NodeId>,
 }
 
-/// What nodes tell, added up, the dearest rooms first.
+/// Sums the nodes' reports, with the most expensive rooms first.
 fn combine(by: HotBy, reports: &[(NodeId, HotReport)]) -> (HotRates, Vec<(RoomId, CombinedRoom)>) {
     let (mut total, mut rooms) = (HotRates::default(), HashMap::<RoomId, CombinedRoom>::new());
     for (node, report) in reports {
@@ -195,7 +197,7 @@ fn combine(by: HotBy, reports: &[(NodeId, HotReport)]) -> (HotRates, Vec<(RoomId
     (total.rounded(), rooms)
 }
 
-/// The rooms that cost most lately, by time at work, deliveries or bytes.
+/// The rooms that have cost most recently, by busy time, deliveries or bytes.
 #[utoipa::path(
     get, path = "/v1/admin/rooms/hot", tag = "admin", params(HotQuery),
     responses(
@@ -221,7 +223,7 @@ async fn hot(
     let (total, dearest) = combine(by, &reports);
     let (mut rooms, named_until) = (Vec::with_capacity(limit), Instant::now() + NAMES_WITHIN);
     for (room, CombinedRoom { rates, unsure_per_s, nodes }) in dearest.into_iter().take(limit) {
-        // A name that cannot be read now is no reason to tell nothing. After that time only those that are known are told.
+        // An unreadable name must not fail the report. After the deadline, only cached names are included.
         let facts = timeout_at(named_until, app.hub.directory().room(room)).await;
         let facts = facts.ok().and_then(Result::ok).flatten();
         let owner = app.placement.ownership(app.placement.shard_bits().shard_of(room)).owner;

@@ -1,4 +1,4 @@
-//! `GET` and `PUT /v1/admin/log-level`: which lines the node that answers writes to its log.
+//! `GET` and `PUT /v1/admin/log-level`: which lines the responding node logs.
 
 use axum::{Json, extract::State};
 use hubbub_protocol::error::Refusal;
@@ -20,16 +20,16 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// The levels of a node's log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct LogLevel {
-    /// The levels by module that hold now.
+    /// The current levels by module.
     pub filter: String,
-    /// Those that the node started with, and has again after a restart.
+    /// The levels that the node started with, which a restart restores.
     pub configured: String,
 }
 
-/// What the levels are to be.
+/// The new log levels.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct SetLogLevel {
-    /// Levels by module, such as `info,hubbub_actors=debug`; absent are those that the node started with.
+    /// Levels by module, such as `info,hubbub_actors=debug`. When absent, the startup levels are restored.
     #[serde(default)]
     pub filter: Option<String>,
 }
@@ -50,7 +50,7 @@ async fn log_level(State(app): State<App>, _: Operator) -> Json<LogLevel> {
     current_levels(&app.levels)
 }
 
-/// Changes the levels of this node's log, until it is started again.
+/// Changes this node's log levels until it restarts.
 #[utoipa::path(
     put, path = "/v1/admin/log-level", tag = "admin", request_body = SetLogLevel,
     responses(

@@ -1,7 +1,7 @@
-//! The cluster as an operator sees and changes it: members, shards on the move, versions.
+//! Operator routes to view and change the cluster: members, shard moves and versions.
 //!
-//! A wish that takes time (drain, remove, move) is begun and waited for a few seconds; the answer says whether it is
-//! `done`. Asking again goes on with the same wish, so that a caller waits as long as it likes by asking again.
+//! A slow operation (drain, remove, move) is started and awaited for a few seconds, and the response says whether
+//! it is `done`. Repeating the request continues the same operation, so a caller can wait as long as it likes.
 
 use std::time::Duration;
 
@@ -34,7 +34,7 @@ use crate::{
     state::App,
 };
 
-/// How long one request waits for a wish: below the patience of what stands between a caller and a node.
+/// How long one request waits for an operation: less than the timeout of any proxy between the caller and the node.
 const WITHIN: Duration = Duration::from_secs(5);
 
 #[inline]
@@ -48,25 +48,25 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(finalize))
 }
 
-/// The cluster, as the node that answers knows it.
+/// The cluster as seen by the responding node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct ClusterView {
     /// The cluster's name, as in certificates.
     pub cluster: String,
-    /// The node that answers.
+    /// The responding node.
     pub node: NodeId,
-    /// Who leads, if that is known.
+    /// The leader, if known.
     pub leader: Option<NodeId>,
-    /// Who votes.
+    /// The voters.
     pub voters: Vec<NodeId>,
-    /// What keeps the cluster from deciding anything, and which nodes would help; null while somebody leads.
+    /// Why the cluster cannot make decisions, and which nodes would help; null while there is a leader.
     #[serde(default)]
     pub waits_for: Option<String>,
-    /// Whether the node goes on without word from a leader.
+    /// Whether the node is running without contact with a leader.
     pub coasting: bool,
     /// Whether the node was removed, or another process runs under its number.
     pub superseded: bool,
-    /// The version of the map of shards.
+    /// The version of the shard map.
     pub map_version: u64,
     /// How many shards there are.
     pub shards: u64,
@@ -74,7 +74,7 @@ pub struct ClusterView {
     pub moving: u64,
     /// The format that every node may use.
     pub version: u32,
-    /// The newest format that every member speaks: `upgrade finalize` can go there.
+    /// The newest format that every member supports, which `upgrade finalize` can activate.
     pub version_possible: u32,
     /// The members by number.
     pub members: Vec<MemberView>,
@@ -87,11 +87,11 @@ pub struct MemberView {
     pub node: NodeId,
     /// Its name.
     pub name: String,
-    /// What it may become.
+    /// The role that it may take.
     pub role: TokenRole,
     /// Whether it votes.
     pub votes: bool,
-    /// Whether it stands by: it follows what the voters agree on, to take the place of one that is lost.
+    /// Whether it is a standby: it follows the voters' decisions so that it can replace a lost voter.
     #[serde(default)]
     #[schema(required)]
     pub stands_by: bool,
@@ -103,26 +103,26 @@ pub struct MemberView {
     pub addresses: Vec<String>,
     /// How many shards it orders.
     pub shards: u64,
-    /// The oldest format it speaks.
+    /// The oldest format it supports.
     pub version_min: u32,
-    /// The newest format it speaks.
+    /// The newest format it supports.
     pub version_max: u32,
-    /// How long the node that answers has not heard it, in milliseconds.
+    /// Milliseconds since the responding node last heard from it.
     pub silence_ms: Option<u64>,
-    /// Whether its store took writes, as it said last; only the leader knows.
+    /// Whether its store accepted writes at its last report; only the leader knows.
     pub storage_ok: Option<bool>,
     /// Why there is no link to it.
     pub fault: Option<String>,
 }
 
-/// What a wish has come to.
+/// The status of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct WishView {
-    /// Whether it is fulfilled; else it goes on, and asking again waits for it.
+    /// Whether it has finished. If not, it continues, and repeating the request waits for it.
     pub done: bool,
 }
 
-/// Where a shard shall go.
+/// Where to move a shard.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MoveShard {
@@ -130,7 +130,7 @@ pub struct MoveShard {
     pub to: NodeId,
 }
 
-/// Which format shall be used.
+/// The format to activate.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Finalize {
@@ -175,20 +175,20 @@ impl MemberView {
 }
 
 impl ClusterView {
-    /// As `member` knows it.
+    /// The cluster as seen by `member`.
     #[must_use]
     pub fn of(member: &Member) -> Self {
         let (status, version) = (member.cluster.status(), member.cluster.map().info.active_version);
         Self::from_status(member.membership.cluster_id.to_string(), &status, version)
     }
 
-    /// The same of the cluster of that name, which uses the format `version`.
+    /// Builds the view from `status`, for the cluster named `cluster` with the active format `version`.
     pub(crate) fn from_status(cluster: String, status: &ClusterStatus, version: u32) -> Self {
         let spoken = status.members.iter().map(|member| member.member.about.versions.max);
         Self {
             cluster,
             node: status.node,
-            // One that has lost the others goes on calling itself the leader.
+            // A leader that has lost contact with the others still reports itself as leader.
             leader: status.leader.filter(|_| missing_voters(status).is_none()),
             voters: status.voters.iter().copied().collect(),
             waits_for: problem(status),
@@ -226,7 +226,7 @@ fn wish_view(wish: Result<(), OperationError>) -> ApiResult<Json<WishView>> {
     }
 }
 
-/// The cluster and its members, as the node that answers knows them.
+/// The cluster and its members, as seen by the responding node.
 #[utoipa::path(
     get, path = "/v1/admin/cluster", tag = "admin",
     responses(
@@ -239,7 +239,7 @@ async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterV
     Ok(Json(ClusterView::of(member(&app)?)))
 }
 
-/// Lets a node hand over everything it orders, and serve nothing new.
+/// Makes a node hand over everything it orders and take on nothing new.
 #[utoipa::path(
     post, path = "/v1/admin/cluster/nodes/{n}/drain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
@@ -254,7 +254,7 @@ async fn drain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeI
     wish_view(member_with_quorum(&app)?.cluster.drain(node, WITHIN).await)
 }
 
-/// Takes a drain back.
+/// Cancels a drain.
 #[utoipa::path(
     post, path = "/v1/admin/cluster/nodes/{n}/undrain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
@@ -269,7 +269,7 @@ async fn undrain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<Nod
     wish_view(member_with_quorum(&app)?.cluster.undrain(node).await)
 }
 
-/// Drains a node and ends its membership for ever.
+/// Drains a node and permanently ends its membership.
 #[utoipa::path(
     post, path = "/v1/admin/cluster/nodes/{n}/remove", tag = "admin", params(("n" = NodeId, Path)),
     responses(
@@ -284,7 +284,7 @@ async fn remove(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<Node
     wish_view(member_with_quorum(&app)?.cluster.remove(node, WITHIN).await)
 }
 
-/// Why a member in that state is given no shards, and what to do, if it is given none.
+/// If a member in `state` cannot take shards, the reason and the remedy.
 const fn takes_no_shards(state: MemberState) -> Option<&'static str> {
     match state {
         MemberState::Up => None,
@@ -325,7 +325,7 @@ async fn move_shard(
     wish_view(moved)
 }
 
-/// Lets every node use a newer format, for good: an older release cannot come back after that.
+/// Lets every node use a newer format. This is irreversible: an older release cannot rejoin afterwards.
 #[utoipa::path(
     post, path = "/v1/admin/cluster/finalize", tag = "admin", request_body = Finalize,
     responses(

@@ -1,4 +1,4 @@
-//! `/v1/admin/search`: the search index of the node that answers.
+//! `/v1/admin/search`: the search index of the responding node.
 
 use axum::{Json, extract::State};
 use hubbub_protocol::error::{ErrorCode, Refusal};
@@ -15,7 +15,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(status)).routes(routes!(rebuild))
 }
 
-/// How the search index of this node is.
+/// The status of this node's search index.
 #[utoipa::path(
     get, path = "/v1/admin/search", tag = "admin",
     responses(
@@ -27,7 +27,7 @@ async fn status(State(app): State<App>, _: Operator) -> Json<SearchStatus> {
     Json(app.search.status())
 }
 
-/// Has this node forget its search index and make it again, in the background.
+/// Discards this node's search index and rebuilds it in the background.
 #[utoipa::path(
     post, path = "/v1/admin/search/rebuild", tag = "admin",
     responses(

@@ -1,5 +1,5 @@
-//! Accounts, as an operator sees them: over the node's own socket, or as an owner. What is changed of one that is there
-//! stands in [`changes`].
+//! Account routes for operators, who connect over the node's own socket or sign in as an owner. Changes to existing
+//! accounts are in [`changes`].
 
 mod account;
 pub mod changes;
@@ -53,7 +53,7 @@ pub struct CreateUser {
     /// The name that is shown; `name` when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display: Option<String>,
-    /// A mail address.
+    /// An email address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
     /// Whether it owns this installation.
@@ -83,19 +83,19 @@ impl From<CreateUser> for NewAccount {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateToken {
-    /// What the token is called in the lists, 1–100 characters; `api` when absent.
+    /// The token's name in listings, 1–100 characters; `api` when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device: Option<String>,
-    /// How long the access token is good for, in milliseconds: from a second to 365 days; as usual when absent.
+    /// The access token's lifetime in milliseconds, from one second to 365 days; the usual lifetime when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ttl_ms: Option<u64>,
-    /// When the token ends, instead of `ttl_ms`.
+    /// When the token expires, as an alternative to `ttl_ms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<Timestamp>,
 }
 
 impl CreateToken {
-    /// How long the token lives, if that is said; else it is a sign-in like any other.
+    /// The token's lifetime, if specified; otherwise this is an ordinary sign-in.
     fn life(&self, now: Timestamp) -> Result<Option<Duration>, Refusal> {
         let life = match (self.ttl_ms, self.expires_at) {
             (None, None) => return Ok(None),
@@ -118,15 +118,15 @@ impl CreateToken {
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct AccountsQuery {
-    /// Only the account of this name or id.
+    /// Only the account with this name or id.
     name: Option<String>,
     /// How many items, 1 to 100; 50 when absent.
     limit: Option<i64>,
-    /// Where to go on: `next` of the page before.
+    /// Where to continue: `next` from the previous page.
     cursor: Option<String>,
 }
 
-/// Accounts by id; those that stand for an archive's authors included.
+/// Lists accounts by id, including those that represent an archive's authors.
 #[utoipa::path(
     get, path = "/v1/admin/users", tag = "admin", params(AccountsQuery),
     operation_id = "admin_list_users",
@@ -171,7 +171,7 @@ async fn one(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) 
     Ok(Json((&account(&app, &id).await?).into()))
 }
 
-/// Makes an account, whatever the mode of registration.
+/// Creates an account, regardless of the registration mode.
 #[utoipa::path(
     post, path = "/v1/admin/users", tag = "admin", request_body = CreateUser,
     operation_id = "admin_create_user",
@@ -188,13 +188,13 @@ async fn create(
     ApiJson(body): ApiJson<CreateUser>,
 ) -> ApiResult<(StatusCode, Json<Account>)> {
     let user = app.auth.create(body.into()).await?;
-    // It may be one that was there and that nobody signed in to.
+    // It may have replaced an existing placeholder account.
     app.hub.changed(vec![Fact::User(user.id)]).await;
     Ok((StatusCode::CREATED, Json((&user).into())))
 }
 
-/// Makes a token of an account, for a program. With `ttl_ms` or `expires_at` it stands in the list of tokens and ends then;
-/// without, it is a sign-in like any other, which is refreshed.
+/// Creates a token that lets a program use an account. With `ttl_ms` or `expires_at`, it appears in the token list
+/// and expires at that time. Otherwise it is an ordinary sign-in, which must be refreshed.
 #[utoipa::path(
     post, path = "/v1/admin/users/{id}/token", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),

@@ -46,13 +46,13 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(set_up))
 }
 
-/// The device of a request, by what it calls itself.
+/// The device that sent a request, under its self-reported name.
 fn device(headers: &HeaderMap, peer: Peer) -> Device<'_> {
     let agent = headers.get(header::USER_AGENT);
     Device { name: agent.and_then(|agent| agent.to_str().ok()).unwrap_or(""), address: peer.0 }
 }
 
-/// The answer to a sign-in: to our own page with cookies, and without the refresh token.
+/// The response to a sign-in. Our own web client gets cookies, and no refresh token in the body.
 fn signed_in(app: &App, parts: &Parts, status: StatusCode, mut signed: rest::SignedIn) -> Response {
     let config = app.auth.config();
     let mut response_headers = HeaderMap::new();
@@ -68,13 +68,13 @@ fn signed_in(app: &App, parts: &Parts, status: StatusCode, mut signed: rest::Sig
     (status, response_headers, Json(signed)).into_response()
 }
 
-/// Counts a request of someone not signed in.
+/// Counts an unauthenticated request.
 fn count(app: &App, parts: &Parts, peer: Peer, name: Option<&str>) -> Result<(), ApiError> {
     record_limit(parts, app.limits.anonymous(peer.0, name, app.now()))
 }
 
-/// A refused registration may repeat one whose answer was lost: the same name and password soon after the account was
-/// made. It counts as a sign-in, and reveals no more than one.
+/// A refused registration may be a retry after a lost response: the same name and password, soon after the account
+/// was created. It counts as a sign-in, and reveals no more than a sign-in would.
 async fn repeat_registration(
     app: &App,
     parts: &Parts,
@@ -89,8 +89,8 @@ async fn repeat_registration(
     Ok(app.auth.recently_registered(name, password).await.map_err(|_| refusal)?)
 }
 
-/// Makes an account and signs in. With registration by invite, `invite` joins its community too. Repeated within ten
-/// minutes with the same name and password, it signs in to the account that was made.
+/// Creates an account and signs in. With registration by invite, it also joins the community of `invite`. A retry
+/// within ten minutes with the same name and password signs in to the account already created.
 #[utoipa::path(
     post, path = "/v1/auth/register", tag = "auth", security(()), request_body = rest::Register,
     responses(
@@ -148,8 +148,8 @@ async fn login(
     Ok(signed_in(&app, &parts, StatusCode::OK, signed))
 }
 
-/// Replaces a password by its name and the one so far, ends all sessions and signs in: for who was handed a one-time
-/// password, which is good for nothing else.
+/// Replaces a password, given the account's name and current password, then ends all sessions and signs in. This is
+/// for users with a one-time password, which is valid for nothing else.
 #[utoipa::path(
     post, path = "/v1/auth/password", tag = "auth", security(()), request_body = rest::ReplacePassword,
     responses(
@@ -172,9 +172,8 @@ async fn replace_password(
     Ok(signed_in(&app, &parts, StatusCode::OK, signed))
 }
 
-/// Replaces the refresh token, from the body or the web client's cookie, and gives a new access
-/// token. The token just used may be repeated within 30 s and gives the same answer; any other
-/// reuse signs the device out.
+/// Rotates the refresh token, taken from the body or the web client's cookie, and returns a new access token.
+/// Retrying with the token just used within 30 s returns the same response; any other reuse signs the device out.
 #[utoipa::path(
     post, path = "/v1/auth/refresh", tag = "auth", security(()), request_body = rest::Refresh,
     responses(
@@ -209,8 +208,9 @@ fn token_of_cookie(headers: &HeaderMap) -> Result<&str, Refusal> {
     Err(Refusal::new(ErrorCode::Forbidden, message))
 }
 
-/// Whether the request carries the web client's refresh cookie, which no script can see. The cookie is not checked. A page
-/// whose storage was cleared asks this, since a refresh would be an error for every stranger.
+/// Whether the request carries the web client's refresh cookie, which scripts cannot see. The cookie is not
+/// validated. A page whose storage was cleared calls this, because trying a refresh would produce an error for
+/// every new visitor.
 #[utoipa::path(
     get, path = "/v1/auth/cookie", tag = "auth", security(()),
     responses((status = 200, description = "Whether the cookie is there", body = bool, content_type = "application/json"))
@@ -219,7 +219,7 @@ async fn has_cookie(headers: HeaderMap) -> Json<bool> {
     Json(cookies::cookie(&headers, REFRESH_COOKIE).is_some_and(|token| !token.is_empty()))
 }
 
-/// Ends the session that asks.
+/// Ends the caller's session.
 #[utoipa::path(
     post, path = "/v1/auth/logout", tag = "auth",
     responses(
@@ -237,7 +237,7 @@ async fn logout(State(app): State<App>, SignedIn(caller): SignedIn, headers: Hea
     Ok((StatusCode::NO_CONTENT, response_headers).into_response())
 }
 
-/// Where a device stands in the list: the newest comes first.
+/// A device's position in the list, newest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Cursor(Reverse<DeviceId>);
 
@@ -255,7 +255,8 @@ impl FromStr for Cursor {
     }
 }
 
-/// The devices one is signed in on, and tokens of programs, newest first; at most 1,000. All are on one page unless a `limit` is given.
+/// The caller's signed-in devices and program tokens, newest first; at most 1,000. All are on one page unless a
+/// `limit` is given.
 #[utoipa::path(
     get, path = "/v1/auth/sessions", tag = "auth", params(PageQuery),
     responses(
@@ -287,8 +288,8 @@ async fn sessions(
     Ok(Json(paginate(listed.collect(), &query, |session| Cursor(Reverse(session.id)))?))
 }
 
-/// Signs all one's other devices out: their tokens are refused and their sockets closed, on every node. Tokens of programs
-/// stay; they are revoked one by one.
+/// Signs out all of the caller's other devices: every node refuses their tokens and closes their sockets. Program
+/// tokens remain valid and must be revoked individually.
 #[utoipa::path(
     delete, path = "/v1/auth/sessions", tag = "auth",
     responses(
@@ -301,7 +302,7 @@ async fn end_others(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiRe
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Signs one of one's devices out: its tokens are refused and its sockets closed.
+/// Signs out one of the caller's devices: its tokens are refused and its sockets closed.
 #[utoipa::path(
     delete, path = "/v1/auth/sessions/{id}", tag = "auth", params(("id" = DeviceId, Path)),
     responses(
@@ -322,7 +323,7 @@ async fn end_session(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Makes the owner account of a new installation, with the token of the set-up link.
+/// Creates the owner account of a new installation, using the token from the set-up link.
 #[utoipa::path(
     post, path = "/v1/setup", tag = "auth", security(()), request_body = rest::Setup,
     responses(
@@ -352,7 +353,7 @@ async fn set_up(
         Ok(user) => user,
         Err(refusal) => {
             let there = repeat_registration(&app, &parts, peer, (&name, &password), refusal.clone()).await?;
-            // An earlier registration does not make an owner.
+            // An account from an ordinary registration must not pass as the owner.
             Some(there).filter(|user| user.owner).ok_or(refusal)?
         }
     };

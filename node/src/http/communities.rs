@@ -32,11 +32,11 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct MemberQuery {
-    /// The beginning of the name or display name.
+    /// A prefix of the name or display name.
     pub q: Option<String>,
     /// How many items, 1 to 100; 50 when absent.
     pub limit: Option<i64>,
-    /// Where to go on: `next` of the page before.
+    /// Where to continue: `next` from the previous page.
     pub cursor: Option<String>,
 }
 
@@ -46,7 +46,7 @@ impl MemberQuery {
     }
 }
 
-/// Makes a community, with a text room `general`.
+/// Creates a community with a text room named `general`.
 #[utoipa::path(
     post, path = "/v1/communities", tag = "communities", request_body = rest::CreateCommunity,
     operation_id = "create_community",
@@ -63,7 +63,7 @@ async fn create(
     Ok((StatusCode::CREATED, Json(app.hub.communities().create(caller, wanted).await?)))
 }
 
-/// One's own communities.
+/// The caller's communities.
 #[utoipa::path(
     get, path = "/v1/communities", tag = "communities",
     operation_id = "list_communities",
@@ -138,7 +138,7 @@ async fn delete(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Hands one's community over to another member, who owns it from the next event on.
+/// Transfers the caller's community to another member, who owns it from the next event on.
 #[utoipa::path(
     put, path = "/v1/communities/{c}/owner", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "hand_over_community",
@@ -182,7 +182,7 @@ async fn members(
     Ok(Json(page(members, limit, |member| member.user.id)))
 }
 
-/// Who a path means: a user's id, or oneself as `@me`.
+/// Parses a user in a path: a user id, or `@me` for the caller.
 pub(super) fn user_of(text: &str, me: UserId) -> Result<UserId, hubbub_protocol::error::Refusal> {
     if text == "@me" {
         return Ok(me);
@@ -233,7 +233,7 @@ async fn member(
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ReasonQuery {
-    /// Why, for the log; at most 512 characters.
+    /// The reason, for the log; at most 512 characters.
     pub reason: Option<String>,
 }
 
@@ -241,9 +241,9 @@ pub struct ReasonQuery {
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct LeaveQuery {
-    /// Why, for the log; at most 512 characters.
+    /// The reason, for the log; at most 512 characters.
     pub reason: Option<String>,
-    /// The member who owns the community from then on, when its owner leaves.
+    /// The member who takes over the community when its owner leaves.
     pub successor: Option<UserId>,
 }
 

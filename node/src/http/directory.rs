@@ -21,11 +21,11 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct DirectoryQuery {
-    /// Words that the name or the description must contain, in any case; at most 100 characters.
+    /// Words that the name or the description must contain, ignoring case; at most 100 characters.
     pub q: Option<String>,
     /// How many items, 1 to 100; 50 when absent.
     pub limit: Option<i64>,
-    /// Where to go on: `next` of the page before.
+    /// Where to continue: `next` from the previous page.
     pub cursor: Option<String>,
 }
 
@@ -47,7 +47,7 @@ async fn list_open_communities(
     Ok(Json(app.hub.communities().open_communities(caller, q.unwrap_or_default(), after, limit).await?))
 }
 
-/// The open community behind an address. Needs no token where anyone may register.
+/// The open community that a link points to. No token is needed if registration is open.
 #[utoipa::path(
     get, path = "/v1/directory/{id}", tag = "communities",
     params(("id" = String, Path, description = "The id of a community, or of one of its rooms or threads")),
@@ -61,7 +61,8 @@ async fn preview_open_community(
     signed_in: Result<SignedIn, ApiError>,
     ApiPath(id): ApiPath<RoomId>,
 ) -> ApiResult<Json<rest::Community>> {
-    // With open registration a visitor could sign up and look. Otherwise even the name is for accounts only.
+    // With open registration, a visitor could sign up and see it anyway. Otherwise even the name requires an
+    // account.
     if app.auth.config().registration != Registration::Open {
         signed_in?;
     }

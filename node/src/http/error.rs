@@ -1,4 +1,4 @@
-//! How REST says no: one shape, `{"error": {…}}`, with the status that fits the code.
+//! REST errors: always `{"error": {…}}`, with the HTTP status that matches the code.
 
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -8,14 +8,14 @@ use hubbub_protocol::error::Refusal;
 use hubbub_storage::{StoreError, refusal::store_refusal};
 use serde::Serialize;
 
-/// A refusal on its way out.
+/// A refusal to be sent as an HTTP response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ApiError {
     refusal: Refusal,
     status: StatusCode,
 }
 
-/// What a handler answers.
+/// The result of a handler.
 pub type ApiResult<T> = Result<T, ApiError>;
 
 /// The body of an error.
@@ -26,13 +26,13 @@ pub struct ErrorBody {
 }
 
 impl ApiError {
-    /// A refusal with a status of its own instead of its code's.
+    /// A refusal with an explicit HTTP status instead of its code's default.
     #[must_use]
     pub const fn with_status(refusal: Refusal, status: StatusCode) -> Self {
         Self { refusal, status }
     }
 
-    /// What was refused.
+    /// The underlying refusal.
     #[must_use]
     pub const fn refusal(&self) -> &Refusal {
         &self.refusal

@@ -38,9 +38,9 @@ pub struct EventQuery {
 /// A page of a log.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub struct EventPage {
-    /// Events in the form of their pushes.
+    /// Events, in the same form as when they are pushed.
     items: Vec<serde_json::Value>,
-    /// `after` of the next page; null on the last.
+    /// `after` for the next page; null on the last page.
     next: Option<String>,
 }
 
@@ -62,7 +62,7 @@ async fn events(
     read_events(&app, caller, room, &query).await
 }
 
-/// Answers a page of a log; the stored pushes are passed on as they are.
+/// Returns a page of a log; the stored pushes are passed on unchanged.
 pub(super) async fn read_events(
     app: &App,
     caller: Caller,

@@ -2,9 +2,9 @@
 //!
 //! # Invariants
 //!
-//! * Every answer has our shape: a panic, a time limit, an unknown path and a wrong method included.
-//! * Every answer has an `X-Request-Id`, which the log lines about it carry.
-//! * No cache keeps an answer, and no browser guesses at its type.
+//! * Every response has our shape, even for a panic, a timeout, an unknown path or a wrong method.
+//! * Every response has an `X-Request-Id`, which also appears in the related log lines.
+//! * Responses are never cached, and browsers do not sniff their type.
 
 use std::{
     any::Any,
@@ -71,7 +71,7 @@ pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> R
     let (status, client) = (response.status(), client.map(tracing::field::display));
     app.routes.answered(timer, status);
     if matches!(status, StatusCode::UNAUTHORIZED | StatusCode::TOO_MANY_REQUESTS) {
-        // Shows who guesses passwords or sends too much.
+        // Helps identify clients that guess passwords or send too many requests.
         tracing::debug!(request.id = %id, client.address = client, status = status.as_u16(), "a request was refused");
     } else {
         tracing::trace!(request.id = %id, client.address = client, status = status.as_u16(), "a request was answered");
@@ -88,7 +88,7 @@ pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> R
     response
 }
 
-/// Answers for a handler that panicked; only this request fails.
+/// The response when a handler panics; only this request fails.
 #[must_use]
 #[expect(clippy::needless_pass_by_value, reason = "the layer gives the panic away")]
 pub fn panicked(panic: Box<dyn Any + Send + 'static>) -> Response {
@@ -97,13 +97,13 @@ pub fn panicked(panic: Box<dyn Any + Send + 'static>) -> Response {
     ApiError::from(Refusal::new(ErrorCode::Internal, "something broke here")).into_response()
 }
 
-/// Answers for a path that is not there.
+/// The response for an unknown path.
 pub async fn no_such_path(uri: Uri) -> ApiError {
     let message = format!("there is nothing at {}", uri.path());
     Refusal::new(ErrorCode::NotFound, message).into()
 }
 
-/// Answers for a method the path does not take.
+/// The response for a method that the path does not support.
 pub async fn no_such_method(method: Method, uri: Uri) -> ApiError {
     let message = format!("{} does not take {method}", uri.path());
     let refusal = Refusal::new(ErrorCode::BadRequest, message);

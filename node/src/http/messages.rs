@@ -84,7 +84,8 @@ async fn history(
     Ok(Json(app.hub.rooms().history(caller, room, page, limit).await?))
 }
 
-/// The key of the header, or a fresh one. That it is of now spares the room a search for it.
+/// The key from the header, or a fresh one. A fresh key carries the current time, which saves the room from
+/// searching for it.
 fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey, bool), Refusal> {
     let Some(value) = headers.get("idempotency-key") else {
         let ms = u64::try_from(now.0).unwrap_or_default();
@@ -96,7 +97,7 @@ fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey, bool), Ref
     key.map(|key| (MessageKey(key), true)).ok_or_else(wrong)
 }
 
-/// Sends a message. Repeated with the same `Idempotency-Key`, answers the first one with 200.
+/// Sends a message. A retry with the same `Idempotency-Key` returns the original message with 200.
 #[utoipa::path(
     post, path = "/v1/rooms/{r}/messages", tag = "messages",
     params(("r" = RoomId, Path), ("Idempotency-Key" = Option<String>, Header, description = "The message's key, a UUID")),
@@ -143,7 +144,7 @@ async fn message(
     Ok(Json(app.hub.rooms().message(caller, room, Seq(seq)).await?))
 }
 
-/// Changes the text of one's message.
+/// Edits the text of the caller's message.
 #[utoipa::path(
     patch, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path)), request_body = rest::EditMessage,
@@ -163,7 +164,7 @@ async fn edit(
     Ok(Json(app.hub.rooms().edit_and_show(caller, room, Seq(seq), wanted.text).await?))
 }
 
-/// Deletes a message: one's own, or any with the right to.
+/// Deletes a message: the caller's own, or anyone's if the caller has permission.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
     operation_id = "delete_message",
@@ -184,7 +185,7 @@ async fn delete(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// The texts a message had, oldest first.
+/// A message's edit history, oldest first.
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/messages/{seq}/edits", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), PageQuery),
@@ -222,7 +223,7 @@ async fn react(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Takes a reaction back.
+/// Removes a reaction.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
@@ -322,7 +323,7 @@ async fn unpin(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Begins the thread of a message, or finds it.
+/// Creates a message's thread, or returns the existing one.
 #[utoipa::path(
     post, path = "/v1/rooms/{r}/messages/{seq}/thread", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path)), request_body = rest::CreateThread,
@@ -352,8 +353,8 @@ mod tests {
 
     use crate::testing::World;
 
-    /// The message was read again for the answer. When that failed, who had sent it was told to try once more, and it was
-    /// there twice.
+    /// Regression test: the message used to be read back for the response. If that read failed, the sender was told
+    /// to retry, which duplicated the message.
     #[tokio::test]
     async fn a_message_that_was_stored_is_answered_though_the_store_cannot_be_read() {
         let world = World::new().await;

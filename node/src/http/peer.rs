@@ -1,4 +1,4 @@
-//! Where a request comes from: its client's address, also when a trusted proxy brought it ([`crate::net::proxies`]).
+//! The client address of a request, even when it arrives through a trusted proxy ([`crate::net::proxies`]).
 
 use std::{
     convert::Infallible,
@@ -17,7 +17,8 @@ use crate::net::proxies::is_forwarded;
 pub struct Peer(pub Option<IpAddr>);
 
 impl Peer {
-    /// Whether somebody at the node's own machine asks. What a proxy there hands on comes from anywhere.
+    /// Whether the request comes from the node's own machine. Requests forwarded by a local proxy do not count, as
+    /// they may come from anywhere.
     #[must_use]
     pub fn is_local(self, headers: &HeaderMap) -> bool {
         self.0.is_none_or(|address| address.to_canonical().is_loopback()) && !is_forwarded(headers)

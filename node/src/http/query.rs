@@ -14,7 +14,7 @@ use serde::{Deserialize, de::DeserializeOwned};
 
 use super::error::ApiError;
 
-/// The query as `T`; fields it does not know are ignored.
+/// The query parsed as `T`; unknown fields are ignored.
 #[derive(Debug)]
 pub struct ApiQuery<T>(pub T);
 
@@ -32,7 +32,7 @@ fn decode<T: DeserializeOwned>(query: &str) -> Result<T, Refusal> {
         if path == "." {
             return Refusal::new(ErrorCode::BadRequest, message);
         }
-        // The parsers of numbers and flags say what is wrong, and not what to write.
+        // The number and boolean parsers say what is wrong, but not what is expected.
         let wanted = if message.contains("`true` or `false`") {
             format!("`{path}` must be true or false")
         } else if ["digit", "integer", "number"].iter().any(|word| message.contains(word)) {
@@ -58,7 +58,7 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequestParts<S> for ApiQuery<T> {
 pub struct PageQuery {
     /// How many items, 1 to 100; 50 when absent.
     pub limit: Option<i64>,
-    /// Where to go on: `next` of the page before.
+    /// Where to continue: `next` from the previous page.
     pub cursor: Option<String>,
 }
 
@@ -71,17 +71,17 @@ impl PageQuery {
         limit_of(self.limit)
     }
 
-    /// Where to go on.
+    /// The position to continue from.
     ///
     /// # Errors
-    /// `bad_request` for a `cursor` that no page gave.
+    /// `bad_request` for a `cursor` that did not come from a page.
     pub fn after<T: FromStr>(&self) -> Result<Option<T>, Refusal> {
         let cursor = self.cursor.as_deref();
         cursor.map(|cursor| cursor.parse().map_err(|_| invalid_cursor())).transpose()
     }
 }
 
-/// Makes a page of what was fetched with one item more than `limit`; `cursor` names an item's place.
+/// Builds a page from `items`, fetched with one item more than `limit`. `cursor` gives an item's position.
 #[must_use]
 pub fn page<T, C: ToString>(mut items: Vec<T>, limit: usize, cursor: impl Fn(&T) -> C) -> Page<T> {
     let more = items.len() > limit;
@@ -90,7 +90,7 @@ pub fn page<T, C: ToString>(mut items: Vec<T>, limit: usize, cursor: impl Fn(&T)
     Page { items, next }
 }
 
-/// A page of a list that is in memory whole, sorted by `place`.
+/// Paginates a list held entirely in memory, sorted by `place`.
 ///
 /// # Errors
 /// `bad_request` for `limit` or `cursor`.
@@ -104,8 +104,8 @@ where
     Ok(page(found, limit, place))
 }
 
-/// The same for a list in the order of arrival, which its entries do not show. New ones come last, so the cursor
-/// names the entries that were returned, at most the last [`PAGE_MAX`].
+/// Paginates a list in order of arrival, which cannot be derived from the entries themselves. New entries come
+/// last, so the cursor lists the entries already returned, up to the last [`PAGE_MAX`].
 ///
 /// # Errors
 /// `bad_request` for `limit` or `cursor`.

@@ -1,4 +1,4 @@
-//! Rooms, and the members of those that have their own.
+//! Rooms, and the members of rooms that have their own member list.
 
 use std::{fmt, str::FromStr};
 
@@ -30,7 +30,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(create_dm, dms))
 }
 
-/// Makes a room.
+/// Creates a room.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path)),
     operation_id = "create_room",
@@ -51,7 +51,7 @@ async fn create(
     Ok((StatusCode::CREATED, Json(app.hub.communities().create_room(caller, id, wanted).await?)))
 }
 
-/// The rooms of a community that one may see, threads aside.
+/// The rooms of a community that the caller may see, excluding threads.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path), PageQuery),
     operation_id = "list_rooms",
@@ -71,7 +71,7 @@ async fn list(
     Ok(Json(paginate(rooms, &query, |room| Cursor(room.position, room.id))?))
 }
 
-/// Where a room stands in the list of its community.
+/// A room's position in its community's list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Cursor(i64, RoomId);
 
@@ -168,7 +168,7 @@ async fn members(
     Ok(Json(page(members, limit, |member| member.user.id)))
 }
 
-/// Adds a member to a room that has its own.
+/// Adds a member to a room that has its own member list.
 #[utoipa::path(
     put, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
@@ -189,7 +189,7 @@ async fn add_member(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Removes a member from a room that has its own; `@me` leaves.
+/// Removes a member from a room that has its own member list; `@me` leaves the room.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
     operation_id = "remove_room_member",
@@ -229,7 +229,7 @@ async fn explain(
     Ok(Json(app.hub.communities().explain(caller, room, user).await?))
 }
 
-/// Begins a conversation, or finds the one of two people.
+/// Starts a conversation, or returns the existing one between two people.
 #[utoipa::path(
     post, path = "/v1/dms", tag = "rooms", request_body = rest::CreateDm,
     responses(
@@ -246,7 +246,7 @@ async fn create_dm(
     Ok((StatusCode::CREATED, Json(app.hub.communities().create_dm(caller, wanted.users).await?)))
 }
 
-/// One's own conversations.
+/// The caller's conversations.
 #[utoipa::path(
     get, path = "/v1/dms", tag = "rooms",
     params(PageQuery),

@@ -1,9 +1,9 @@
-//! Who makes a request: taken from the bearer token, or from the web client's cookie.
+//! Identifies the caller of a request from the bearer token or the web client's cookie.
 //!
 //! # Invariants
 //!
-//! * A cookie alone changes nothing: requests that may change something carry `X-CSRF` too.
-//! * An operator is who reached the node's own socket, or an account that owns the installation.
+//! * A cookie alone cannot change anything: requests that may modify state must also carry `X-CSRF`.
+//! * An operator is anyone connected to the node's own socket, or an account that owns the installation.
 
 use axum::{
     extract::FromRequestParts,
@@ -36,12 +36,12 @@ pub enum Operator {
     Owner(Caller),
 }
 
-/// Marks requests of the node's own socket.
+/// Marks requests received on the node's own socket.
 #[derive(Debug, Clone, Copy)]
 pub struct OverSocket;
 
 impl VerifyError {
-    /// What a client is told.
+    /// The refusal sent to the client.
     #[must_use]
     pub fn refusal(&self) -> Refusal {
         match self {

@@ -1,4 +1,4 @@
-//! The description of the interface, held against the router, and what is true of every request.
+//! Checks the API description against the router, and the rules that apply to every request.
 
 mod answered;
 mod backups;
@@ -40,7 +40,7 @@ fn described() -> Vec<(String, String)> {
     routes
 }
 
-/// A path with every parameter filled by something that cannot exist.
+/// A path with every parameter set to a value that cannot exist.
 fn filled(path: &str) -> String {
     let part = |part: &str| {
         let parameter = part.starts_with('{');
@@ -58,7 +58,7 @@ fn the_interface_describes_itself_as_openapi_3_1() {
     assert!(api["components"]["schemas"]["Refusal"].is_object());
 }
 
-/// Generators of clients name their functions by it. A handler with a common name sets `operation_id`.
+/// Client generators name their functions after the id. A handler with a common name sets `operation_id`.
 #[test]
 fn no_two_operations_share_an_id() {
     let api = serde_json::to_value(openapi()).expect("plain data");
@@ -107,7 +107,7 @@ async fn every_described_route_is_there() {
     }
 }
 
-/// `OpenApiRouter::route` would add a route that the description does not tell of.
+/// `OpenApiRouter::route` would add a route that is missing from the description.
 #[test]
 fn no_route_is_there_that_is_not_described() {
     let files = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/http");

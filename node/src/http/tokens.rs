@@ -1,4 +1,4 @@
-//! Tokens for programs: one's own, and all of them for operators.
+//! Tokens for programs: the caller's own, and everyone's for operators.
 
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_actors::briefs::user_brief;
@@ -47,7 +47,7 @@ fn token_of(session: Session, user: &User) -> rest::Token {
     }
 }
 
-/// A page of tokens, with whose they are.
+/// A page of tokens, with their owners.
 async fn token_page(app: &App, user: Option<UserId>, query: &PageQuery) -> ApiResult<Json<Page<rest::Token>>> {
     let (limit, after) = (query.limit()?, query.after()?);
     let tokens = app.auth.tokens(user, after, limit + 1).await?;
@@ -60,7 +60,7 @@ async fn token_page(app: &App, user: Option<UserId>, query: &PageQuery) -> ApiRe
     Ok(Json(page(named.collect(), limit, |token: &rest::Token| token.id)))
 }
 
-/// The tokens that were made for programs of one's own, oldest first.
+/// Lists the caller's tokens for programs, oldest first.
 #[utoipa::path(
     get, path = "/v1/auth/tokens", tag = "auth", params(PageQuery),
     operation_id = "list_tokens",
@@ -78,7 +78,7 @@ async fn mine(
     token_page(&app, Some(caller.user), &query).await
 }
 
-/// Makes a token for a program: it may do what one may oneself, until it ends or is revoked.
+/// Creates a token for a program. It has the caller's permissions until it expires or is revoked.
 #[utoipa::path(
     post, path = "/v1/auth/tokens", tag = "auth", request_body = rest::NewToken,
     responses(
@@ -110,7 +110,7 @@ async fn make(
     Ok((StatusCode::CREATED, Json(rest::MadeToken { token, access_token: signed.access_token })))
 }
 
-/// Revokes one of one's tokens: it is refused from the next request on, on every node.
+/// Revokes one of the caller's tokens. Every node refuses it from the next request on.
 #[utoipa::path(
     delete, path = "/v1/auth/tokens/{id}", tag = "auth", params(("id" = DeviceId, Path)),
     responses(
@@ -128,19 +128,19 @@ async fn revoke_mine(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// The query of the list of all tokens.
+/// The query parameters for listing all tokens.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct TokensQuery {
-    /// Only those of this account, by id or name.
+    /// Only this account's tokens, by id or name.
     user: Option<String>,
     /// How many items, 1 to 100; 50 when absent.
     limit: Option<i64>,
-    /// Where to go on: `next` of the page before.
+    /// Where to continue: `next` from the previous page.
     cursor: Option<String>,
 }
 
-/// The tokens that were made for programs, of everyone or of one account, oldest first.
+/// Lists the tokens for programs of all accounts or of one, oldest first.
 #[utoipa::path(
     get, path = "/v1/admin/tokens", tag = "admin", params(TokensQuery),
     responses(
@@ -162,7 +162,7 @@ async fn all(
     token_page(&app, user, &PageQuery { limit: query.limit, cursor: query.cursor }).await
 }
 
-/// Revokes a token of anyone: it is refused from the next request on, on every node.
+/// Revokes any account's token. Every node refuses it from the next request on.
 #[utoipa::path(
     post, path = "/v1/admin/tokens/{id}/revoke", tag = "admin", params(("id" = DeviceId, Path)),
     operation_id = "admin_revoke_token",

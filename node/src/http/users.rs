@@ -1,8 +1,8 @@
-//! Accounts, as people see their own and each other's.
+//! Accounts: the caller's own, and the public part of others.
 //!
-//! Anyone signed in may read the public part of any account by its id: names stand beside old
-//! messages whose authors left long ago, and an id tells no more than such a message does. There is
-//! no list to go through; members are listed by their communities.
+//! Any signed-in user may read the public part of any account by id: names appear beside old messages whose authors
+//! left long ago, and an id reveals no more than such a message does. Accounts cannot be enumerated; members are
+//! listed per community.
 
 use axum::{Json, extract::State};
 use hubbub_actors::{briefs::user_brief, peers::Fact};
@@ -39,7 +39,7 @@ async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
     Ok(user.ok_or_else(|| Refusal::not_found("user"))?)
 }
 
-/// One's own account.
+/// The caller's account.
 #[utoipa::path(
     get, path = "/v1/users/@me", tag = "users",
     responses(
@@ -51,8 +51,8 @@ async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Jso
     Ok(Json(me_of(&find_user(&app, caller.user).await?)))
 }
 
-/// Changes one's own account, and tells one's devices. A new password needs the one so far and signs one's other devices
-/// out.
+/// Updates the caller's account and notifies their devices. Changing the password requires the current one and
+/// signs out their other devices.
 #[utoipa::path(
     patch, path = "/v1/users/@me", tag = "users", request_body = rest::UpdateMe,
     responses(
@@ -89,15 +89,15 @@ async fn user(State(app): State<App>, _: SignedIn, ApiPath(id): ApiPath<UserId>)
     Ok(Json(user_brief(&find_user(&app, id).await?)))
 }
 
-/// Whose accounts are asked for.
+/// The accounts to look up.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct UsersQuery {
-    /// Their ids, with commas between them; at most 100.
+    /// Their ids, comma-separated; at most 100.
     pub ids: String,
 }
 
-/// The public parts of several accounts, in any order. Ids that nobody has are left out.
+/// The public parts of several accounts, in any order. Unknown ids are omitted.
 #[utoipa::path(
     get, path = "/v1/users", tag = "users", params(UsersQuery),
     responses(

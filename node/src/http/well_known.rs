@@ -1,4 +1,4 @@
-//! What anyone may read: the description of the interface, and the keys that verify our tokens.
+//! Public documents: the API description, and the keys that verify our tokens.
 
 use std::sync::Arc;
 
@@ -14,12 +14,12 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::error::{ApiError, ApiResult};
 use crate::state::App;
 
-/// The description, written once.
+/// The API description, serialised once.
 #[derive(Debug, Clone)]
 pub struct Description(Arc<[u8]>);
 
 impl Description {
-    /// Writes it.
+    /// Serialises `api`.
     #[must_use]
     pub fn of(api: &utoipa::openapi::OpenApi) -> Self {
         Self(serde_json::to_vec(api).unwrap_or_default().into())
@@ -30,7 +30,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(openapi)).routes(routes!(jwks))
 }
 
-/// This description.
+/// This API description.
 #[utoipa::path(
     get, path = "/v1/openapi.json", tag = "published", security(()),
     responses((status = 200, description = "OpenAPI 3.1", body = Object))
@@ -40,7 +40,8 @@ async fn openapi(Extension(Description(json)): Extension<Description>) -> Respon
     (kind, Bytes::from_owner(json)).into_response()
 }
 
-/// The public keys of access tokens, RFC 7517: those of last month, this month and the next, and those of lasting tokens.
+/// The public keys for access tokens (RFC 7517): last month's, this month's and next month's, plus those for
+/// long-lived tokens.
 #[utoipa::path(
     get, path = "/v1/.well-known/jwks.json", tag = "published", security(()),
     responses((status = 200, description = "A JWK set", body = Object))

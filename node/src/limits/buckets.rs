@@ -1,4 +1,4 @@
-//! The buckets of one kind, by whom or what they are for, and what passed since it was counted last.
+//! The buckets of one kind, by key, and the requests allowed since the last round.
 
 use std::{collections::HashMap, hash::Hash};
 
@@ -10,11 +10,11 @@ use super::limit::{Decision, Limit};
 
 /// Keys of one kind of bucket: at about 64 bytes each, 6 MB.
 const BUCKETS_MAX: usize = 100_000;
-/// Buckets of one kind that wait to be counted. Ten thousand in a round of 100 ms are 100,000 callers a second; what
-/// others pass meanwhile is counted here alone.
+/// Buckets of one kind that are waiting to be reported. Ten thousand per round of 100 ms is 100,000 callers a
+/// second; further callers are counted only on this node.
 const UNCOUNTED_MAX: usize = 10_000;
 
-/// A bucket's name among those of all kinds.
+/// A key with a name that is unique across all kinds of buckets.
 pub(super) trait BucketKey: Eq + Hash + Clone {
     /// The name.
     fn name(&self) -> Vec<u8>;
@@ -23,7 +23,7 @@ pub(super) trait BucketKey: Eq + Hash + Clone {
 #[derive(Debug)]
 pub(super) struct Buckets<K> {
     limit: Limit,
-    /// Whether what passes is counted elsewhere too.
+    /// Whether allowed requests are also counted across nodes.
     counted: bool,
     state: Mutex<State<K>>,
 }
@@ -41,7 +41,7 @@ impl<K: BucketKey> Buckets<K> {
         Self { limit, counted, state: Mutex::new(state) }
     }
 
-    /// Takes one request, by the share of one of so many nodes.
+    /// Counts one request against this node's share of the limit, which is divided among `nodes`.
     pub(super) fn take(&self, key: K, now: Timestamp, nodes: u32) -> Decision {
         let mut state = self.state.lock();
         if state.empty_at.len() >= BUCKETS_MAX {
@@ -62,7 +62,7 @@ impl<K: BucketKey> Buckets<K> {
         decision
     }
 
-    /// What passed since the last time, at most so many buckets of it.
+    /// Takes the usage since the last call, for at most `max` buckets.
     pub(super) fn passed(&self, max: usize) -> Vec<(K, BucketUsage)> {
         let mut state = self.state.lock();
         let some: Vec<K> = state.passed.keys().take(max).cloned().collect();
@@ -74,7 +74,7 @@ impl<K: BucketKey> Buckets<K> {
         some.into_iter().filter_map(spent).collect()
     }
 
-    /// Learns how long a bucket takes to be empty, counted over all nodes.
+    /// Updates a bucket with its time until empty, as counted across all nodes.
     pub(super) fn learn(&self, key: &K, left_ms: u64, now: Timestamp) {
         let mut state = self.state.lock();
         if let Some(empty_at) = state.empty_at.get_mut(key) {

@@ -6,16 +6,16 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-/// How much is allowed.
+/// A rate limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limit {
     /// Requests that may come at once.
     pub burst: u32,
-    /// Milliseconds that earn one more.
+    /// Milliseconds until one more request is allowed.
     pub every_ms: u32,
 }
 
-/// What a bucket said of one request.
+/// A bucket's decision about one request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Decision {
     /// The bucket's size.
@@ -29,26 +29,28 @@ pub struct Decision {
 }
 
 impl Limit {
-    /// One node's share of it, of so many: as long until it is empty, and as many fewer requests.
+    /// One node's share when the limit is divided among `nodes`: the same time to drain, and proportionally fewer
+    /// requests.
     #[must_use]
     pub const fn share(self, nodes: u32) -> Self {
         let nodes = if nodes == 0 { 1 } else { nodes };
         Self { burst: self.burst.div_ceil(nodes), every_ms: self.every_ms.saturating_mul(nodes) }
     }
 
-    /// How long a full bucket takes to be empty.
+    /// How long a full bucket takes to drain.
     #[must_use]
     pub const fn full_ms(self) -> u64 {
         self.burst as u64 * self.every_ms as u64
     }
 
-    /// Asks for one request at `now` of a bucket that is empty at `empty_at`; gives the time at
-    /// which it is empty from now on.
+    /// Counts a request at `now` against a bucket that will be empty at `empty_at`. Returns the new time at which
+    /// it will be empty.
     #[must_use]
     pub fn take(self, empty_at: Timestamp, now: Timestamp) -> (Timestamp, Decision) {
         let every = i64::from(self.every_ms.max(1));
         let full = every * i64::from(self.burst);
-        // Filled by a clock that was ahead: nobody waits until it is there again. Shares of a limit fill no bucket so far.
+        // Reset a bucket filled while the clock was ahead, so nobody waits for the clock to catch up. A share of a
+        // limit never fills one this far.
         let empty_at = if empty_at > now.plus_ms(2 * full) { now } else { empty_at };
         let filled = now.max(empty_at).plus_ms(every);
         let over = filled.0 - now.0 - full;
@@ -66,7 +68,7 @@ impl Limit {
 }
 
 impl Decision {
-    /// The refusal, when it is one.
+    /// Turns a negative decision into a refusal.
     ///
     /// # Errors
     /// `rate_limited`.

@@ -1,4 +1,4 @@
-//! A limit for requests that cost more than others, by user. Each node counts for itself.
+//! A per-user limit for expensive requests. Each node counts separately.
 
 use hubbub_protocol::{error::Refusal, ids::UserId, time::Timestamp};
 
@@ -12,13 +12,13 @@ pub struct UserLimit {
 }
 
 impl UserLimit {
-    /// Empty buckets; when not `on`, everything passes.
+    /// Creates empty buckets. Unless `on`, every request passes.
     #[must_use]
     pub fn new(limit: Limit, on: bool) -> Self {
         Self { on, buckets: Buckets::new(limit, false) }
     }
 
-    /// One request of `user`.
+    /// Counts a request from `user`.
     ///
     /// # Errors
     /// `rate_limited`.

@@ -1,8 +1,8 @@
-//! Rate limits over all nodes: a few times a second each node tells the cache what it let pass, and learns how full the
-//! buckets are by all.
+//! Rate limits across nodes: a few times a second, each node reports the requests it allowed to the cache and reads
+//! back the combined level of the buckets.
 //!
-//! No request waits for it. In one round's time nodes may together pass what each would alone, once; a cache that forgets
-//! or does not answer costs strictness, and never more than the limit on each node.
+//! No request waits for this. For the length of one round, each node may allow the full limit, once. If the cache
+//! loses data or does not respond, limits are less strict, but no node allows more than the limit.
 
 use std::time::Duration;
 
@@ -15,9 +15,9 @@ use super::{
     buckets::{BucketKey, Buckets},
 };
 
-/// Time between two rounds: a burst over several nodes at once is known after it.
+/// The interval between rounds, and so the delay before a burst across several nodes is detected.
 const ROUND_EVERY: Duration = Duration::from_millis(100);
-/// Calls of one round for one kind of bucket: 4,096 buckets. The rest waits for the next.
+/// Cache calls per round for one kind of bucket, enough for 4,096 buckets. The rest wait for the next round.
 const CALLS_MAX: usize = 8;
 
 impl BucketKey for UserId {
@@ -45,7 +45,7 @@ fn named(kind: u8, name: &[u8]) -> Vec<u8> {
 }
 
 impl Limits {
-    /// One round. `now` tells the time of an answer.
+    /// Runs one round. `now` gives the time at which a response arrives.
     pub async fn round(&self, now: impl Fn() -> Timestamp + Sync) {
         count(&self.user, &*self.cache, &now).await;
         count(&self.login_by_address, &*self.cache, &now).await;
@@ -67,7 +67,7 @@ async fn count<K: BucketKey>(buckets: &Buckets<K>, cache: &dyn HintCache, now: &
     }
 }
 
-/// Rounds until the node stops; none without a cache.
+/// Runs rounds until the node stops. Does nothing without a cache.
 pub async fn share_counts(limits: &Limits, clock: &dyn Clock, stopping: CancellationToken) {
     if !limits.cache.status().configured {
         return;

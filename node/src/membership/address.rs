@@ -1,7 +1,7 @@
-//! Addresses between nodes: where a node tells the others that it is, and where it listens for them.
+//! Inter-node addresses: the one a node advertises, and the one it listens on.
 //!
-//! `cluster.listen` need not be set. A node that others reach by an address of this machine alone listens there, so
-//! that several of them can share a machine; any other listens on all of its machine's addresses.
+//! `cluster.listen` is optional. A node that advertises a loopback address listens on that address, so that several
+//! nodes can share a machine. Any other node listens on all of its machine's addresses.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
@@ -13,11 +13,11 @@ const PORTS_TRIED: u16 = 100;
 /// Who can reach a node by an address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reachability {
-    /// Nobody: it stands for all addresses of a machine.
+    /// Nobody: it is a wildcard address.
     Nobody,
-    /// Who is on the same machine: from any other it leads to that one.
+    /// Only this machine: it is a loopback address.
     ThisMachine,
-    /// Others too, as far as the address tells.
+    /// Other machines too, judging by the address.
     Others,
 }
 
@@ -31,13 +31,13 @@ pub fn reachability(address: &str) -> Reachability {
     }
 }
 
-/// Members at a loopback address while others are on other machines, where nobody reaches them.
+/// Members that are unreachable because they have a loopback address while others are on other machines.
 pub fn misplaced<'a, T>(members: impl Iterator<Item = (T, &'a str)> + Clone) -> impl Iterator<Item = (T, &'a str)> {
     let apart = members.clone().any(|(_, address)| reachability(address) == Reachability::Others);
     members.filter(move |(_, address)| apart && reachability(address) != Reachability::Others)
 }
 
-/// The address of this machine on the way to `others`. Nothing is sent.
+/// The local address that this machine would use to reach `others`. Nothing is sent.
 #[must_use]
 pub fn address_towards(others: SocketAddr) -> Option<IpAddr> {
     let from: IpAddr = if others.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
@@ -47,7 +47,7 @@ pub fn address_towards(others: SocketAddr) -> Option<IpAddr> {
     (!seen.is_unspecified()).then_some(seen)
 }
 
-/// The first port from `first` on that no other node of this machine listens on.
+/// The first port, starting at `first`, that no other node on this machine listens on.
 #[must_use]
 pub fn free_port(address: IpAddr, first: u16) -> u16 {
     let free = |port: &u16| UdpSocket::bind((address, *port)).is_ok();

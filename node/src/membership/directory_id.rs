@@ -1,7 +1,8 @@
-//! Tells a member's data directory from a copy of it.
+//! Distinguishes a member's data directory from a copy of it.
 //!
-//! The file `place` holds the directory's number, and `node.json` the number of the file's inode: a copy has the same
-//! contents and another inode. Moving or renaming the directory keeps the inode; copying and restoring do not.
+//! The file `place` holds the directory's number, and `node.json` holds that file's inode number: a copy has the
+//! same contents but a different inode. Moving or renaming the directory keeps the inode; copying and restoring do
+//! not.
 
 use std::{fs, os::unix::fs::MetadataExt, path::Path};
 
@@ -10,20 +11,20 @@ use crate::failure::Failure;
 
 const PLACE: &str = "place";
 
-/// Which directory it is.
+/// The identity of a data directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DirectoryId {
-    /// Its number, drawn when it was made.
+    /// Its number, chosen at random on creation.
     pub data_dir: u128,
     /// The inode of the file that holds it.
     pub inode: u64,
 }
 
 impl DirectoryId {
-    /// That of the data directory `data`; drawn now, unless it was before.
+    /// The identity of the data directory `data`, generated if it has none yet.
     ///
     /// # Errors
-    /// When it cannot be written or read.
+    /// It cannot be written or read.
     pub fn make(data: &Path) -> Result<Self, Failure> {
         let path = directory(data).join(PLACE);
         if !path.exists() {
@@ -42,12 +43,12 @@ impl DirectoryId {
         Ok(Some(Self { data_dir, inode }))
     }
 
-    /// Whether `data` is the directory that was meant, and not a copy.
+    /// Checks that `data` is the original directory and not a copy.
     ///
     /// # Errors
     /// [`Failure::Conflict`] for a copy.
     pub fn check(&self, data: &Path) -> Result<(), Failure> {
-        // An operator who knows that the original is gone takes the file away.
+        // An operator who knows that the original is gone deletes the file.
         let Some(found) = Self::read(data)? else { return Ok(()) };
         if found == *self {
             return Ok(());

@@ -1,4 +1,4 @@
-//! What a founder keeps between `init` and its first `serve`: the authority, sealed, and the first token.
+//! What a founder keeps between `init` and its first `serve`: the sealed certificate authority and the first token.
 
 use std::{fs, io, path::Path};
 
@@ -20,13 +20,13 @@ pub struct FirstToken {
     pub id: TokenId,
     /// SHA-256 of its secret.
     pub secret_sha256: [u8; 32],
-    /// The most its holder may become.
+    /// The highest role its holder may take.
     pub role: Role,
     /// How many nodes it admits.
     pub uses: u32,
-    /// When it was made, in Unix milliseconds.
+    /// When it was created, in Unix milliseconds.
     pub made_ms: u64,
-    /// When it ends, in Unix milliseconds.
+    /// When it expires, in Unix milliseconds.
     pub expires_ms: u64,
 }
 
@@ -37,7 +37,7 @@ impl std::fmt::Debug for FirstToken {
 }
 
 impl FirstToken {
-    /// The command that makes it.
+    /// The command that creates it.
     #[must_use]
     pub fn command(&self) -> Command {
         let token = Token {
@@ -50,10 +50,10 @@ impl FirstToken {
     }
 }
 
-/// What is founded.
+/// The data needed to found the cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundingFile {
-    /// The authority: its root and its key, sealed.
+    /// The certificate authority: its root and its sealed key.
     pub ca: CaFacts,
     /// The token.
     pub token: FirstToken,

@@ -6,7 +6,7 @@ use hubbub_cluster::control::Role;
 use hubbub_protocol::ids::NodeId;
 use serde::{Deserialize, Serialize};
 
-/// The form of `node.json`.
+/// The format version of `node.json`.
 pub(super) const FORM: u32 = 1;
 
 pub(super) const NODE: &str = "node.json";
@@ -25,7 +25,7 @@ pub(super) const PEM_KEY: &str = "PRIVATE KEY";
 
 pub(super) const PEM_CERTIFICATE: &str = "CERTIFICATE";
 
-/// Where everything of the cluster stands, below the data directory `data`.
+/// The directory of the cluster's files, inside the data directory `data`.
 #[must_use]
 pub fn directory(data: &Path) -> PathBuf {
     data.join("cluster")

@@ -1,4 +1,4 @@
-//! What stays of a membership that the cluster has ended: a note, so that every command over the directory says so.
+//! The marker left when the cluster removes a node, so that every command on its directory reports the removal.
 
 use std::path::Path;
 
@@ -7,10 +7,10 @@ use hubbub_protocol::ids::NodeId;
 
 use crate::failure::Failure;
 
-/// The note, beside `node.json`.
+/// The marker file, beside `node.json`.
 pub(crate) const NOTE: &str = "removed";
 
-/// What a command ends with that needs the membership of `node`.
+/// The failure of a command that needs the membership of the removed `node`.
 pub(crate) fn over(node: NodeId) -> Failure {
     Failure::Refused(format!(
         "{}: to have a node here again, take a new token (`hubbub token create` on a member) and run `hubbub join` with an \

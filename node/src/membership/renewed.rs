@@ -13,16 +13,16 @@ use super::{
 use crate::failure::Failure;
 
 impl Membership {
-    /// When its certificate expired, if it has by `now`.
+    /// When its certificate expired, if it has expired by `now`.
     #[must_use]
     pub fn expired_at(&self, now: OffsetDateTime) -> Option<OffsetDateTime> {
         validity(&self.certificate).map(|(_, end)| end).filter(|end| *end <= now)
     }
 
-    /// Stores a renewed certificate and the current roots. All else stays.
+    /// Stores a renewed certificate and the current roots, leaving everything else unchanged.
     ///
     /// # Errors
-    /// What could not be written.
+    /// A file cannot be written.
     pub fn write_renewed(&self, certificate: &[u8], roots: &[Vec<u8>]) -> Result<(), Failure> {
         let path = self.directory.join(ROOTS);
         files::write_private(&path, files::to_pem(PEM_CERTIFICATE, roots).as_bytes())
@@ -30,10 +30,10 @@ impl Membership {
             .map_err(|error| files::write_failure(&path, &error))
     }
 
-    /// Removes the Raft log of a member that was removed.
+    /// Deletes the Raft log of a removed member.
     ///
     /// # Errors
-    /// When it stays.
+    /// It cannot be deleted.
     pub fn forget_log(&self) -> Result<(), Failure> {
         let path = self.directory.join(RAFT);
         match fs::remove_dir_all(&path) {

@@ -1,10 +1,9 @@
-//! What is counted at the edge: requests of clients by kind, and what was not sent to a client that is too slow.
+//! Edge counters: client requests by kind, and frames dropped for slow clients.
 //!
 //! # Invariants
 //!
-//! * The rows are those of fixed lists, so nothing a client sends can add one: what is no known request counts as
-//!   [`INVALID`].
-//! * Counting is adding to a number; nothing locks or allocates.
+//! * The rows come from fixed lists, so no client can add one: an unknown request counts as [`INVALID`].
+//! * Counting only increments a number; nothing locks or allocates.
 
 use std::{
     sync::{
@@ -20,14 +19,14 @@ use hubbub_protocol::{
     op::{Op, OpKind},
 };
 
-/// What a request counts as that could not be read.
+/// The label for a request that could not be parsed.
 pub const INVALID: &str = "invalid";
-/// Kinds of requests that are told apart.
+/// The number of request kinds that are counted separately.
 pub const OPS: usize = OpKind::ALL.len() + 1;
-/// Codes that are told apart: those the server gives, and any other.
+/// The number of error codes that are counted separately: the server's own, plus one for any other.
 pub const CODES: usize = ErrorCode::ALL.len() + 1;
 
-/// A kind of request, as it is counted.
+/// The row under which a kind of request is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OpRow(u8);
 
@@ -62,9 +61,9 @@ pub fn code_names() -> impl Iterator<Item = &'static str> {
 /// Requests of one kind.
 #[derive(Debug)]
 pub struct OpMeter {
-    /// How many came.
+    /// Requests received.
     pub requests: AtomicU64,
-    /// How long the answers took.
+    /// Response times.
     pub duration: Histogram,
     /// Refusals, by code.
     pub refusals: [AtomicU64; CODES],
@@ -80,13 +79,13 @@ impl Default for OpMeter {
     }
 }
 
-/// Kinds of frames that are left out for clients that are too slow.
+/// Kinds of frames that are dropped for slow clients.
 pub const LEFT_OUT: [&str; 3] = ["event", "replay", "ephemeral"];
 
-/// What is measured at the edge.
+/// The edge's meters.
 #[derive(Debug)]
 pub struct EdgeMeters {
-    /// The clock, and the times of deliveries.
+    /// The clock, and delivery times.
     pub times: Arc<Meters>,
     /// By kind of request, in the order of [`op_names`].
     pub ops: [OpMeter; OPS],
@@ -95,7 +94,7 @@ pub struct EdgeMeters {
 }
 
 impl EdgeMeters {
-    /// Fresh ones, with the clock of `times`.
+    /// Creates zeroed meters that use the clock of `times`.
     #[must_use]
     pub fn new(times: Arc<Meters>) -> Arc<Self> {
         Arc::new(Self { times, ops: std::array::from_fn(|_| OpMeter::default()), left_out: Default::default() })
@@ -105,14 +104,14 @@ impl EdgeMeters {
         &self.ops[usize::from(row.0).min(OPS - 1)]
     }
 
-    /// A request has come.
+    /// Counts a received request.
     pub fn count_request(&self, row: OpRow) {
         if self.times.is_on() {
             self.row(row).requests.fetch_add(1, Ordering::Relaxed);
         }
     }
 
-    /// A request was refused.
+    /// Counts a refused request.
     pub fn count_refusal(&self, row: OpRow, code: ErrorCode) {
         if self.times.is_on() {
             let at = ErrorCode::ALL.iter().position(|known| *known == code).unwrap_or(CODES - 1);
@@ -120,7 +119,7 @@ impl EdgeMeters {
         }
     }
 
-    /// A request that came at `since` was answered.
+    /// Records the response to a request that arrived at `since`.
     pub fn observe_answer(&self, row: OpRow, since: Stamp, refused: Option<ErrorCode>) {
         self.row(row).duration.observe(since, self.times.stamp());
         if let Some(code) = refused {
@@ -128,18 +127,18 @@ impl EdgeMeters {
         }
     }
 
-    /// A connection's task has written for so long what its socket had not taken at once.
+    /// Records how long a connection's task spent writing data that its socket did not accept immediately.
     pub fn observe_late_write(&self, took: Duration) {
         let ns = u64::try_from(took.as_nanos()).unwrap_or(u64::MAX);
         self.times.late_ns.fetch_add(ns, Ordering::Relaxed);
     }
 
-    /// An event was left out for one client, as a part of a gap.
+    /// Counts an event dropped for one client as part of a gap.
     pub fn count_dropped(&self, is_replay: bool) {
         self.left_out[usize::from(is_replay)].fetch_add(1, Ordering::Relaxed);
     }
 
-    /// An ephemeral push was left out for one client.
+    /// Counts an ephemeral push dropped for one client.
     pub fn count_dropped_ephemeral(&self) {
         self.left_out[2].fetch_add(1, Ordering::Relaxed);
     }

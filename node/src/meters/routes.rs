@@ -2,8 +2,8 @@
 //!
 //! # Invariants
 //!
-//! * The rows are the routes of the interface's description and one for everything else, so no path, method or status
-//!   that somebody sends can add one.
+//! * There is one row per route in the API description and one for everything else, so no path, method or status
+//!   can add one.
 
 use std::{
     collections::HashMap,
@@ -17,25 +17,25 @@ use axum::http::{Method, StatusCode};
 use hubbub_actors::meter::{Histogram, Meters, Stamp};
 use utoipa::openapi::{OpenApi, PathItem};
 
-/// Routes there may be; there are about 90.
+/// The maximum number of routes; there are about 90.
 pub const ROUTES_MAX: usize = 140;
-/// What a request counts as that asks for no route.
+/// The label for a request that matches no route.
 pub const OTHER: &str = "other";
-/// What every page of a published room counts as.
+/// The label for all pages of published rooms.
 pub const PAGES: &str = "/c";
-/// The classes of the status.
+/// HTTP status classes.
 pub const CLASSES: [&str; 5] = ["1xx", "2xx", "3xx", "4xx", "5xx"];
 
 /// Requests of one route.
 #[derive(Debug)]
 pub struct RouteMeter {
-    /// Its path, with the names of its parts.
+    /// Its path template.
     pub path: String,
     /// Its method.
     pub method: String,
-    /// How long the answers took.
+    /// Response times.
     pub duration: Histogram,
-    /// Answers, in the order of [`CLASSES`].
+    /// Responses, in the order of [`CLASSES`].
     pub answers: [AtomicU64; CLASSES.len()],
 }
 
@@ -46,7 +46,7 @@ impl RouteMeter {
     }
 }
 
-/// A request's route, and when it came.
+/// A request's route and arrival time.
 #[derive(Debug, Clone, Copy)]
 pub struct RouteTimer {
     row: usize,
@@ -57,7 +57,7 @@ pub struct RouteTimer {
 #[derive(Debug)]
 pub struct Routes {
     times: Arc<Meters>,
-    /// The routes, and then what is none.
+    /// One row per route, then one for unmatched requests.
     rows: Vec<RouteMeter>,
     by_path: HashMap<String, Vec<(Method, usize)>>,
 }
@@ -75,7 +75,7 @@ fn methods(item: &PathItem) -> impl Iterator<Item = Method> {
 }
 
 impl Routes {
-    /// The routes that `api` describes, by the clock of `times`.
+    /// Meters for the routes that `api` describes, using the clock of `times`.
     #[must_use]
     pub fn of(api: &OpenApi, times: Arc<Meters>) -> Self {
         let (mut rows, mut by_path) = (Vec::new(), HashMap::<String, Vec<(Method, usize)>>::new());
@@ -97,7 +97,7 @@ impl Routes {
         &self.rows
     }
 
-    /// A request has come, for the route whose path is `path` if it is for one.
+    /// Starts timing a request. `path` is that of the matched route, if any.
     #[must_use]
     pub fn start_timer(&self, path: Option<&str>, method: &Method) -> RouteTimer {
         let of_path = path.and_then(|path| self.by_path.get(path)).into_iter().flatten();
@@ -106,7 +106,7 @@ impl Routes {
         RouteTimer { row, since: self.times.stamp() }
     }
 
-    /// It was answered.
+    /// Records the response.
     pub fn answered(&self, timer: RouteTimer, status: StatusCode) {
         if timer.since.is_none() {
             return;

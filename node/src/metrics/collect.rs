@@ -1,6 +1,6 @@
-//! Reads the parts of a node into a [`Page`], at each scrape.
+//! Reads the parts of a node into a [`Page`] at each scrape.
 //!
-//! Nothing here waits: all of it is counters, and sums over what is in memory.
+//! Nothing here waits: it only reads counters and sums values in memory.
 
 use std::sync::{
     Arc,
@@ -45,7 +45,7 @@ pub struct Parts {
 }
 
 impl Parts {
-    /// Everything there is to tell.
+    /// Collects all metrics.
     #[must_use]
     pub fn page(&self) -> Page {
         let mut page = Page::default();
@@ -123,7 +123,7 @@ fn search(page: &mut Page, app: &App) {
     page.flag(name::SEARCH_FAILED, &[], status.failure.is_some());
 }
 
-/// Requests on sockets: ops that were asked, and codes that were given.
+/// WebSocket requests: the ops and error codes that have occurred.
 fn requests(page: &mut Page, meters: &EdgeMeters) {
     for (op, meter) in op_names().zip(&meters.ops).filter(|(_, meter)| load(&meter.requests) > 0) {
         page.count(name::OPS_ASKED, &[op], load(&meter.requests));
@@ -137,7 +137,7 @@ fn requests(page: &mut Page, meters: &EdgeMeters) {
     }
 }
 
-/// Routes that were asked.
+/// Routes that have received requests.
 fn routes(page: &mut Page, routes: &Routes) {
     for row in routes.rows().iter().filter(|row| row.answers.iter().any(|answers| load(answers) > 0)) {
         page.times(name::HTTP_TOOK, &[&row.path, &row.method], &row.duration);

@@ -1,4 +1,4 @@
-//! What one scrape is shown: rows of numbers under declared names.
+//! The output of one scrape: rows of numbers under declared names.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use super::catalog::{Kind, Metric};
 #[derive(Debug, Default)]
 pub struct Page(BTreeMap<&'static str, MetricFamily>);
 
-/// A number as Prometheus has them.
+/// Converts a number to Prometheus' floating-point type.
 #[expect(clippy::cast_precision_loss, reason = "beyond 2^53 nobody counts one by one")]
 pub const fn number(number: u64) -> f64 {
     number as f64
@@ -25,7 +25,7 @@ pub const fn seconds(us: u64) -> f64 {
 }
 
 impl Page {
-    /// One number of `metric`, with the values of its labels in their order.
+    /// Adds a value of `metric`, with its label values in order.
     pub fn put(&mut self, metric: Metric, labels: &[&str], value: f64) {
         let mut row = row(metric, labels);
         match metric.kind {
@@ -43,22 +43,22 @@ impl Page {
         self.family(metric).mut_metric().push(row);
     }
 
-    /// One count of `metric`.
+    /// Adds a count to the page.
     pub fn count(&mut self, metric: Metric, labels: &[&str], count: u64) {
         self.put(metric, labels, number(count));
     }
 
-    /// One size of `metric`.
+    /// Adds a size to the page.
     pub fn size(&mut self, metric: Metric, size: usize) {
         self.count(metric, &[], size as u64);
     }
 
-    /// Whether something is so.
+    /// Adds a boolean to the page.
     pub fn flag(&mut self, metric: Metric, labels: &[&str], is: bool) {
         self.count(metric, labels, u64::from(is));
     }
 
-    /// One row of times.
+    /// Adds a histogram of durations to the page.
     pub fn times(&mut self, metric: Metric, labels: &[&str], times: &Histogram) {
         let counts = times.counts();
         let mut sum = 0;
@@ -92,7 +92,7 @@ impl Page {
         })
     }
 
-    /// All of it.
+    /// All metric families on the page.
     #[must_use]
     pub fn into_families(self) -> Vec<MetricFamily> {
         self.0.into_values().collect()

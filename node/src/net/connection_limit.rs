@@ -1,12 +1,12 @@
-//! How many clients may be connected at once, and what the next one is told.
+//! Limits concurrent connections, and refuses clients beyond the limit.
 //!
-//! A connection holds a permit from when it is accepted until it ends, also as a WebSocket. Without this bound a node
-//! runs into the limit on open files, and then its store cannot open a file either.
+//! A connection holds a permit from accept to close, including after a WebSocket upgrade. Without this bound a node
+//! would hit the open-file limit, and then its store could not open files either.
 //!
 //! # Failure
 //!
-//! A client beyond the limit is answered 503 with `busy`, or only disconnected while [`REFUSALS_MAX`] others are being
-//! answered.
+//! A client beyond the limit gets 503 with `busy`, or is just disconnected if [`REFUSALS_MAX`] refusals are already
+//! in progress.
 
 use std::{
     sync::{
@@ -26,14 +26,14 @@ use tokio::{
 
 use crate::config::values::Connections;
 
-/// Clients beyond the limit that are answered at the same time.
+/// The most refusals in progress at once.
 const REFUSALS_MAX: usize = 64;
 /// How long a client that is refused may take to send its request and read the answer.
 const REFUSED_WITHIN: Duration = Duration::from_secs(2);
-/// When it may try again, in milliseconds: people leave in minutes, not in seconds.
+/// When a refused client may retry, in milliseconds: users leave over minutes, not seconds.
 const RETRY_AFTER_MS: u64 = 5_000;
 
-/// The connections of one listener, and how many there may be.
+/// The connection count of one listener, and its limit.
 #[derive(Debug)]
 pub struct ConnectionLimit {
     max: u64,
@@ -42,7 +42,7 @@ pub struct ConnectionLimit {
     refused: AtomicU64,
 }
 
-/// The permit of one connection; the last clone that is dropped frees it.
+/// The permit of one connection, released when the last clone is dropped.
 #[derive(Debug, Clone)]
 pub struct ConnectionPermit {
     _place: Arc<OwnedSemaphorePermit>,
@@ -61,7 +61,7 @@ impl ConnectionLimit {
         })
     }
 
-    /// As many as an operator wants, and as there are open files for.
+    /// The configured limit, capped by the open-file limit.
     #[must_use]
     pub fn configured(wanted: Connections, files: Option<u64>) -> Arc<Self> {
         let connections = wanted.of(files);
@@ -76,13 +76,13 @@ impl ConnectionLimit {
         Self::new(connections)
     }
 
-    /// How many there may be.
+    /// The maximum number of connections.
     #[must_use]
     pub const fn max(&self) -> u64 {
         self.max
     }
 
-    /// How many there are.
+    /// The current number of connections.
     #[must_use]
     pub fn in_use(&self) -> u64 {
         self.max.saturating_sub(self.free.available_permits() as u64)
@@ -113,7 +113,7 @@ impl ConnectionLimit {
         if let Ok(turn) = self.refusals.clone().try_acquire_owned() {
             let message = format!("this node has {} connections and takes no more: try again later", self.max);
             tokio::spawn(async move {
-                // It may have gone already, or take too long: its own concern.
+                // Errors and timeouts are ignored: the client may be gone or slow.
                 let _ = tokio::time::timeout(REFUSED_WITHIN, send_refusal(stream, &message)).await;
                 drop(turn);
             });
@@ -121,8 +121,8 @@ impl ConnectionLimit {
     }
 }
 
-/// Answers whatever comes, and reads on until the client ends: closed earlier, the answer could be
-/// lost with what was not read.
+/// Sends the refusal whatever the request is, then reads until the client closes. Closing with unread data could
+/// lose the response.
 async fn send_refusal(mut stream: TcpStream, message: &str) -> std::io::Result<()> {
     let refusal = Refusal::new(ErrorCode::Busy, message).after_ms(RETRY_AFTER_MS);
     let body = json!({ "error": refusal }).to_string();

@@ -1,7 +1,8 @@
-//! Keeps a long `edge.idle_timeout` from letting idle connections take all places.
+//! Keeps idle connections from taking every slot when `edge.idle_timeout` is long.
 //!
 //! A proxy reuses a connection for minutes, and loses a request if the node closes it first. But an idle connection
-//! holds a permit. So only one that has made a request may stay for long, and only while permits are plentiful.
+//! holds a permit. So a connection may stay idle for long only if it has made a request, and only while permits are
+//! plentiful.
 
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use super::ConnectionLimit;
 
-/// How often a connection that has been idle for [`HEAD_WITHIN`] looks whether its place is needed.
+/// How often a connection that has been idle for [`HEAD_WITHIN`] checks whether its slot is needed.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 
 /// When the last request on a connection began.
@@ -20,7 +21,7 @@ pub(super) struct Activity(Mutex<Option<Instant>>);
 /// Why a connection has to end before its idle timeout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Unwanted {
-    /// No request has come on it.
+    /// It has never received a request.
     NeverUsed,
     /// It is idle, and the listener nearly full.
     PlaceNeeded,
@@ -32,7 +33,7 @@ impl Activity {
         *self.0.lock() = Some(Instant::now());
     }
 
-    /// Returns when the connection, which has just been opened, has to end.
+    /// Returns when the connection must be closed. Call it right after the connection opens.
     pub(super) async fn unwanted(&self, limit: &ConnectionLimit) -> Unwanted {
         sleep(HEAD_WITHIN).await;
         loop {
@@ -48,6 +49,6 @@ impl Activity {
     }
 }
 
-/// How long a client may take to send its first request, and may be idle on a listener that is nearly full. It is also
-/// the idle timeout of the operators' listener, which has few places.
+/// How long a client may take to send its first request, and may be idle on a nearly full listener. It is also the
+/// idle timeout of the operators' listener, which has few slots.
 pub const HEAD_WITHIN: Duration = Duration::from_secs(75);

@@ -1,21 +1,20 @@
-//! Who a client is when a proxy stands before the node.
+//! Identifies the client when the node is behind a proxy.
 //!
-//! A proxy tells of its clients in front of a connection (a PROXY header, [`proxy_protocol`]) or in each request ([`forwarded`]).
-//! It is believed when its address is in `edge.trusted_proxies`, and nobody else is.
+//! A proxy names its client at the start of a connection (a PROXY header, [`proxy_protocol`]) or in each request
+//! ([`forwarded`]). Only proxies whose address is in `edge.trusted_proxies` are trusted.
 //!
-//! A trusted proxy may send PROXY headers or not: no setting says which. That is safe, because the two are told apart by
-//! bytes that no request begins with, and because a client that could smuggle such a header through a proxy could smuggle
-//! `X-Forwarded-For` as well.
+//! A trusted proxy may or may not send PROXY headers; there is no setting for this. That is safe, because the
+//! header starts with bytes that no request starts with, and because a client that could smuggle such a header
+//! through a proxy could smuggle `X-Forwarded-For` as well.
 //!
 //! # Invariants
 //!
-//! * Whoever is not trusted is who its connection says, whatever it claims.
-//! * A connection that a PROXY header introduces is from then on its client's: the client is trusted only if its own
-//!   address is.
+//! * An untrusted peer is identified by its connection's address, whatever it claims.
+//! * After a PROXY header, the connection counts as the client's: the client is trusted only if its own address is.
 //!
 //! # Failure
 //!
-//! A PROXY header that is broken, or comes from somebody who is not trusted, ends the connection with a line in the log.
+//! A PROXY header that is malformed, or comes from an untrusted peer, closes the connection and is logged.
 
 mod forwarded;
 mod proxy_protocol;
@@ -40,7 +39,7 @@ use crate::config::Networks;
 
 pub use self::{forwarded::is_forwarded, recent_requests::SharedAddress};
 
-/// How often strangers can make the node warn: they could fill the disk with it.
+/// The minimum interval between warnings that anyone can trigger, which could otherwise fill the disk.
 const WARN_EVERY: Duration = Duration::from_secs(60);
 
 /// The other end of a connection, as far as it is known.
@@ -48,7 +47,7 @@ const WARN_EVERY: Duration = Duration::from_secs(60);
 pub struct Remote {
     /// Address and port; a port of 0 when only the address is known.
     pub address: SocketAddr,
-    /// Whether it speaks TLS with the proxy before the node.
+    /// Whether it uses TLS to the proxy in front of the node.
     pub encrypted: bool,
 }
 
@@ -58,7 +57,7 @@ impl From<SocketAddr> for Remote {
     }
 }
 
-/// Whom the node believes, and what it saw of others.
+/// The trusted proxies, and recent observations of peers.
 #[derive(Debug, Default)]
 pub struct Proxies {
     trusted: Networks,
@@ -67,7 +66,7 @@ pub struct Proxies {
 }
 
 impl Proxies {
-    /// Believes `trusted`.
+    /// Trusts the proxies in `trusted`.
     #[must_use]
     pub fn of(trusted: &Networks) -> Arc<Self> {
         Arc::new(Self { trusted: trusted.clone(), ..Self::default() })
@@ -79,8 +78,8 @@ impl Proxies {
         self.recent.lock().shared_address()
     }
 
-    /// Who is behind a connection from `peer`, once it has begun; nothing when it is over. It may be silent for as long as
-    /// `silence`.
+    /// Identifies the client behind a connection from `peer`, waiting up to `silence` for its first bytes. `None`
+    /// when the connection has ended or must be closed.
     pub async fn welcome(&self, stream: &mut TcpStream, peer: SocketAddr, silence: Duration) -> Option<Remote> {
         if proxy_protocol::peek_header(stream, silence).await? == FirstBytes::Other {
             return Some(peer.into());
@@ -103,8 +102,8 @@ impl Proxies {
         }
     }
 
-    /// Whose a request is that came with these headers over a connection of `remote`. Checks of a node's health come from
-    /// proxies themselves.
+    /// Identifies the sender of a request with these headers on a connection from `remote`. Health checks are not
+    /// recorded, since proxies send them themselves.
     #[must_use]
     pub fn sender(&self, remote: Remote, headers: &HeaderMap, path: &str) -> Remote {
         let from = remote.address.ip().to_canonical();
@@ -138,7 +137,7 @@ impl Proxies {
         }
     }
 
-    /// Warns of what anybody can bring about: rarely.
+    /// Logs a warning that anyone can trigger, at a limited rate.
     fn warn_rarely(&self, what: &str) {
         let mut warned = self.warned.lock();
         if warned.is_none_or(|last| last.elapsed() >= WARN_EVERY) {
@@ -150,12 +149,12 @@ impl Proxies {
     }
 }
 
-/// Whether the client speaks HTTPS with a proxy before the node, as that says.
+/// Whether the client uses HTTPS to a proxy in front of the node, according to that proxy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct OverHttps(pub bool);
 
 impl OverHttps {
-    /// What is told of a request.
+    /// Reads the flag from a request.
     #[must_use]
     pub fn of(parts: &Parts) -> bool {
         parts.extensions.get::<Self>().is_some_and(|told| told.0)

@@ -1,15 +1,15 @@
-//! TLS on the public listener: the certificate, the handshake, and a new certificate without a restart.
+//! TLS on the public listener: the certificate, the handshake, and certificate reloading without a restart.
 //!
-//! Certificate and key are PEM files (`listen.tls_cert`, `listen.tls_key`). They are looked at every
-//! [`LOOK_EVERY`]; when one has changed and the two fit each other, handshakes from then on show the new certificate,
-//! and connections that stand go on under the old one.
+//! Certificate and key are PEM files (`listen.tls_cert`, `listen.tls_key`), checked every [`LOOK_EVERY`]. When
+//! either has changed and the two match, new handshakes use the new certificate; established connections keep the
+//! old one.
 //!
 //! # Failure
 //!
-//! * At the start, files that cannot be used end the node with a sentence. Later they are told in the log, and the
-//!   certificate before stays in use.
-//! * A client that does not finish its handshake within [`HANDSHAKE_WITHIN`] is cut, and so is one that speaks
-//!   something else than TLS, at its first bytes.
+//! * At startup, unusable files stop the node with a one-sentence error. Later they are logged, and the previous
+//!   certificate stays in use.
+//! * A client that does not finish its handshake within [`HANDSHAKE_WITHIN`] is disconnected. One that does not
+//!   speak TLS is disconnected at its first bytes.
 
 use std::{
     fs, io,
@@ -34,41 +34,40 @@ use tokio_util::sync::CancellationToken;
 
 use crate::{config::ListenConfig, failure::Failure};
 
-/// How often the files are looked at.
+/// How often the files are checked for changes.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// How long a handshake may take, with the wait for its turn.
+/// How long a handshake may take, including the time spent queued.
 pub(super) const HANDSHAKE_WITHIN: Duration = Duration::from_secs(10);
-/// Handshakes at once: some 30 KiB each, 15 MiB together; one takes a millisecond of a core.
+/// Concurrent handshakes: about 30 KiB each, 15 MiB in total. Each takes a millisecond of CPU time.
 const HANDSHAKES_MAX: usize = 512;
-/// What is spoken over it, the newest first: a browser makes its requests over the first and its WebSocket over the
-/// second.
+/// ALPN protocols, newest first. A browser uses the first for requests and the second for its WebSocket.
 const SPOKEN: [&[u8]; 2] = [b"h2", b"http/1.1"];
-/// Life that is left of a certificate when the log begins to warn: enough to look at the renewal within working days.
+/// How long before a certificate expires the warnings start: enough to check the renewal on a working day.
 const WARN_BEFORE_MS: i64 = 7 * 24 * 3_600 * 1_000;
 /// The remedy for files that only root can read.
 const UNREADABLE: &str = "the node's user must be allowed to read it, and certbot leaves its files to root alone; have \
                           its --deploy-hook copy them with `install -g hubbub -m 640`, as docs/node.md shows, and name \
                           the copies";
 
-/// When each of the two files was changed last: its content, and its owner or mode.
+/// When each of the two files last changed: its content, and its owner or mode.
 type Changed = [Option<(SystemTime, i64, i64)>; 2];
 
-/// See the module.
+/// The public listener's TLS configuration, reloaded when its files change.
 #[derive(Debug)]
 pub struct Tls {
     certificate: PathBuf,
     key: PathBuf,
     current: RwLock<Arc<ServerConfig>>,
-    /// Of the files that were read last.
+    /// The files' change times when they were last read.
     read: Mutex<Changed>,
     turns: Semaphore,
 }
 
 impl Tls {
-    /// What is set, if anything is.
+    /// Loads the configured certificate and key; `None` if neither is set.
     ///
     /// # Errors
-    /// A sentence with the remedy: one of the two is not set, a file cannot be read, or they do not fit.
+    /// A sentence with the remedy: only one of the two is set, a file cannot be read, or they do not match.
     pub fn open(listen: &ListenConfig, now: Timestamp) -> Result<Option<Arc<Self>>, Failure> {
         let (certificate, key) = (PathBuf::from(&listen.tls_cert), PathBuf::from(&listen.tls_key));
         match (listen.tls_cert.is_empty(), listen.tls_key.is_empty()) {
@@ -88,7 +87,7 @@ impl Tls {
         })))
     }
 
-    /// Shakes hands; nothing for a client that does not get through with it.
+    /// Performs the handshake; `None` if the client does not complete it.
     pub async fn accept(&self, stream: TcpStream) -> Option<TlsStream<TcpStream>> {
         let shaken = async {
             let _turn = self.turns.acquire().await.ok()?;
@@ -98,7 +97,7 @@ impl Tls {
         timeout(HANDSHAKE_WITHIN, shaken).await.ok().flatten()
     }
 
-    /// Looks at the files, and takes them when they have changed.
+    /// Reloads the files if they have changed.
     fn reload_if_changed(&self, now: Timestamp) {
         let changed = changed(&self.certificate, &self.key);
         if *self.read.lock() == changed {
@@ -114,7 +113,7 @@ impl Tls {
         *self.read.lock() = changed;
     }
 
-    /// Looks again and again until the node stops.
+    /// Polls the files until the node stops.
     pub async fn watch(self: Arc<Self>, clock: Arc<dyn Clock>, stopping: CancellationToken) {
         loop {
             tokio::select! {
@@ -137,7 +136,7 @@ fn changed(certificate: &Path, key: &Path) -> Changed {
     [of(certificate), of(key)]
 }
 
-/// Reads both files; or says what is wrong, and what to do.
+/// Reads both files. An error says what is wrong and how to fix it.
 fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Arc<ServerConfig>, String> {
     let read = |path: &Path| match fs::read(path) {
         Ok(bytes) => Ok(textfile::plain(bytes)),
@@ -170,13 +169,14 @@ fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Arc<ServerConf
     let mut config =
         ServerConfig::builder().with_no_client_auth().with_single_cert(chain, private).map_err(unfit)?;
     config.alpn_protocols = SPOKEN.map(<[u8]>::to_vec).to_vec();
-    // A client that comes back, as all do after a node's death, pays a fraction of a handshake; nothing is kept of it.
+    // Session tickets make reconnecting cheap without server-side state, which matters because all clients
+    // reconnect after a node dies.
     config.ticketer = Ticketer::new().map_err(|error| format!("TLS cannot be set up: {error}"))?;
     config.send_tls13_tickets = 1;
     Ok(Arc::new(config))
 }
 
-/// What is to be said of a certificate's life.
+/// A warning if the certificate has expired, expires soon or is not yet valid.
 fn age(certificate: &CertificateDer<'_>, now: Timestamp) -> Option<String> {
     let (begin, end) = validity(certificate)?;
     let ms = |time: time::OffsetDateTime| time.unix_timestamp().saturating_mul(1_000);
@@ -204,7 +204,7 @@ mod tests {
         SystemClock.now()
     }
 
-    /// Writes a certificate for `localhost` that is good for so many days more, and its key.
+    /// Writes a certificate for `localhost` that expires in `days` days, and its key.
     fn write(folder: &TempDir, days: i64) -> (ListenConfig, String) {
         let key = KeyPair::generate().expect("a key");
         let mut params = CertificateParams::new(vec!["localhost".to_owned()]).expect("a name");

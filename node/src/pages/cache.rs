@@ -1,12 +1,14 @@
-//! Pages that were made before, as long as they hold.
+//! Caches rendered pages while they are valid.
 //!
-//! Each request looks whether that is so: at the head of the room's log, which the node that orders the room has in memory
-//! and others read together, and at the facts, which every node forgets before their change is answered.
+//! Each request validates the page against two things. One is the head of the room's log, which the node that
+//! orders the room has in memory and other nodes read in batches. The other is the facts, which every node
+//! invalidates before a change to them is acknowledged.
 //!
 //! # Invariants
 //!
-//! * A page without what was changed or deleted before a request began is never the answer to it.
-//! * One page is made once at a time, and few at all, so that whoever reads the web costs those who talk little.
+//! * A response always reflects the edits and deletions made before its request began.
+//! * A page is rendered by one request at a time, and few pages at once, so that web readers barely slow down the
+//!   chat.
 
 use std::{
     hash::{BuildHasher as _, RandomState},
@@ -31,40 +33,40 @@ use super::{
 };
 use crate::{state::App, web::Asset};
 
-/// What all pages may take: some 500 of them.
+/// The size of the cache: about 500 pages.
 const BYTES_MAX: u64 = 32 << 20;
-/// How long a page may do without what is new: a busy room has its pages made four times a second.
+/// How long a page may lack new activity: a busy room's pages are rendered four times a second.
 const MOMENT_MS: u64 = 250;
-/// How long a page is kept at all: what is counted on it, such as the replies of threads, is looked at again after that.
+/// The maximum age of a page, after which its counts, such as thread replies, are refreshed.
 const AGE_MAX_MS: u64 = 60_000;
-/// Pages that are made at the same time.
+/// Pages rendered concurrently.
 const MAKERS: usize = 4;
-/// Turns at making pages: two that share one wait for each other.
+/// Rendering locks: two pages that hash to the same one wait for each other.
 const TURNS: usize = 64;
 
-/// A page as it is kept. Links on it begin with where it was asked for.
+/// A page's cache key. It includes the request's origin, because the page's links start with it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) struct Key {
     pub(super) origin: String,
     pub(super) page: Page,
 }
 
-/// A page that was made, and what it was made of.
+/// A rendered page and its dependencies.
 #[derive(Debug)]
 pub(super) struct Made {
     pub(super) asset: Asset,
-    /// Where it is.
+    /// Its path.
     pub(super) path: String,
     /// Whether search engines may list it.
     pub(super) is_listed: bool,
     at: Timestamp,
     facts: Facts,
-    /// The version of all facts when these were looked at last.
+    /// The global version of the facts when this page's were last validated.
     version: AtomicU64,
     logs: Vec<Shown>,
 }
 
-/// See the module.
+/// The cache of rendered pages.
 #[derive(Debug)]
 pub(super) struct Cache {
     made: BoundedCache<Key, Arc<Made>>,
@@ -90,7 +92,7 @@ impl Default for Cache {
 }
 
 impl Cache {
-    /// A page as it is now; `None` when there is nothing that the web may read. Who asks for many that have to be made is
+    /// The current page; `None` when nothing is published there. A client that requests too many uncached pages is
     /// refused.
     pub(super) async fn find(
         &self,
@@ -106,7 +108,7 @@ impl Cache {
         }
         let turn = usize::try_from(self.hasher.hash_one(&key)).unwrap_or_default() % TURNS;
         let _turn = self.turns[turn].lock().await;
-        // Whoever had the turn before may have made it.
+        // The previous holder of the lock may have rendered it.
         if let Some(made) = self.current(app, &key).await? {
             return Ok(Some(made));
         }
@@ -120,7 +122,7 @@ impl Cache {
         Ok(Some(made))
     }
 
-    /// The page that was made before, if it still holds.
+    /// The cached page, if it is still valid.
     async fn current(&self, app: &App, key: &Key) -> Result<Option<Arc<Made>>, Refusal> {
         let Some(made) = self.made.get(key) else { return Ok(None) };
         let age_ms = made.at.age_at(app.now());
@@ -166,5 +168,5 @@ async fn make(app: &App, shared: &Shared, key: &Key) -> Result<Option<Made>, Ref
     Ok(Some(Made { asset, path, is_listed, at, facts, version: version.into(), logs }))
 }
 
-/// How long others may keep a page: so long words may be seen after they were deleted here.
+/// How long other caches may keep a page, and so how long deleted text may stay visible.
 pub(super) const KEEP: &str = "public, max-age=30";

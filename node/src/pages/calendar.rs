@@ -1,8 +1,8 @@
-//! Where in a room's log the messages of a day are.
+//! Locates a day's messages in a room's log.
 //!
-//! Times in a log do not go back, so a day is found by bisection. But a message that is imported into a room in use has
-//! the time of the event before it there, and belongs to an earlier day: it is *displaced*. A [`Calendar`] lists those. It
-//! is made by reading the log once, in steps, and kept in memory.
+//! Times in a log never decrease, so a day is found by bisection. But a message imported into an active room takes
+//! the time of the preceding event, although it belongs to an earlier day: it is *displaced*. A [`Calendar`] lists
+//! such messages. It is built by reading the log once, in steps, and kept in memory.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -19,11 +19,11 @@ use super::{day::Day, span::Span};
 
 /// Days with displaced messages in one room: 54 years. Messages of further days are on no day's page.
 const DAYS_MAX: usize = 20_000;
-/// Spans of one day. Past that the last one grows, and takes longer to read.
+/// Spans per day. Beyond this the last span grows, and takes longer to read.
 const SPANS_MAX: usize = 64;
-/// Runs of displaced messages in one room. Further ones are read and passed over instead of being skipped.
+/// Runs of displaced messages in one room. Further runs are read and filtered out rather than skipped.
 const RUNS_MAX: usize = 10_000;
-/// Days and runs of all rooms together, of some 100 bytes each. A calendar that is dropped is made again.
+/// Days and runs across all rooms, at about 100 bytes each. An evicted calendar is rebuilt.
 const ENTRIES_MAX: u64 = 200_000;
 
 /// The displaced messages of one log.
@@ -31,11 +31,11 @@ const ENTRIES_MAX: u64 = 200_000;
 pub(super) struct Calendar {
     /// The last event that was read.
     pub(super) upto: Seq,
-    /// The latest time until there.
+    /// The latest time seen so far.
     latest: Timestamp,
-    /// Where they are, by the day on which they were written.
+    /// The spans of displaced messages, by the day they were written.
     pub(super) days: BTreeMap<Day, Vec<Span>>,
-    /// The stretches of the log that have no other messages.
+    /// The stretches of the log in which every message is displaced.
     runs: Vec<Span>,
     /// The day of the last message, if that was displaced.
     last_day: Option<Day>,
@@ -83,7 +83,8 @@ impl Calendar {
         self.runs.get(self.runs.partition_point(|run| run.last < seq)).copied().filter(|run| run.first <= seq)
     }
 
-    /// Where the messages of a day are, in order and apart. `logged` is the part of the log with that day's times.
+    /// The spans that hold a day's messages, sorted and disjoint. `logged` is the part of the log with that day's
+    /// times.
     pub(super) fn spans_of(&self, day: Day, logged: Span) -> Vec<Span> {
         let mut spans = self.days.get(&day).cloned().unwrap_or_default();
         let mut first = logged.first;

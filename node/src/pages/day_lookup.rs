@@ -1,4 +1,4 @@
-//! Looks up where the messages of a day are, by the room's calendar.
+//! Finds a day's messages using the room's calendar.
 
 use std::sync::Arc;
 
@@ -13,11 +13,11 @@ use super::{calendar::Calendar, day::Day, facts::read, source::Source};
 /// Events read at once.
 const BATCH: usize = 2_000;
 
-/// Batches read for one page. A longer log is continued by the next page, and lacks its later imports until then.
+/// Batches read per page. The next page continues a longer log; until then its later imports are missing.
 const BATCHES_MAX: usize = 100;
 
 impl Source<'_> {
-    /// The calendar of a log, brought up to its `head` as far as one page may.
+    /// A log's calendar, advanced towards its `head` within one page's budget.
     pub(super) async fn calendar(&self, log: RoomId, head: Seq) -> Result<Arc<Calendar>, Refusal> {
         let (store, known) = (self.app.store(), &self.shared.calendars.0);
         let mut calendar = known.get(&log).unwrap_or_default();

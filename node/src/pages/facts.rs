@@ -1,4 +1,4 @@
-//! The facts that a page shows, kept beside it to see whether they still hold.
+//! The facts that a page shows, stored with it so that it can be validated.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -16,7 +16,7 @@ use hubbub_storage::{
 
 type Rooms = Arc<Vec<Arc<Room>>>;
 
-/// Facts as they were when they were asked for, missing ones too.
+/// Facts as they were when read, including those that were missing.
 #[derive(Debug, Default)]
 pub(super) struct Facts {
     communities: BTreeMap<CommunityId, Option<Arc<Community>>>,
@@ -42,14 +42,14 @@ impl Facts {
         Ok(found)
     }
 
-    /// The rooms of a community, threads aside.
+    /// The rooms of a community, excluding threads.
     pub(super) async fn rooms_of(&mut self, directory: &Directory, id: CommunityId) -> Result<Rooms, Refusal> {
         let found = directory.rooms_of(id).await?;
         self.lists.insert(id, found.clone());
         Ok(found)
     }
 
-    /// Accounts, read together, in the order asked.
+    /// Reads accounts in one batch, in the order requested.
     pub(super) async fn users(
         &mut self,
         directory: &Directory,
@@ -60,7 +60,7 @@ impl Facts {
         Ok(found)
     }
 
-    /// Whether all of it is still so.
+    /// Whether all the facts are unchanged.
     pub(super) async fn are_current(&self, directory: &Directory) -> Result<bool, Refusal> {
         for (id, known) in &self.communities {
             if directory.community(*id).await? != *known {

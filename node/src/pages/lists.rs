@@ -1,4 +1,4 @@
-//! What leads to the rooms: open communities, the rooms of each, and the same for search engines.
+//! Index pages: open communities, the rooms of each, and sitemaps.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -24,16 +24,16 @@ use super::{
 const XML: &str = "application/xml; charset=utf-8";
 const SITEMAP: &str =
     "<?xml version='1.0' encoding='UTF-8'?><urlset xmlns='http://www.sitemaps.org/schemas/sitemap/0.9'>";
-/// Rooms that are listed: a file for search engines may name 50,000.
+/// The most rooms listed; a sitemap may hold 50,000 entries.
 const ROOMS_MAX: usize = 10_000;
 const THREADS_MAX: usize = 1_000;
-/// Days of a room's log that its sitemap names; from each, links lead to earlier ones.
+/// Days listed in a room's sitemap; each day's page links to earlier ones.
 const DAYS_MAX: usize = 30;
-/// Days that it names besides, of messages that were imported later.
+/// Additional days listed for messages that were imported later.
 const IMPORTED_DAYS_MAX: usize = 5_000;
 
 impl Source<'_> {
-    /// Every room that the web may read.
+    /// Every published room.
     pub(super) async fn places(&mut self) -> Result<Vec<Place>, Refusal> {
         let mut places = Vec::new();
         for room in read(self.app.store().published_rooms(None, ROOMS_MAX).await)? {
@@ -44,7 +44,7 @@ impl Source<'_> {
         Ok(places)
     }
 
-    /// Communities that have such a room.
+    /// The page of communities that have a published room.
     pub(super) async fn communities(&mut self) -> Result<Written, Refusal> {
         let mut rooms: BTreeMap<CommunityId, (Arc<Community>, u64)> = BTreeMap::new();
         for place in self.places().await? {
@@ -79,7 +79,7 @@ impl Source<'_> {
         Ok(Written { path: "/c".to_owned(), kind: HTML, text, is_listed: head.is_listed })
     }
 
-    /// The rooms of a community that the web may read; `None` when there are none.
+    /// The page of a community's published rooms; `None` when there are none.
     pub(super) async fn community(&mut self, id: CommunityId) -> Result<Option<Written>, Refusal> {
         let directory = self.directory();
         let Some(community) = self.facts.community(directory, id).await? else { return Ok(None) };
@@ -115,7 +115,7 @@ impl Source<'_> {
         Ok(Some(Written { path, kind: HTML, text: document(&head, &html), is_listed: true }))
     }
 
-    /// For search engines: where each room has its list.
+    /// The sitemap index, which points to each room's sitemap.
     pub(super) async fn sitemap(&mut self) -> Result<Written, Refusal> {
         let mut xml = Html::default();
         xml.markup("<?xml version='1.0' encoding='UTF-8'?>");
@@ -128,7 +128,7 @@ impl Source<'_> {
         Ok(Written { path: address::SITEMAP.to_owned(), kind: XML, text: xml.into_string(), is_listed: false })
     }
 
-    /// For search engines: the first pages of communities and rooms, which a room's own sitemap may not name.
+    /// The sitemap of the front pages of communities and rooms, which a room's own sitemap may not list.
     pub(super) async fn rooms_sitemap(&mut self) -> Result<Written, Refusal> {
         let mut paths = BTreeSet::from(["/c".to_owned()]);
         for place in self.places().await? {
@@ -137,7 +137,7 @@ impl Source<'_> {
         Ok(self.urls(ROOMS_SITEMAP.to_owned(), paths))
     }
 
-    /// For search engines: a room's threads and its last days.
+    /// The sitemap of a room's threads and most recent days.
     pub(super) async fn room_sitemap(&mut self, place: &Place) -> Result<Written, Refusal> {
         let log = place.room.id;
         let seen = self.head(log).await?;
@@ -159,7 +159,7 @@ impl Source<'_> {
         Written { path, kind: XML, text: xml.into_string(), is_listed: false }
     }
 
-    /// The last days on which something was written.
+    /// The most recent days that have messages.
     async fn last_days(&self, log: RoomId, head: Seq) -> Result<BTreeSet<Day>, Refusal> {
         let calendar = self.calendar(log, head).await?;
         let mut days: BTreeSet<Day> = calendar.days().rev().take(IMPORTED_DAYS_MAX).collect();

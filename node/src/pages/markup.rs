@@ -1,4 +1,4 @@
-//! What people wrote, as HTML and as plain words.
+//! Renders message text as HTML and as plain text.
 
 use std::collections::HashMap;
 
@@ -12,11 +12,11 @@ use super::{
     people::{Person, UNNAMED},
 };
 
-/// Who and what is named on a page.
+/// The names of the people and rooms on a page.
 #[derive(Debug, Default)]
 pub(super) struct Names {
     pub(super) people: HashMap<UserId, Person>,
-    /// Other rooms that the web may read, by name and path.
+    /// The names and paths of other published rooms.
     pub(super) rooms: HashMap<RoomId, (String, String)>,
 }
 
@@ -35,11 +35,11 @@ pub(super) enum Medium {
     Feed,
 }
 
-/// What writing a message needs beside its blocks.
+/// The context for rendering a message's blocks.
 struct Context<'a> {
     names: &'a Names,
     medium: Medium,
-    /// The written levels of the headings above.
+    /// The levels of the preceding headings, as the author wrote them.
     outline: Vec<usize>,
 }
 
@@ -52,7 +52,7 @@ fn write_blocks(html: &mut Html, blocks: &[Block], context: &mut Context<'_>) {
     blocks.iter().for_each(|block| write_block(html, block, context));
 }
 
-/// The size is as written; the rank skips none, so that the page's outline stays whole.
+/// The size follows the author's level, but the rank never skips one, so that the page's outline has no gaps.
 fn write_heading(html: &mut Html, level: usize, children: &[Inline], context: &mut Context<'_>) {
     context.outline.retain(|above| *above < level);
     let first = match context.medium {
@@ -187,7 +187,7 @@ fn write_link(html: &mut Html, href: &str, children: &[Inline], context: &Contex
     write_words(html, children, context);
     html.markup("</a>");
     let words = plain(&[Block::Paragraph(children.to_vec())], context.names, usize::MAX);
-    // Words that read like another address do not hide where a link leads.
+    // If the link text looks like a different address, show the real host.
     let host = host_of(href);
     if host_in(&words).is_some_and(|shown| shown.trim_start_matches("www.") != host.trim_start_matches("www.")) {
         html.markup(" <small>(").text(&host).markup(")</small>");
@@ -201,7 +201,7 @@ fn host_of(href: &str) -> String {
     host.split(':').next().unwrap_or_default().to_lowercase()
 }
 
-/// The first thing in the words that reads like the name of a host.
+/// The first part of the text that looks like a host name.
 fn host_in(words: &str) -> Option<String> {
     let mut parts = words.split(|char: char| !(char.is_alphanumeric() || char == '-' || char == '.'));
     let host = parts.find(|part| {
@@ -213,7 +213,7 @@ fn host_in(words: &str) -> Option<String> {
     host.map(|host| host.trim_end_matches('.').to_lowercase())
 }
 
-/// The words of blocks in one line, at most `chars_max` of them.
+/// The text of blocks on one line, at most `chars_max` characters.
 pub(super) fn plain(blocks: &[Block], names: &Names, chars_max: usize) -> String {
     let words = plain_text_of(blocks, |named| match named {
         Named::User(id) => Some(names.of(id).to_owned()),

@@ -13,14 +13,15 @@ use super::{
 /// Members read at once.
 const BATCH: usize = 1_000;
 
-/// Batches of the oldest members among whom shared names are looked for. Later members are compared within a page.
+/// Batches of the oldest members that are scanned for shared names. Later members are compared only within a page.
 const BATCHES_MAX: usize = 10;
 
-/// How long a community's shared names are believed.
+/// How long a community's shared names are cached.
 const AGE_MAX_MS: u64 = 60_000;
 
 impl Source<'_> {
-    /// The names that members of a community share, so that a page with only one of them tells which it is.
+    /// The names that several members of a community share, so that even a page with only one of them can
+    /// disambiguate.
     pub(super) async fn shared_names(&self, community: CommunityId) -> Result<Shared, Refusal> {
         let (known, now) = (&self.shared.namesakes.0, self.app.now());
         if let Some((_, names)) = known.get(&community).filter(|(at, _)| at.age_at(now) <= AGE_MAX_MS) {

@@ -1,4 +1,4 @@
-//! Reads the messages of one page, passing over those that are not shown, so that deletions leave no page empty.
+//! Reads the messages of one page, skipping hidden ones so that deletions never leave a page empty.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -15,24 +15,24 @@ use super::{
     span::Span,
 };
 
-/// Messages of one page. With the texts below it comes to some 10 kB once it is packed.
+/// Messages per page. With the text limit below, a page is about 10 kB compressed.
 pub(super) const MESSAGES_MAX: usize = 40;
-/// Bytes of texts of one page; one message may have more where it stands by itself.
+/// Bytes of text per page; a message shown on its own may be longer.
 const TEXT_BYTES_MAX: usize = 12 * 1_024;
-/// What a message takes beside its text.
+/// The overhead of a message, excluding its text.
 const MESSAGE_BYTES: usize = 100;
 /// Messages read at once when the first read did not fill the page.
 const BATCH: usize = 250;
-/// Messages looked at for one page. Past that the page is shorter, and links to the rest.
+/// Messages scanned per page. At this limit the page is cut short and links to the rest.
 const SCANNED_MAX: usize = 5_000;
 
-/// The messages of a page that is read from its beginning.
+/// The messages of a page that is read forwards.
 #[derive(Debug, Default)]
 pub(super) struct Following {
     pub(super) states: Vec<MessageState>,
     /// The seq after which the next page begins, if there is one.
     pub(super) more: Option<Seq>,
-    /// Whether there was any message, if only a deleted one.
+    /// Whether there was any message, even a deleted one.
     pub(super) has_any: bool,
 }
 
@@ -47,12 +47,12 @@ fn fitting<'a>(messages: impl Iterator<Item = &'a MessageState>, limit: usize) -
 }
 
 impl Source<'_> {
-    /// The newest messages that are shown, oldest first; and whether the log has others before them.
+    /// The newest visible messages, oldest first, and whether the log has earlier ones.
     pub(super) async fn newest_shown(&mut self, log: RoomId) -> Result<(Vec<MessageState>, bool), Refusal> {
         let seen = self.head(log).await?;
         let (mut states, mut has_more) = self.shown_before(log, Window::Newest).await?;
         if states.is_empty() && has_more {
-            // The store knows where even the longest run of deleted messages begins.
+            // The store can find the start of a run of deleted messages, however long.
             let newest = read(self.app.store().newest(&[log]).await)?.first().copied().unwrap_or_default();
             (states, has_more) = self.shown_before(log, Window::Before(newest.seq.next())).await?;
         }
@@ -77,8 +77,8 @@ impl Source<'_> {
         Ok((states, has_more))
     }
 
-    /// The first `limit` messages that are shown among `spans`, which are in order and apart; with a `day`, only those
-    /// written on it.
+    /// The first `limit` visible messages in `spans`, which are sorted and disjoint. With a `day`, only those
+    /// written on that day.
     pub(super) async fn following(
         &self,
         log: RoomId,
@@ -94,7 +94,7 @@ impl Source<'_> {
                     found.more = Some(after);
                     break 'spans;
                 }
-                // One more than fits tells whether there is a next page.
+                // Read one extra to learn whether there is a next page.
                 let wanted = if scanned == 0 { limit + 1 } else { BATCH };
                 let wanted = wanted.min(usize::try_from(span.last.0 - after.0).unwrap_or(usize::MAX));
                 let page = read(self.app.store().messages(log, Window::After(after), wanted).await)?;

@@ -1,4 +1,4 @@
-//! What people are called on a page. No two of them read the same there.
+//! The names shown for people on a page. No two people on a page have the same one.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -13,15 +13,15 @@ use hubbub_protocol::{
 };
 use hubbub_storage::facts::User;
 
-/// Who is not named on the web.
+/// The label for a person whose name is not published.
 pub(super) const UNNAMED: &str = "a member";
-/// Names kept of all communities together.
+/// Names cached across all communities.
 const NAMES_MAX: u64 = 50_000;
 
-/// Shown names, folded, that several members have.
+/// Folded display names that several members share.
 pub(super) type Shared = Arc<HashSet<String>>;
 
-/// The shared names of communities, each with when they were read.
+/// Each community's shared names, and when they were read.
 #[derive(Debug)]
 pub(super) struct Namesakes(pub(super) BoundedCache<CommunityId, (Timestamp, Shared)>);
 
@@ -37,13 +37,13 @@ pub(super) fn repeated(names: impl Iterator<Item = String>) -> HashSet<String> {
     names.filter_map(|name| seen.replace(name)).collect()
 }
 
-/// Whether the web may know somebody's name. Authors of an archive were never asked.
+/// Whether a user's name may be published. Authors in an imported archive never consented.
 pub(super) const fn is_named(user: &User) -> bool {
     !user.unnamed_on_web && !user.imported
 }
 
-/// What people are called. Those who are not named are numbered, so that a conversation can be followed. A name that
-/// could be somebody else's, on the page or among the `shared` ones, is followed by the name of the account.
+/// The names to show. Unnamed people are numbered, so that a conversation can be followed. A name that is
+/// ambiguous, on the page or among the `shared` ones, is followed by the account name.
 pub(super) fn named(
     people: &[UserId],
     accounts: &[Option<Arc<User>>],
@@ -87,7 +87,7 @@ fn initials_of(name: &str) -> String {
     letters.to_uppercase()
 }
 
-/// One of twelve colours, the nearest to that of the client.
+/// The one of twelve colours that is nearest to the client's.
 fn hue_of(id: UserId) -> u64 {
     let hash = id
         .to_string()
@@ -102,9 +102,9 @@ fn hue_of(id: UserId) -> u64 {
 pub(super) struct Person {
     /// The name, or `a member`.
     pub(super) name: String,
-    /// For the picture.
+    /// For the avatar.
     pub(super) initials: String,
-    /// Of the picture, as one of twelve; none for whoever is not named.
+    /// The avatar's hue, one of twelve; `None` for an unnamed person.
     pub(super) hue: Option<u64>,
 }
 

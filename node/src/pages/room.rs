@@ -1,4 +1,4 @@
-//! The pages of one room: what was said last, its days, its threads and single messages.
+//! The pages of one room: its latest messages, its days, its threads and single messages.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -23,17 +23,17 @@ use super::{
 
 /// Threads that are listed on a room's first page.
 const THREADS_MAX: usize = 8;
-/// Messages that follow one on its own page.
+/// How many later messages are shown on a message's own page.
 const FOLLOWING_MAX: usize = 11;
-/// Bytes of text from which on a page is worth finding.
+/// The fewest bytes of text that make a page worth indexing.
 const WORTH_BYTES: usize = 200;
 const ABOUT_CHARS_MAX: usize = 160;
 
-/// A day to go to, and what is said of it.
+/// A link to a day: its label and the day.
 type Step = (&'static str, Day);
 
 impl Source<'_> {
-    /// What was said last, and the newest threads.
+    /// The page of the latest messages and the newest threads.
     pub(super) async fn newest(&mut self, place: &Place) -> Result<Written, Refusal> {
         let (states, has_more) = self.newest_shown(place.room.id).await?;
         let earliest = states.first().map(|state| Day::of(state.written_at()));
@@ -63,7 +63,7 @@ impl Source<'_> {
         Ok(self.page(place, &place.path, Head { title, about, is_listed, ..Head::default() }, &html))
     }
 
-    /// Those of a room's newest `limit` threads that have replies, and how many.
+    /// Those of a room's newest `limit` threads that have replies, with their reply counts.
     pub(super) async fn answered_threads(
         &mut self,
         place: &Place,
@@ -74,7 +74,7 @@ impl Source<'_> {
         let (mut threads, mut counts) = (Vec::new(), Vec::new());
         let replies = self.replies(&ids).await?;
         for (id, replies) in ids.into_iter().zip(replies).filter(|(_, replies)| *replies > 0) {
-            // As all nodes know it, so that the page is made anew when it gets another name.
+            // Read as a fact shared by all nodes, so that renaming the thread invalidates the page.
             if let Some(thread) = self.thread_of(place, id).await? {
                 threads.push(thread);
                 counts.push(replies);
@@ -96,7 +96,7 @@ impl Source<'_> {
         Ok(())
     }
 
-    /// What was said on one day, from the message after a seq on.
+    /// The page of one day's messages, starting after the seq `after`.
     pub(super) async fn day(&mut self, place: &Place, day: Day, after: Seq) -> Result<Option<Written>, Refusal> {
         let log = place.room.id;
         let seen = self.head(log).await?;
@@ -141,7 +141,8 @@ impl Source<'_> {
         Ok(Some(self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html)))
     }
 
-    /// The day before that has messages, and those a month and a year before: so the first one is a few steps away.
+    /// Links to the previous day with messages, and to those a month and a year earlier, so that the first day is
+    /// only a few clicks away.
     async fn earlier(&self, log: RoomId, calendar: &Calendar, day: Day) -> Result<Vec<Step>, Refusal> {
         let mut steps: Vec<Step> = Vec::new();
         for (words, days) in [("Before: ", 1), ("A month before: ", 30), ("A year before: ", 365)] {
@@ -153,7 +154,7 @@ impl Source<'_> {
         Ok(steps)
     }
 
-    /// A thread: the message that it grew out of, and the replies after a seq.
+    /// A thread's page: the message that started it, and the replies after a seq.
     pub(super) async fn thread(
         &mut self,
         place: &Place,
@@ -194,7 +195,7 @@ impl Source<'_> {
         Ok(Some(self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html)))
     }
 
-    /// The message of a room that a thread grew out of; none when it is deleted.
+    /// The message that started a thread; empty if it was deleted.
     async fn first_of(&mut self, place: &Place, seq: Seq) -> Result<Vec<Said>, Refusal> {
         let log = place.room.id;
         let seen = self.head(log).await?;
@@ -204,7 +205,7 @@ impl Source<'_> {
         self.said(state.into_iter().collect(), LONG_BYTES, &place.path).await
     }
 
-    /// One message, and what followed: what a link to a message leads to.
+    /// The page that a message link leads to: the message and those that follow it.
     pub(super) async fn message(
         &mut self,
         place: &Place,
@@ -251,14 +252,14 @@ impl Source<'_> {
         html.markup(" in <a href='").text(&place.path).markup("'>#").text(&place.room.name).markup("</a></p>");
         message::write(&mut html, &said, &names, false);
         let title = format!("{author} in #{} · {}", place.room.name, place.community.name);
-        // The same words stand on the page of the day.
+        // Not indexed, because the day's page has the same text.
         let head = Head { title, about: words, is_listed: false, ..Head::default() };
         let mut written = self.page(place, &format!("{path}/{seq}"), head, &html);
         written.path = format!("{path}/{seq}");
         Ok(Some(written))
     }
 
-    /// Puts what all pages of a room have around `body`. `url` is the path with what tells its parts apart.
+    /// Wraps `body` in the layout common to a room's pages. `url` is the path plus its pagination query.
     fn page(&self, place: &Place, url: &str, head: Head, body: &Html) -> Written {
         let is_listed = head.is_listed;
         let head = Head {
@@ -278,7 +279,7 @@ fn is_worth_finding(said: &[Said]) -> bool {
     said.iter().map(|one| one.length).sum::<usize>() >= WORTH_BYTES
 }
 
-/// The beginning of what is said on a page.
+/// A page's description: the beginning of its text.
 fn about(said: &[Said], names: &Names) -> String {
     let mut words = String::new();
     for one in said {

@@ -21,7 +21,7 @@ use super::{
 const NAMES_MAX: usize = 200;
 
 impl Source<'_> {
-    /// Messages as they are shown, of a log whose page is at `path`.
+    /// Prepares messages for display, from a log whose page is at `path`.
     pub(super) async fn said(
         &mut self,
         states: Vec<MessageState>,
@@ -46,7 +46,7 @@ impl Source<'_> {
         Ok(said)
     }
 
-    /// The messages that `states` answer and that have no page.
+    /// The messages that `states` reply to and that have no page.
     async fn answered_and_gone(&mut self, states: &[MessageState]) -> Result<Vec<Seq>, Refusal> {
         let answered = states.iter().filter_map(|state| state.reply_to);
         let elsewhere = distinct(answered.filter(|seq| states.iter().all(|state| state.seq != *seq)).collect());
@@ -64,7 +64,7 @@ impl Source<'_> {
         Ok(gone)
     }
 
-    /// How many replies threads have.
+    /// The reply count of each thread.
     pub(super) async fn replies(&self, threads: &[RoomId]) -> Result<Vec<u64>, Refusal> {
         if threads.is_empty() {
             return Ok(Vec::new());
@@ -73,7 +73,7 @@ impl Source<'_> {
         Ok(counts.into_iter().map(|(replies, _)| replies).collect())
     }
 
-    /// Who and what is named in messages, authors first.
+    /// The names of the people and rooms that messages refer to, authors first.
     pub(super) async fn names(&mut self, place: &Place, said: &[Said]) -> Result<Names, Refusal> {
         let (mut people, mut rooms): (Vec<UserId>, Vec<RoomId>) =
             (said.iter().map(|one| one.by).collect(), Vec::new());

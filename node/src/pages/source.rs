@@ -1,4 +1,4 @@
-//! Reads what a page needs, and remembers what it was made of.
+//! Reads the data for a page and records its dependencies.
 
 use std::sync::Arc;
 
@@ -19,20 +19,20 @@ use super::{
 };
 use crate::state::App;
 
-/// Bytes of one message among others.
+/// The most bytes shown of a message that is listed with others.
 pub(super) const LONG_BYTES: usize = 3 * 1_024;
 
-/// A page as it was written.
+/// A rendered page.
 #[derive(Debug)]
 pub(super) struct Written {
-    /// Where it is.
+    /// Its path.
     pub(super) path: String,
     pub(super) kind: &'static str,
     pub(super) text: String,
     pub(super) is_listed: bool,
 }
 
-/// A room that the web may read.
+/// A published room.
 #[derive(Debug, Clone)]
 pub(super) struct Place {
     pub(super) community: Arc<Community>,
@@ -40,14 +40,14 @@ pub(super) struct Place {
     pub(super) path: String,
 }
 
-/// What takes long to find out, and is kept from page to page.
+/// Data that is expensive to compute, and so is cached across pages.
 #[derive(Debug, Default)]
 pub(super) struct Shared {
     pub(super) calendars: Calendars,
     pub(super) namesakes: Namesakes,
 }
 
-/// See the module.
+/// Reads the data for one page and records its dependencies.
 #[derive(Debug)]
 pub(super) struct Source<'a> {
     pub(super) app: &'a App,
@@ -62,7 +62,7 @@ impl<'a> Source<'a> {
         Self { app, shared, origin, facts: Facts::default(), logs: Vec::new() }
     }
 
-    /// Writes a page; `None` when there is nothing that the web may read.
+    /// Renders a page; `None` when nothing is published there.
     pub(super) async fn write(&mut self, page: Page) -> Result<Option<Written>, Refusal> {
         match page {
             Page::Communities => self.communities().await.map(Some),
@@ -87,7 +87,7 @@ impl<'a> Source<'a> {
         self.app.hub.directory()
     }
 
-    /// A room, if the web may read it.
+    /// A room, if it is published.
     pub(super) async fn place(&mut self, community: CommunityId, room: RoomId) -> Result<Option<Place>, Refusal> {
         let directory = self.directory();
         let Some(room) = self.facts.room(directory, room).await? else { return Ok(None) };
@@ -96,7 +96,7 @@ impl<'a> Source<'a> {
         Ok(is_published(&room, &community).then_some(Place { community, room, path }))
     }
 
-    /// A room of any community, if the web may read it.
+    /// A room of any community, if it is published.
     pub(super) async fn published(&mut self, room: RoomId) -> Result<Option<Place>, Refusal> {
         match self.facts.room(self.directory(), room).await?.and_then(|room| room.community) {
             Some(community) => self.place(community, room).await,
@@ -104,7 +104,7 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// A thread that grew out of a room.
+    /// A thread that was started in a room.
     pub(super) async fn thread_of(&mut self, place: &Place, thread: RoomId) -> Result<Option<Arc<Room>>, Refusal> {
         let found = self.facts.room(self.directory(), thread).await?;
         let is_here = |thread: &Arc<Room>| {
@@ -123,7 +123,7 @@ impl<'a> Source<'a> {
         self.logs.push(Shown { log, seen: seen.0.into(), first, last, shows_news: true });
     }
 
-    /// Notes that the page is renewed when one of these messages is edited or deleted.
+    /// Records that editing or deleting one of these messages invalidates the page.
     pub(super) fn depends_on(&mut self, log: RoomId, seen: Seq, seqs: &[Seq]) {
         if let Some((first, last)) = seqs.iter().min().zip(seqs.iter().max()) {
             self.logs.push(Shown { log, seen: seen.0.into(), first: *first, last: *last, shows_news: false });

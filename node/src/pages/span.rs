@@ -10,7 +10,7 @@ pub(super) struct Span {
 }
 
 impl Span {
-    /// All that follows a seq.
+    /// Everything after a seq.
     pub(super) fn after(seq: Seq) -> Self {
         Self { first: seq.next(), last: Seq(u64::MAX) }
     }

@@ -1,8 +1,8 @@
-//! What threads are called on the web, and their addresses.
+//! The titles and addresses of threads on the web.
 //!
-//! A stored name that was taken from a message is not shown: it may name people and rooms that the web may not know, and
-//! earlier releases stored it with spoilers, marks and words that were edited out later. The title is made from the
-//! message as it is now.
+//! A stored name that was derived from a message is not shown: it may name people and rooms that are not public,
+//! and earlier releases stored it with spoilers, markup and words that were later edited out. The title is derived
+//! from the message's current text instead.
 
 use std::sync::Arc;
 
@@ -40,7 +40,7 @@ pub(super) struct ThreadLink {
 }
 
 impl Source<'_> {
-    /// Links to threads of a room, in their order. The page is renewed when one of their first messages changes.
+    /// Links to a room's threads, in the given order. A change to any of their first messages invalidates the page.
     pub(super) async fn thread_links(
         &mut self,
         place: &Place,
@@ -60,7 +60,7 @@ impl Source<'_> {
         Ok(links)
     }
 
-    /// The link to a thread that grew out of the message `first`, in the room at `room_path`.
+    /// The link to the thread that started from the message `first`, in the room at `room_path`.
     pub(super) async fn thread_link(
         &mut self,
         room_path: &str,
@@ -74,7 +74,8 @@ impl Source<'_> {
         Ok(ThreadLink { path: address::of_thread(room_path, &title, thread.id), title })
     }
 
-    /// The first line of a text as the web may read it. It is the same on every page, since addresses are made of it.
+    /// The first line of a text, in its public form. It is the same on every page, since addresses are derived from
+    /// it.
     async fn beginning_of(&mut self, text: &str) -> Result<String, Refusal> {
         let mut known = Vec::new();
         for named in named_in(text).into_iter().take(NAMED_MAX) {
@@ -93,7 +94,8 @@ impl Source<'_> {
         Ok(title_of(text, name))
     }
 
-    /// Whether the name of a thread is the beginning of its first message, or quotes what readers no longer see there.
+    /// Whether a thread's name is the beginning of its first message, or quotes text that is no longer visible
+    /// there.
     async fn is_taken_from(&self, name: &str, first: &MessageState) -> Result<bool, Refusal> {
         let has_spoiler = || name.contains("||") && first.text.contains(name.trim_end_matches('…'));
         if name == THREAD_NAME || is_beginning_of(name, &first.text) || has_spoiler() {

@@ -1,7 +1,7 @@
-//! What has happened in a log since a page of it was made.
+//! Tracks the changes to a log since a page of it was rendered.
 //!
-//! A busy room would have all of its pages made anew for every message, those of last year too. So each event is looked at
-//! once, for the messages that it changes, and a page is asked only whether these are on it.
+//! Otherwise every message in a busy room would invalidate all its pages, even last year's. Each event is inspected
+//! once to find the messages it changes, and a page is stale only if it shows one of them.
 
 use std::{
     collections::VecDeque,
@@ -25,9 +25,9 @@ use crate::state::App;
 
 /// Rooms whose trail is kept.
 const TRAILS_MAX: u64 = 1_000;
-/// Changes kept of a room: 32 KB.
+/// Changes kept per room: 32 KB.
 const TOUCHES_MAX: usize = 1_000;
-/// Events read at once. A trail that is further behind begins anew, and so do the pages.
+/// Events read at once. A trail that is further behind is reset, which invalidates its pages.
 const EVENTS_MAX: usize = 500;
 
 /// What a page has missed.
@@ -35,22 +35,22 @@ const EVENTS_MAX: usize = 500;
 pub(super) enum Missed {
     /// Nothing that it shows.
     Nothing,
-    /// New messages, reactions and the like, which may wait for a moment.
+    /// New messages, reactions and the like, which may appear with a short delay.
     News,
-    /// Words that it shows and that are not there any more.
+    /// Text that it shows has been edited or deleted.
     Changes,
 }
 
-/// Which part of a log is on a page, and up to when that is known to hold.
+/// The part of a log that a page shows, and the seq up to which the page is known to be valid.
 #[derive(Debug)]
 pub(super) struct Shown {
     pub(super) log: RoomId,
-    /// The newest seq that changed nothing here: at first the head of the log before it was read.
+    /// The newest seq known not to affect the page; initially the head of the log before it was read.
     pub(super) seen: AtomicU64,
     pub(super) first: Seq,
-    /// The last message; the largest seq there is where a new one would follow.
+    /// The last message, or the maximum seq if new messages would appear on this page.
     pub(super) last: Seq,
-    /// Whether new messages and reactions there are on the page, or only edits and deletions matter.
+    /// Whether the page shows new messages and reactions in this range, or only edits and deletions matter.
     pub(super) shows_news: bool,
 }
 
@@ -58,7 +58,7 @@ pub(super) struct Shown {
 struct Touch {
     /// The event.
     at: Seq,
-    /// The messages that it is about.
+    /// The range of messages that it affects.
     first: Seq,
     last: Seq,
     what: Missed,
@@ -83,16 +83,16 @@ fn touch(event: &StoredEvent) -> Option<Touch> {
         EventBody::ReactionAdded { target, .. } | EventBody::ReactionRemoved { target, .. } => {
             about(target, target, Missed::News)
         }
-        // Where the newest messages are, the newest threads are, too.
+        // The page with the newest messages also lists the newest threads.
         EventBody::ThreadCreated { target, .. } => about(target, at, Missed::News),
         _ => None,
     }
 }
 
-/// The last changes of one log.
+/// The most recent changes to one log.
 #[derive(Debug)]
 struct Trail {
-    /// What was before this seq is not known.
+    /// Changes before this seq are unknown.
     from: Seq,
     upto: Seq,
     touches: VecDeque<Touch>,
@@ -140,7 +140,7 @@ impl Default for Trails {
 }
 
 impl Trails {
-    /// What a page has missed until now.
+    /// What a page has missed since it was rendered.
     pub(super) async fn missed_by(&self, app: &App, page: &Shown) -> Result<Missed, Refusal> {
         let head = app.hub.directory().heads(&[page.log]).await?.first().copied().unwrap_or_default();
         let seen = Seq(page.seen.load(Ordering::Relaxed));
@@ -165,7 +165,7 @@ impl Trails {
             let events = read(app.store().events(page.log, upto, EVENTS_MAX).await)?;
             let mut trail = trail.lock();
             if trail.upto != upto {
-                // Somebody else was faster.
+                // Another request got there first.
                 continue;
             }
             if events.len() == EVENTS_MAX || events.is_empty() {

@@ -1,4 +1,4 @@
-//! From hits to messages: each is looked at again, as it stands now, before it is shown.
+//! Turns hits into messages, rechecking each against its current state before it is shown.
 
 use std::collections::BTreeSet;
 
@@ -25,29 +25,29 @@ use super::{
     reader::{Reader, may_read},
 };
 
-/// Messages read from the store side by side, for one search.
+/// Concurrent store reads per search.
 const READS_AT_ONCE: usize = 8;
-/// Hits asked for beyond those wanted, for those that are gone by now.
+/// Extra hits requested, to make up for those that are gone.
 const SPARE_HITS: usize = 8;
-/// Times that a search is continued whose hits were gone.
+/// How many times a search is continued because its hits were gone.
 const ROUNDS_MAX: usize = 4;
-/// Accounts that come with an answer, as with a page of history.
+/// Accounts included in a response, as with a page of history.
 const USERS_MAX: usize = 100;
 
 /// A page of messages that were found.
 #[derive(Debug)]
 struct Page {
     messages: Vec<(Hit, MessageState)>,
-    /// What matches in each of them.
+    /// The matching ranges in each message.
     highlights: Vec<Vec<[usize; 2]>>,
     /// Hits that were no longer there.
     gone: u64,
-    /// All else that was found with the first of them.
+    /// The rest of the result that came with the first hits.
     found: Found,
     next: Option<Cursor>,
 }
 
-/// Finds a search in its hits.
+/// Highlights a query's matches in its hits.
 struct Marks<'a> {
     query: &'a Query,
     corrections: Vec<hubbub_search::Correction>,
@@ -60,7 +60,8 @@ impl<'a> Marks<'a> {
         Self { query, plain: Highlighter::new(query, &corrections), corrections }
     }
 
-    /// What matches in `message`, given the `names` of the people whom it mentions; `None` when it matches no more.
+    /// The matching ranges in `message`, given the `names` of the people it mentions; `None` when it no longer
+    /// matches.
     fn in_message(&self, message: &MessageState, mut names: Vec<Alias>) -> Option<Vec<[usize; 2]>> {
         let with_names = (!names.is_empty()).then(|| {
             names.extend_from_slice(&self.query.aliases);
@@ -141,7 +142,7 @@ impl SearchService {
         Ok(Page { messages, highlights, gone, found: first.unwrap_or_default(), next })
     }
 
-    /// The message of a hit, if `caller` may read it and it still matches, with what matches in it.
+    /// A hit's message and its matching ranges, if `caller` may read it and it still matches.
     async fn current(
         &self,
         caller: Caller,
@@ -208,7 +209,7 @@ impl SearchService {
         Ok(threads)
     }
 
-    /// Authors, then those who were counted, then who is mentioned. Who cannot be read now is left out.
+    /// Authors first, then users in the counts, then mentioned users. Accounts that cannot be read now are omitted.
     async fn people_of(&self, messages: &[(Hit, MessageState)], counts: Option<&Counts>) -> Vec<User> {
         let authors = messages.iter().map(|(_, state)| state.by);
         let mentioned = messages.iter().flat_map(|(_, state)| state.mentions.users.iter().copied());
@@ -228,7 +229,8 @@ fn counted(counts: Counts) -> SearchCounts {
     }
 }
 
-/// A score against the best one, to two digits: by itself it would tell how frequent words are elsewhere.
+/// A score relative to the best one, to two digits. An absolute score would reveal how frequent words are in other
+/// rooms.
 fn relative(score: f32, best: f32) -> f64 {
     if best > 0.0 { (f64::from(score / best) * 100.0).round() / 100.0 } else { 0.0 }
 }

@@ -1,4 +1,4 @@
-//! What a client asked, read: all that can be wrong without looking at anybody's rooms is refused here.
+//! Parses a client's search request, and rejects every error that can be detected without reading anyone's rooms.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -11,10 +11,10 @@ use hubbub_search::{
     query::{self, Filter, FilterKind, Names, Parsed, Query, QueryError, Sort, Zone},
 };
 
-/// The field of what was typed.
+/// The request field that holds the typed text.
 const TEXT: &str = "q";
 
-/// A search, but for the names in it.
+/// A parsed search whose names are not yet resolved.
 #[derive(Debug)]
 pub(super) struct Question {
     /// What was typed.
@@ -28,23 +28,23 @@ pub(super) struct Question {
     sort: Sort,
     /// How many messages are wanted.
     pub(super) limit: usize,
-    /// Where the page before ended.
+    /// Where the previous page ended.
     pub(super) after: Option<Cursor>,
     /// Whether matches are counted.
     pub(super) counts: bool,
-    /// All that a cursor belongs to.
+    /// The parameters that a cursor is bound to.
     pub(super) written: String,
-    /// What was not understood as it was probably meant.
+    /// Hints about input that was probably not interpreted as intended.
     pub(super) hints: Vec<SearchHint>,
 }
 
-/// A field that says something.
+/// A field's value, unless it is blank.
 fn filled(field: Option<&String>) -> Option<&str> {
     field.map(|text| text.trim()).filter(|text| !text.is_empty())
 }
 
 impl Question {
-    /// Reads what was asked at `now`.
+    /// Parses a request made at `now`.
     ///
     /// # Errors
     /// `bad_request` with the field; `not_found` for an id that cannot exist.
@@ -103,10 +103,10 @@ impl Question {
         each_once(self.parts().flat_map(Parsed::rooms).collect())
     }
 
-    /// The search, with `names` for those in it; `None` when its conditions exclude each other.
+    /// The query, with its names resolved by `names`; `None` when its conditions contradict each other.
     ///
     /// # Errors
-    /// `bad_request` for a name that nobody has.
+    /// `bad_request` for an unknown name.
     pub(super) fn resolve(&self, names: &Names) -> Result<Option<Query>, Refusal> {
         let typed = self.typed.clone().resolve(names).map_err(|error| refused(TEXT, error))?;
         let mut query = Some(Query { sort: self.sort, ..typed });
@@ -123,7 +123,8 @@ fn hint(field: &str, message: String) -> SearchHint {
     SearchHint { field: field.to_owned(), message }
 }
 
-/// The reader's zone. A name that is newer than this program must not keep anybody from searching, so UTC stands in for it.
+/// The reader's time zone. Falls back to UTC, so that a zone name newer than this program does not prevent a
+/// search.
 fn zone(name: Option<&str>, now: Timestamp) -> Result<(Zone, Option<SearchHint>), Refusal> {
     let Some(name) = name else { return Ok((Zone::utc(now), None)) };
     if let Some(zone) = Zone::named(name, now) {
@@ -151,7 +152,7 @@ fn sort(name: Option<&str>) -> Result<Sort, Refusal> {
     }
 }
 
-/// All that makes one search another, as it was written.
+/// All parameters that distinguish one search from another, as they were written.
 fn written(asked: &SearchQuestion) -> String {
     let SearchQuestion { q, community, room, from, has, before, after, sort, zone, limit: _, cursor: _, counts: _ } =
         asked;
@@ -165,10 +166,10 @@ fn refused(field: &str, QueryError { at, message }: QueryError) -> Refusal {
     Refusal { at, ..Refusal::field(field, message) }
 }
 
-/// `query` with a further condition: one of `kinds`, which are of one sort. What was typed of that sort, such as two authors
-/// of whom one is enough, is held against it. `None` when nothing is left.
+/// Narrows `query` to match any of `kinds`, which are all the same sort of filter. Typed filters of that sort, such
+/// as two alternative authors, are intersected with them. `None` when the intersection is empty.
 pub(super) fn narrowed(mut query: Query, kinds: &[FilterKind]) -> Option<Query> {
-    // All other conditions hold together anyway.
+    // All other filters are combined with AND anyway.
     let is_choice = |kind: &FilterKind| matches!(kind, FilterKind::From(_) | FilterKind::In(_));
     let is_same = |filter: &Filter| {
         let same = |kind: &FilterKind| std::mem::discriminant(kind) == std::mem::discriminant(&filter.kind);

@@ -1,7 +1,7 @@
-//! Somebody who searches: the rooms that they may read, and the people and rooms that they may name.
+//! The user who searches: the rooms they may read, and the people and rooms they may name.
 //!
-//! Whom somebody may name is whom they can meet: people of their communities and conversations, and authors of messages that
-//! they may read. Everybody else is as unknown as a name that nobody has.
+//! A user may name only people they can encounter: members of their communities and conversations, and authors of
+//! messages they may read. Anyone else is treated as an unknown name.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -26,21 +26,21 @@ use super::{
     question::{Question, narrowed},
 };
 
-/// Communities whose members are looked through for a name: more than nearly anybody is in.
+/// Communities whose members are searched for a name: more than almost anyone belongs to.
 const COMMUNITIES_MAX: usize = 50;
-/// People who may have one name.
+/// The most people that one name resolves to.
 const NAMESAKES_MAX: usize = 10;
 
-/// Somebody who searches.
+/// The user who searches.
 #[derive(Debug)]
 pub(super) struct Reader<'a> {
     hub: &'a Hub,
     pub(super) caller: Caller,
-    /// The rooms that they may read, threads aside.
+    /// The rooms that they may read, excluding threads.
     rooms: Vec<Arc<Room>>,
 }
 
-/// Whether a user may read what was said in a room.
+/// Whether a user may read a room's messages.
 pub(super) async fn may_read(hub: &Hub, user: UserId, room: RoomId) -> Result<bool, Refusal> {
     match hub.directory().access(user, room).await {
         Ok(access) => Ok(access.permissions.has(Permissions::HISTORY)),
@@ -65,24 +65,24 @@ impl<'a> Reader<'a> {
         self.rooms.iter().map(|room| room.id).collect()
     }
 
-    /// The rooms that they may read and whose names have words of `query`: mentions of these match.
+    /// The readable rooms whose names contain words of `query`; mentions of these rooms count as matches.
     pub(super) fn rooms_named_in(&self, query: &Query) -> Vec<Alias> {
         let sought = Sought::of(query);
         let named = self.rooms.iter().filter(|room| sought.is_in(&room.name));
         named.map(|room| Alias::room(room.id, &room.name)).take(ALIASES_MAX).collect()
     }
 
-    /// What `question` may find, and `query` for it; `None` when that is nothing.
+    /// The scope of `question`, and `query` adjusted to it; `None` when nothing can match.
     ///
     /// # Errors
-    /// Those of the room or the community that is named.
+    /// The errors from accessing the named room or community.
     pub(super) async fn scope_of(
         &self,
         question: &Question,
         mut query: Query,
     ) -> Result<Option<(Query, Scope)>, Refusal> {
         if let Some(community) = question.community {
-            // Refuses a community that the reader may not know.
+            // Refuses a community that is hidden from the reader.
             self.hub.communities().get(self.caller, community).await?;
         }
         let in_community = |room: &&Arc<Room>| question.community.is_none_or(|id| room.community == Some(id));
@@ -103,7 +103,7 @@ impl<'a> Reader<'a> {
         Ok(narrowed(query, &[FilterKind::In(room)]).map(|query| (query, scope)))
     }
 
-    /// The rooms of that name: `general`, or `Lab/general` for that of one community.
+    /// The rooms with this name: `general`, or `Lab/general` for the one in a given community.
     async fn rooms_called(&self, name: &str) -> Result<Vec<RoomId>, Refusal> {
         let wanted = folded(name);
         let mut found: Vec<RoomId> =
@@ -119,7 +119,7 @@ impl<'a> Reader<'a> {
         Ok(found)
     }
 
-    /// Names of rooms that begin so.
+    /// Room names with this prefix.
     pub(super) fn rooms_like(&self, beginning: &str, limit: usize) -> Vec<String> {
         let beginning = folded(beginning);
         let names = self.rooms.iter().map(|room| &room.name);
@@ -127,7 +127,7 @@ impl<'a> Reader<'a> {
         fitting.collect::<BTreeSet<_>>().into_iter().take(limit).cloned().collect()
     }
 
-    /// Members of the reader's communities whose name begins so: their names to sign in and to be seen.
+    /// The account names and display names of members of the reader's communities whose name has this prefix.
     pub(super) async fn people_like(
         &self,
         beginning: &str,
@@ -153,7 +153,7 @@ impl<'a> Reader<'a> {
 }
 
 impl SearchService {
-    /// Whom and what the names in a search mean to its reader.
+    /// Resolves the names of people and rooms in a search for its reader.
     pub(super) async fn names(&self, reader: &Reader<'_>, question: &Question) -> Result<Names, Refusal> {
         let (mut people, mut rooms) = (HashMap::new(), HashMap::new());
         for name in question.people() {
@@ -165,7 +165,7 @@ impl SearchService {
         Ok(Names { me: Some(reader.caller.user), people, rooms })
     }
 
-    /// The account of that name, or those who are seen under it, or else under it as a first name.
+    /// The account with this name, else the users with this display name, else those with this first name.
     async fn people_called(&self, reader: &Reader<'_>, name: &str) -> Result<Vec<UserId>, Refusal> {
         let account = self.hub.store().user_by_name(&name.to_lowercase()).await;
         let account = account.map_err(|error| store_refusal(&error))?;
@@ -180,12 +180,12 @@ impl SearchService {
             people.iter().filter(|(_, _, seen)| is_called(seen)).map(|(id, ..)| *id).collect()
         };
         let first_name = |seen: &str| seen.split_whitespace().next().is_some_and(|first| folded(first) == wanted);
-        // Archives have `ana` and `Ana`, who are two.
+        // In archives, `ana` and `Ana` can be different people.
         let found = [called(&|seen| seen == name), called(&|seen| folded(seen) == wanted), called(&first_name)];
         Ok(found.into_iter().find(|found| !found.is_empty()).unwrap_or_default())
     }
 
-    /// Whether the reader can have met somebody.
+    /// Whether the reader could have encountered `user`.
     async fn is_known(&self, reader: &Reader<'_>, user: UserId) -> Result<bool, Refusal> {
         let me = reader.caller.user;
         if user == me {
@@ -195,7 +195,7 @@ impl SearchService {
         if acquainted.map_err(|error| store_refusal(&error))? {
             return Ok(true);
         }
-        // People who have left are known by what they wrote.
+        // People who have left are still known through their messages.
         let query = Query::default().with(FilterKind::From(user));
         Ok(!self.find(Request::new(query, reader.scope(), 1)).await?.hits.is_empty())
     }

@@ -1,4 +1,4 @@
-//! What may follow while somebody types.
+//! Completions for a partly typed search.
 
 use hubbub_actors::Caller;
 use hubbub_protocol::{
@@ -54,7 +54,7 @@ fn of_kind<T: Into<String>>(
     texts.into_iter().map(move |text| Suggestion { text: text.into(), kind })
 }
 
-/// A name as it is typed behind a filter.
+/// A name as it must be typed after a filter.
 fn quoted(name: &str) -> String {
     if name.contains(char::is_whitespace) { format!("\"{name}\"") } else { name.to_owned() }
 }

@@ -1,4 +1,4 @@
-//! Searching as clients meet it, over a node in memory with an index on disk.
+//! Search from a client's point of view, on an in-memory node with an on-disk index.
 
 mod as_read;
 mod nodes;
@@ -34,7 +34,7 @@ struct Scene {
     _folder: TempDir,
 }
 
-/// What is typed, and nothing else.
+/// A search with only the typed text.
 fn typed(q: &str) -> SearchQuestion {
     SearchQuestion { q: Some(q.to_owned()), ..SearchQuestion::default() }
 }
@@ -192,7 +192,7 @@ async fn names_mean_people_and_rooms_that_the_reader_can_know() {
         }
     };
     assert_eq!(refused("eve").await, refused("zed").await, "a stranger is as unknown as nobody");
-    // Somebody who has left is known by what they wrote.
+    // A user who has left is still known through their messages.
     scene.ask(&bob, "DELETE", &format!("/v1/communities/{community}/members/@me"), json!({})).await;
     assert_eq!(texts(&scene.search(&ada, &typed("from:bob")).await), ["tides by bob"]);
 }

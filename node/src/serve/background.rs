@@ -1,4 +1,4 @@
-//! What a node does beside requests until it stops.
+//! The background tasks that run until a node stops.
 
 use std::{sync::Arc, time::Duration};
 
@@ -36,7 +36,7 @@ impl Background {
     }
 }
 
-/// How soon an idle node is connected again after a restart of its database.
+/// How soon an idle node reconnects after its database restarts.
 const RECONNECT_EVERY: Duration = Duration::from_secs(2);
 
 /// Keeps a single node connected to its database while it is idle, so that [`ensure_unused`] finds it.
@@ -47,7 +47,7 @@ async fn stay_connected(app: App, stopping: CancellationToken) {
     let read_now_and_then = async {
         loop {
             tokio::time::sleep(RECONNECT_EVERY).await;
-            // Requests and `/readyz` report a store that is away.
+            // Requests and `/readyz` report an unreachable store.
             let _ = of(app.store()).await;
         }
     };

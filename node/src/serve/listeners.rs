@@ -38,7 +38,7 @@ pub(super) struct Listeners {
 }
 
 impl Listeners {
-    /// Listens on all addresses. Until [`Listeners::open`], whoever asks is told what the node waits for.
+    /// Listens on all addresses. Until [`Listeners::open`], responses say what the node is waiting for.
     pub(super) fn start(
         data_dir: &Path,
         mut config: NodeConfig,
@@ -49,7 +49,7 @@ impl Listeners {
         let public = net::listen(config.listen.public)?;
         let admin = net::listen(config.listen.admin)?;
         let socket = socket::listen(data_dir)?;
-        // A port of 0 has become one by now.
+        // Port 0 has been resolved to a real port by now.
         config.listen.public = public.local_addr().map_err(|error| Failure::Failed(error.to_string()))?;
         if let Ok(address) = admin.local_addr() {
             tracing::info!("health and metrics on http://{address}");
@@ -64,7 +64,7 @@ impl Listeners {
         let client_routes = clients.clone().routes(health::router(&readiness));
         let operator_routes = operators.clone().routes(startup.operator_routes().merge(health::router(&readiness)));
         let admin_limit = ConnectionLimit::new(net::ADMIN_CONNECTIONS_MAX);
-        // On its own: what `doctor` says of proxies is about clients.
+        // A separate instance, so that `doctor`'s findings about proxies cover only clients.
         let before_admin = Proxies::of(&config.edge.trusted_proxies);
         let tasks = [
             serve(before_admin, admin, None, admin_limit, net::HEAD_WITHIN, health::admin_router(&readiness)),
@@ -81,7 +81,7 @@ impl Listeners {
         Ok(Self { startup, started: SystemClock.now(), limit, tls, readiness, clients, operators, tasks })
     }
 
-    /// What is known of the node before it has started, with the addresses it listens on.
+    /// The node's startup state, including the addresses it listens on.
     pub(super) fn startup(&self) -> Arc<Startup> {
         self.startup.clone()
     }
@@ -100,7 +100,7 @@ impl Listeners {
         announce(app, self.startup.config.listen.public, &edge.stopping, output::to_stderr).await
     }
 
-    /// Makes `/readyz` say that the node is stopping, and why if nobody told it to.
+    /// Makes `/readyz` report that the node is stopping, with the reason if the stop was not requested.
     pub(super) fn report_stopping(&self, why: Option<&Failure>) {
         self.readiness.stop(why);
     }

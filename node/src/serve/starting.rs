@@ -26,7 +26,7 @@ use crate::{
 /// How long a request waits for the node to be up: most starts take less.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(1);
 
-/// When a client is told to ask again.
+/// How long a client is told to wait before retrying.
 const RETRY_MS: u64 = 1_000;
 
 impl Startup {
@@ -67,19 +67,19 @@ pub(crate) struct StartupRouter {
 }
 
 impl StartupRouter {
-    /// One that answers what the node waits for.
+    /// Creates a router that responds with what the node is waiting for.
     #[must_use]
     pub(crate) fn new(startup: &Arc<Startup>) -> Arc<Self> {
         Arc::new(Self { startup: startup.clone(), open: SetOnce::new() })
     }
 
-    /// From now on `routes` answer.
+    /// Switches to `routes`.
     pub(crate) fn open(&self, routes: Router) {
-        // The first holds; a node comes up once.
+        // Only the first call takes effect; a node starts once.
         let _ = self.open.set(routes);
     }
 
-    /// What the listener serves: `before` while the node starts, and all else waits for the node.
+    /// The listener's router. While the node starts, `before` is served and other requests wait.
     pub(crate) fn routes(self: Arc<Self>, before: Router) -> Router {
         let closed = self.clone();
         let before = before.fallback(async move |request| closed.wait(request).await);

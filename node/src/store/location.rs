@@ -1,7 +1,7 @@
 //! Keeps a node from using a store that it has moved away from.
 //!
-//! A move is recorded twice: in the embedded store, so that a copy of its file tells too, and in the file
-//! `store-location` of the data directory, which outlives the embedded store. Neither holds a password.
+//! A move is recorded twice: in the embedded store, so that copies of its file carry the record, and in the data
+//! directory's `store-location` file, which outlives the embedded store. Neither holds a password.
 //!
 //! | the node last used | `store.url` names | outcome |
 //! |---|---|---|
@@ -58,7 +58,7 @@ pub fn database(data_dir: &Path) -> Option<String> {
     Location::read(data_dir).map(|location| location.store).filter(|store| store != EMBEDDED)
 }
 
-/// The store that has taken the place of the one at `url`, if the node has moved away from that.
+/// The store that replaced the one at `url`, if the node has moved away from it.
 ///
 /// # Errors
 /// The embedded store cannot be read.

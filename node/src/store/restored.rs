@@ -3,7 +3,7 @@
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{Store, StoreError};
 
-/// The name under which the store keeps the time of its last restore.
+/// The key under which the store keeps the time of its last restore.
 pub(crate) const RESTORED_AT: &str = "restored-at";
 
 /// When `store` was last restored from a backup, if ever.

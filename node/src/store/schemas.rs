@@ -1,4 +1,4 @@
-//! The schema that a store has, beside the one that this program writes.
+//! Compares a store's schema with the one that this program writes.
 
 use std::path::Path;
 

@@ -34,7 +34,8 @@ pub(super) fn remove_leftover(data: &DataDir) {
     let _ = fs::remove_dir_all(data.path().join(FOLDER));
 }
 
-/// Makes a data directory whose embedded store is an upgraded copy of the configured one; dropping it removes it.
+/// Creates a temporary data directory whose embedded store is an upgraded copy of the configured one. It is removed
+/// on drop.
 ///
 /// # Errors
 /// A sentence with the remedy.

@@ -9,7 +9,7 @@ use std::{
 
 use tracing_subscriber::EnvFilter;
 
-/// Levels at which our modules tell all they can.
+/// The most verbose levels for our modules.
 const ALL_LEVELS: &str = "info,hubbub=trace,hubbub_actors=trace,hubbub_protocol=trace,hubbub_storage=trace";
 
 static BEGUN: Once = Once::new();
@@ -18,13 +18,13 @@ fn folder() -> Option<PathBuf> {
     std::env::var_os("HUBBUB_TEST_LOGS").filter(|folder| !folder.is_empty()).map(PathBuf::from)
 }
 
-/// Logs into the folder from now on, if there is one.
+/// Starts logging to the folder, if one is set.
 pub fn begin() {
     let Some(folder) = folder() else { return };
     BEGUN.call_once(|| {
         let file = File::create(folder.join(format!("{}-unit.log", std::process::id())));
         let lines = tracing_subscriber::fmt().with_ansi(false).with_env_filter(EnvFilter::new(ALL_LEVELS));
-        // Somebody else logs already; then that is where the lines are.
+        // If a logger is already installed, the lines go there instead.
         let _ = lines.with_writer(Mutex::new(file.expect("the folder can be written to"))).try_init();
     });
 }

@@ -1,4 +1,4 @@
-//! A cluster as its node 1 sees it while all is well, for tests to spoil.
+//! A healthy cluster as seen by node 1, for tests to modify.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ pub fn cluster_status() -> ClusterStatus {
     }
 }
 
-/// The same as operators are told of it.
+/// The same cluster, as reported to operators.
 pub fn cluster_view() -> ClusterView {
     ClusterView::from_status("lab".to_owned(), &cluster_status(), 1)
 }

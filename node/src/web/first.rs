@@ -1,4 +1,4 @@
-//! The plain page of `web/first`, which needs nothing to be built.
+//! The plain page in `web/first`, which needs no build step.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::asset::Asset;
 
-/// What a page of ours may do: load from here, connect to here, and nothing else.
+/// The content security policy for our pages: they may load from and connect to this origin only.
 const POLICY: &str = "default-src 'self'; img-src 'self' data:; object-src 'none'; frame-ancestors 'none'; \
                       form-action 'self'; base-uri 'none'";
 
@@ -30,7 +30,7 @@ impl FirstPage {
         Self(FILES.iter().map(|(name, bytes)| (*name, asset(name, bytes))).collect())
     }
 
-    /// What is at `path`, which may begin with `/first`.
+    /// The asset at `path`, which may begin with `/first`.
     pub(super) fn asset_at(&self, path: &str) -> Option<Arc<Asset>> {
         let name = match path.strip_prefix("/first").unwrap_or(path) {
             "" | "/" | "/setup" | "/reset" => "index.html",

@@ -1,4 +1,4 @@
-//! Headers that no answer goes without, since a browser may be made to open any address.
+//! Headers set on every response, since a browser can be tricked into opening any address.
 
 use axum::{
     Router,
@@ -9,21 +9,21 @@ use axum::{
 
 use crate::net::proxies::OverHttps;
 
-/// What is no page of ours may do nothing when it is opened as one.
+/// The policy for responses that are not our pages: opened in a browser, they may do nothing.
 const NOTHING: &str = "default-src 'none'; frame-ancestors 'none'";
 const HEADERS: [(HeaderName, &str); 5] = [
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     (header::REFERRER_POLICY, "no-referrer"),
     (header::CONTENT_SECURITY_POLICY, NOTHING),
     (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
-    // People talk here. `robots.txt` lets in who makes previews of links.
+    // Keeps conversations out of search engines. `robots.txt` admits link preview bots.
     (HeaderName::from_static("x-robots-tag"), "noindex"),
 ];
 
 /// Only over HTTPS: elsewhere browsers ignore it, and complain about it on every page.
 const OPENER: (HeaderName, &str) = (HeaderName::from_static("cross-origin-opener-policy"), "same-origin");
 
-/// Gives the answers of `routes` those of these headers that they lack.
+/// Adds any of these headers that the responses of `routes` lack.
 pub fn with_headers(routes: Router) -> Router {
     routes.layer(middleware::from_fn(async |request: Request, next: Next| {
         let over_https = request.extensions().get().is_some_and(|OverHttps(is)| *is);

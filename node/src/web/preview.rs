@@ -1,7 +1,7 @@
-//! What another chat, or a search engine, shows of a link to this server: the community that an invite leads to, or that is
-//! open to everybody, and never anything of a room.
+//! Link previews for other chat apps and search engines. They show the community of an invite, or a community that
+//! is open to everyone, and never anything about a room.
 //!
-//! Browsers are given the page as it is, which they keep; it has its own title once it is drawn.
+//! Browsers get the unmodified page, which they cache; it sets its own title once rendered.
 
 use std::{fmt::Write as _, time::Duration};
 
@@ -10,22 +10,22 @@ use hubbub_protocol::ids::{CommunityId, RoomId};
 
 use crate::{config::values::Registration, net::proxies::OverHttps, state::App};
 
-/// Longest that a page waits for what its address is about.
+/// The longest a page waits for its preview data.
 const KNOWN_WITHIN: Duration = Duration::from_secs(1);
 
-/// A link in words.
+/// The text of a link preview.
 #[derive(Debug, PartialEq, Eq)]
 struct Preview {
     title: String,
     description: String,
 }
 
-/// Whether a browser asks for a page to show it: all of them say so where the connection is safe.
+/// Whether a browser is requesting the page for display. All browsers indicate this on secure connections.
 fn is_browser(headers: &HeaderMap) -> bool {
     headers.contains_key("sec-fetch-mode")
 }
 
-/// Lines for the head of the page that is asked for; none for a browser.
+/// Lines for the requested page's head; `None` for a browser.
 pub(super) async fn head(app: &App, request: &Parts) -> Option<String> {
     if is_browser(&request.headers) {
         return None;
@@ -49,7 +49,7 @@ fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
-/// Where the page was asked for, since pictures of previews are not found by a path alone.
+/// The origin of the request, needed because preview images require absolute URLs.
 pub(crate) fn origin(app: &App, request: &Parts) -> Option<String> {
     let host = request.uri.authority().map(|authority| authority.as_str());
     let host = host.or_else(|| request.headers.get(header::HOST)?.to_str().ok())?;
@@ -57,7 +57,7 @@ pub(crate) fn origin(app: &App, request: &Parts) -> Option<String> {
     Some(format!("{scheme}://{host}"))
 }
 
-/// The community that an address leads to, if whoever has the address may know it.
+/// The community that an address leads to, if anyone with the address may see it.
 async fn community(app: &App, path: &str) -> Option<Preview> {
     let mut parts = path.split('/').skip(1);
     let (place, name) = (parts.next()?, parts.next()?);
@@ -73,7 +73,7 @@ async fn community(app: &App, path: &str) -> Option<Preview> {
         }
         _ => return None,
     };
-    // Whoever likes can make an account here, join, and see for themselves.
+    // With open registration, anyone could create an account, join and see it anyway.
     let is_open = app.auth.config().registration == Registration::Open;
     let found = app.store().community(id).await.ok()?.filter(|community| is_open && community.public)?;
     Some(Preview::of(found.name, found.description))

@@ -25,7 +25,7 @@ async fn routes(client: Client) -> Router {
     with_headers(Router::new().fallback_service(api).layer(middleware::from_fn_with_state(pages, answer)))
 }
 
-/// The status, the header `wanted` and the text of an answer.
+/// The status, the header `wanted` and the body of a response.
 async fn ask(routes: &Router, line: &str, headers: &[(&str, &str)], wanted: &str) -> (u16, String, String) {
     let (method, path) = line.split_once(' ').expect("a method and a path");
     let mut request = Request::builder().method(method).uri(path).extension(OverHttps(true));

@@ -88,7 +88,7 @@ macro_rules! bodies {
 bodies! {
     /// The author changed a message's text.
     MessageEdited = 2, "message.edited" { target: Seq, text: String, mentions: Mentions };
-    /// A message was deleted; its place stays.
+    /// A message was deleted; it keeps its position.
     MessageDeleted = 3, "message.deleted" {
         target: Seq,
         #[serde(default, skip_serializing_if = "Option::is_none")] reason: Option<String>,
@@ -99,19 +99,19 @@ bodies! {
         from: Seq,
         to: Seq,
     };
-    /// Somebody reacted. `count` stands for so many people unnamed by an archive.
+    /// Somebody reacted. `count` is the number of people whose reactions an archive recorded without names.
     ReactionAdded = 5, "reaction.added" {
         target: Seq,
         emoji: Emoji,
         #[serde(default, skip_serializing_if = "Option::is_none")] count: Option<u32>,
     };
-    /// Somebody took a reaction back.
+    /// Somebody removed their reaction.
     ReactionRemoved = 6, "reaction.removed" { target: Seq, emoji: Emoji };
     /// A message was pinned.
     MessagePinned = 7, "message.pinned" { target: Seq };
     /// A message was unpinned.
     MessageUnpinned = 8, "message.unpinned" { target: Seq };
-    /// A thread grew out of a message; `room` is the thread's own room.
+    /// A thread was started from a message; `room` is the thread's own room.
     ThreadCreated = 9, "thread.created" { target: Seq, room: RoomId, title: String };
     /// Somebody became a member.
     MemberJoined = 10, "member.joined" { user: UserId };
@@ -125,17 +125,17 @@ bodies! {
     };
     /// A member's roles changed.
     MemberUpdated = 13, "member.updated" { user: UserId, roles: Vec<String> };
-    /// The room's settings changed; the fields that did, with their new values.
+    /// The room's settings changed. Holds the changed fields with their new values.
     RoomUpdated = 14, "room.updated" { #[serde(flatten)] changed: serde_json::Map<String, serde_json::Value> };
-    /// In a community's log: a room was made.
+    /// In a community's log: a room was created.
     RoomCreated = 15, "room.created" { room: RoomId, name: String, kind: crate::room::RoomKind };
     /// In a community's log: a room was deleted.
     RoomDeleted = 16, "room.deleted" { room: RoomId, name: String };
-    /// In a community's log: its settings changed; the fields that did, with their new values.
+    /// In a community's log: its settings changed. Holds the changed fields with their new values.
     CommunityUpdated = 17, "community.updated" {
         #[serde(flatten)] changed: serde_json::Map<String, serde_json::Value>
     };
-    /// In a community's log: an invite was made or revoked.
+    /// In a community's log: an invite was created or revoked.
     InviteUpdated = 18, "invite.updated" { code: String, revoked: bool };
 }
 

@@ -4,22 +4,22 @@ use serde::{Deserialize, Serialize};
 
 use crate::{attachment::Attachment, ids::Seq, text::Mentions, time::Timestamp};
 
-/// Where a message of an archive came from: what an export needs to write it back unchanged.
+/// The origin of an imported message: what an export needs to write it back unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Imported {
-    /// The id it had.
+    /// Its id in the archive.
     pub id: String,
-    /// Its time, to the digit.
+    /// Its time, exactly as the archive wrote it.
     pub ts: String,
-    /// Name of its author there, when an account could not carry it.
+    /// Its author's name in the archive, if that could not be used as an account name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub user: Option<String>,
-    /// The id there of the message it answers.
+    /// The archive's id of the message it replies to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub reply_to: Option<String>,
-    /// Its thread there.
+    /// Its thread in the archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub thread: Option<String>,
@@ -33,8 +33,7 @@ pub struct Imported {
     /// Whether it had been edited.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub edited: bool,
-    /// What the emoji of the reactions that came with it were called there, in their order; none when all were written as
-    /// they are.
+    /// The archive's names for the emoji of its reactions, in order; empty when all were written literally.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub emoji: Vec<String>,
 }
@@ -49,7 +48,7 @@ impl Imported {
         Timestamp::parse(&self.ts).ok()
     }
 
-    /// Whether the push of a `message.created` is that of an imported message, without decoding it.
+    /// Whether a `message.created` push is for an imported message, without decoding it.
     #[must_use]
     pub fn is_in(push: &[u8]) -> bool {
         push.windows(Self::MARK.len()).any(|window| window == Self::MARK)
@@ -61,7 +60,7 @@ impl Imported {
 pub struct MessageContent {
     /// The text as it was sent.
     pub text: String,
-    /// The message it answers, in the same room.
+    /// The message it replies to, in the same room.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub reply_to: Option<Seq>,
@@ -73,7 +72,7 @@ pub struct MessageContent {
     #[serde(default)]
     #[schema(required)]
     pub mentions: Mentions,
-    /// Where it came from, for a message of an archive.
+    /// Its origin, if it was imported from an archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub imported: Option<Imported>,

@@ -1,4 +1,4 @@
-//! Which lines are paragraphs, quotes, lists, code, tables and headings.
+//! Groups lines into paragraphs, quotes, lists, code, tables and headings.
 
 use super::{
     inline::read_inline,
@@ -11,13 +11,13 @@ use super::{
     tree::{Align, Block, Inline, Item},
 };
 
-/// Quotes and lists within each other; what is deeper is read as words.
+/// Maximum nesting of quotes and lists; anything deeper is parsed as text.
 const DEPTH_MAX: usize = 8;
 
-/// The blocks of `lines`, `depth` quotes and lists deep.
+/// Parses `lines` into blocks, nested inside `depth` quotes and lists.
 pub(super) fn read(lines: &[&str], depth: usize) -> Vec<Block> {
     let mut blocks = Vec::new();
-    // The paragraph under way begins at `open`.
+    // The current paragraph begins at `open`.
     let (mut open, mut at) = (0, 0);
     while at < lines.len() {
         let is_gap = is_blank(lines[at]);
@@ -39,7 +39,7 @@ fn paragraph(lines: &[&str]) -> Option<Block> {
     (!lines.is_empty()).then(|| Block::Paragraph(read_inline(&lines.join("\n"))))
 }
 
-/// The block that begins with the first line, and its length in lines; `None` where a paragraph goes on.
+/// The block that starts at the first line, and its length in lines; `None` if the line is paragraph text.
 fn block(lines: &[&str], depth: usize) -> Option<(Block, usize)> {
     let line = lines[0];
     if let Some(fence) = Fence::begun_by(line) {
@@ -80,11 +80,11 @@ fn heading(line: &str) -> Block {
     let words = marks.trim_start_matches('#');
     let level = marks.len() - words.len();
     let words = words.trim_matches(SPACES);
-    // `# Title #` may end as it begins.
+    // A heading may have closing hashes: `# Title #`.
     let bare = words.trim_end_matches('#');
     let is_closed = bare.len() < words.len() && bare.ends_with(SPACES);
     let words = if is_closed { bare.trim_end_matches(SPACES) } else { words };
-    // A backslash keeps the last signs.
+    // A backslash escapes the trailing hashes.
     let bare = words.trim_end_matches('#');
     let before = bare.trim_end_matches('\\');
     let is_kept = bare.len() < words.len() && before.len() < bare.len() && before.ends_with(SPACES);
@@ -110,14 +110,14 @@ fn list(lines: &[&str], depth: usize) -> (Block, usize) {
     (Block::List { start: first[..digits].parse().ok(), items }, at)
 }
 
-/// The lines of an item, and how many: those that are indented under it, and a fence it begins up to the fence's end.
+/// An item's lines and their count: the lines indented under it, and the whole of any fence that it opens.
 fn item<'a>(lines: &[&'a str], bullet: &Bullet<'a>) -> (Vec<&'a str>, usize) {
     let mut item = vec![bullet.words];
     let mut fence = Fence::begun_by(Bullet::without(bullet.words));
     let mut at = 1;
     while let Some(line) = lines.get(at) {
         if is_blank(line) && fence.is_none() {
-            // Empty lines belong to it if it goes on behind them.
+            // Blank lines belong to the item if it continues after them.
             let next = at + blanks(&lines[at..]);
             if lines.get(next).is_none_or(|line| indent_of(line) < bullet.indent + 2) {
                 break;
@@ -151,7 +151,7 @@ fn cell(text: &str) -> Vec<Inline> {
     read_inline(&trim(text).replace("\\|", "|"))
 }
 
-/// A row's cells. A bar in code, or behind a backslash, stands for itself.
+/// A row's cells. A pipe inside code or after a backslash is literal.
 fn cells(line: &str) -> Vec<&str> {
     let spans = spans_of(line);
     let (mut cells, mut begin, mut span) = (Vec::new(), 0, 0);
@@ -175,7 +175,7 @@ fn cells(line: &str) -> Vec<&str> {
     cells
 }
 
-/// How the columns are aligned by the line under a table's head.
+/// The column alignments given by the line under a table's header.
 fn align_of(line: &str) -> Vec<Option<Align>> {
     let cells = line.split('|').map(|cell| cell.trim_matches(SPACES)).filter(|cell| !cell.is_empty());
     let align = |cell: &str| match (cell.starts_with(':'), cell.ends_with(':')) {

@@ -1,4 +1,5 @@
-//! A run of words as a tree: emphasis, links, code, mentions, emoji. Looks at each character a fixed number of times.
+//! Parses inline text into a tree: emphasis, links, code, mentions, emoji. Visits each character a fixed number of
+//! times.
 
 use super::{
     emphasis::{Chain, Mark, Run},
@@ -10,36 +11,36 @@ use super::{
 };
 use crate::ids::ID_CHARS;
 
-/// Marks within each other; those that are deeper are left out.
+/// Maximum nesting of marks; deeper ones are dropped.
 const DEPTH_MAX: usize = 12;
-/// Its arm is no escape.
+/// The backslash in the shrug is not an escape.
 const SHRUG: &str = "\\_(ツ)_/¯";
-/// What begins an address that stands by itself.
+/// Prefixes that start a bare URL.
 const SCHEMES: [&str; 4] = ["https://", "http://", "mailto:", "www."];
 
-/// What a run of words is cut into.
+/// A token of inline text.
 enum Piece<'a> {
     Words(&'a str),
     Node(Inline),
-    /// Marks, by their place in the chain.
+    /// A run of marks, by its index in the chain.
     Marks(usize),
-    /// Backslashes, by their place among the escapes.
+    /// A run of backslashes, by its index among the escapes.
     Escape(usize),
-    /// A link begins, which ends at [`Piece::End`].
+    /// The start of a link, which ends at [`Piece::End`].
     Link(String),
     End,
 }
 
 /// `[`, which may begin a link.
 struct Opener {
-    /// Its place among the pieces.
+    /// Its index among the pieces.
     at: usize,
-    /// Its place in the text.
+    /// Its offset in the text.
     begin: usize,
     floor: Option<usize>,
 }
 
-/// Reads a run of words.
+/// Parses inline text.
 pub(super) fn read_inline(text: &str) -> Vec<Inline> {
     Words { text, ..Words::default() }.read()
 }
@@ -52,7 +53,7 @@ struct Words<'a> {
     openers: Vec<Opener>,
     escapes: Vec<Escape>,
     landmarks: Vec<Landmark>,
-    /// Where the words begin that are not among the pieces yet.
+    /// Start of the text not yet added to the pieces.
     from: usize,
 }
 
@@ -79,7 +80,7 @@ impl<'a> Words<'a> {
         nested(self.pieces, &self.chain.runs, &self.escapes)
     }
 
-    /// Deals with what may stand at `at`; gives where to go on.
+    /// Handles possible markup at `at`; returns the offset to continue from.
     fn special(&mut self, mark: &'a str, at: usize) -> usize {
         match mark {
             "\\" => self.backslash(at),
@@ -109,7 +110,7 @@ impl<'a> Words<'a> {
         }
     }
 
-    /// Puts the words up to `end` among the pieces.
+    /// Adds the text up to `end` to the pieces.
     fn words(&mut self, end: usize) {
         if end > self.from {
             self.pieces.push(Piece::Words(&self.text[self.from..end]));
@@ -134,7 +135,7 @@ impl<'a> Words<'a> {
         self.escapes.push(Escape { at, slashes, is_needed: false });
         self.landmarks.push(Landmark::Escape(index));
         self.put(at, end, Piece::Escape(index));
-        // Whoever is mentioned is notified, so the mention is shown; a backslash does not change that.
+        // A backslash does not stop a mention from notifying, so it must not hide the mention either.
         let is_mention = everyone_at(self.text, end).is_some() || mention_at(self.text, end).is_some();
         let is_sign = rest.starts_with(|char: char| char.is_ascii_punctuation());
         end + usize::from(slashes % 2 == 1 && is_sign && !is_mention)
@@ -200,7 +201,8 @@ impl<'a> Words<'a> {
     }
 }
 
-/// The end of a backslash and underscores that are no escape: the arm of a shrug, or in a path such as `pkg\__init__.py`.
+/// The end of a backslash and underscores that are not an escape, as in a shrug or a path such as
+/// `pkg\__init__.py`.
 fn verbatim_end(text: &str, at: usize) -> Option<usize> {
     if text[at..].starts_with(SHRUG) {
         return Some(at + SHRUG.len());
@@ -210,7 +212,7 @@ fn verbatim_end(text: &str, at: usize) -> Option<usize> {
         .then(|| text.len() - rest.len())
 }
 
-/// The next thing from `from` on that may be more than words.
+/// The next possible markup at or after `from`.
 fn special(text: &str, from: usize) -> Option<(usize, &str)> {
     let bytes = text.as_bytes();
     (from..bytes.len()).find_map(|at| {
@@ -229,7 +231,7 @@ fn special(text: &str, from: usize) -> Option<(usize, &str)> {
     })
 }
 
-/// What a span of code holds, without its backticks and the blanks that keep them apart.
+/// The content of a code span, without its backticks and padding spaces.
 fn code_of(text: &str, span: &Span) -> String {
     let code = text[span.from + span.marks..span.to - span.marks].replace('\n', " ");
     let inner = code.strip_prefix(' ').and_then(|code| code.strip_suffix(' '));
@@ -252,16 +254,16 @@ fn mention_at(text: &str, at: usize) -> Option<(Inline, usize)> {
     Some((mention, sign.len() + ID_CHARS + 2))
 }
 
-/// The name between two colons, of which the first is at `at`.
+/// The name between two colons, the first of which is at `at`.
 fn emoji_at(text: &str, at: usize) -> Option<&str> {
     emoji_name(&text[at + 1..]).filter(|_| !text[..at].ends_with(is_letter_or_digit))
 }
 
-/// What holds the words that follow.
+/// The container for the text that follows.
 enum Holder {
     Marked(Mark),
     Link(String),
-    /// The one around it: this one is too deep, or a link within a link.
+    /// Use the enclosing container: this one is nested too deeply, or is a link inside a link.
     None,
 }
 
@@ -271,7 +273,7 @@ struct Frame {
     in_link: bool,
 }
 
-/// The pieces as a tree: what begins and ends does so in pairs, one within the other.
+/// Builds a tree from the pieces, whose starts and ends form properly nested pairs.
 fn nested(pieces: Vec<Piece<'_>>, runs: &[Run], escapes: &[Escape]) -> Vec<Inline> {
     let mut tree = Tree(Vec::new(), vec![]);
     for piece in pieces {
@@ -301,7 +303,7 @@ fn nested(pieces: Vec<Piece<'_>>, runs: &[Run], escapes: &[Escape]) -> Vec<Inlin
     tree.0
 }
 
-/// What is finished, and the frames that are open.
+/// The finished nodes and the open frames.
 struct Tree(Vec<Inline>, Vec<Frame>);
 
 impl Tree {
@@ -331,7 +333,7 @@ impl Tree {
     }
 }
 
-/// Appends a node; words go on where the last ones end.
+/// Appends a node, merging adjacent text.
 fn push(children: &mut Vec<Inline>, node: Inline) {
     match (children.last_mut(), node) {
         (_, Inline::Words(words)) if words.is_empty() => {}

@@ -1,4 +1,4 @@
-//! A message as plain text, for places that cannot draw it: titles, descriptions, the search index.
+//! A message as plain text, for places that cannot render formatting: titles, descriptions, the search index.
 
 use super::{
     Mark, parse,
@@ -6,7 +6,7 @@ use super::{
 };
 use crate::ids::{RoomId, UserId};
 
-/// What stands for a spoiler in plain text.
+/// The placeholder for a spoiler in plain text.
 pub const SPOILER: &str = "(spoiler)";
 
 /// A person or room that a text refers to by id.
@@ -18,7 +18,7 @@ pub enum Named {
     Room(RoomId),
 }
 
-/// The text that a reader sees of a message: no formatting, [`SPOILER`] for each spoiler, a line for each block.
+/// A message's visible text: no formatting, [`SPOILER`] for each spoiler, one line per block.
 ///
 /// `name` gives the name of a person or room without its `@` or `#`; `None` is written as `@someone` or `#room`.
 pub fn plain_text(text: &str, name: impl FnMut(Named) -> Option<String>) -> String {
@@ -33,7 +33,7 @@ pub fn plain_text_of(blocks: &[Block], name: impl FnMut(Named) -> Option<String>
     writer.text
 }
 
-/// The people and rooms that [`plain_text`] asks for, in order, so that their names can be read beforehand.
+/// The people and rooms that [`plain_text`] looks up, in order, so that their names can be fetched in advance.
 #[must_use]
 pub fn named_in(text: &str) -> Vec<Named> {
     let mut all = Vec::new();

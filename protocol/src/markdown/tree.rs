@@ -3,42 +3,42 @@
 use super::emphasis::Mark;
 use crate::ids::{RoomId, UserId};
 
-/// A run of words, and what stands in it.
+/// An inline element of a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Inline {
-    /// Words as they are written; a line break is kept.
+    /// Literal text; line breaks are kept.
     Words(String),
-    /// Words that stand out.
+    /// Formatted text.
     Marked(Mark, Vec<Inline>),
     /// Code.
     Code(String),
     /// A link.
     Link {
-        /// Where it leads.
+        /// The target URL.
         href: String,
-        /// What is shown.
+        /// The link text.
         children: Vec<Inline>,
     },
-    /// Somebody is mentioned.
+    /// A user mention.
     User(UserId),
-    /// A role is mentioned.
+    /// A role mention.
     Role(UserId),
-    /// A room is named.
+    /// A reference to a room.
     Room(RoomId),
     /// `@everyone` or `@here`.
     Everyone(&'static str),
-    /// `:wave:`, if there is an emoji of that name; else these are words.
+    /// `:wave:`; treated as text if no emoji has that name.
     Emoji(String),
 }
 
 /// How a column is aligned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Align {
-    /// Where reading begins.
+    /// At the start of the line, in reading direction.
     Start,
     /// In the middle.
     Center,
-    /// Where reading ends.
+    /// At the end of the line, in reading direction.
     End,
 }
 
@@ -47,30 +47,30 @@ pub enum Align {
 pub struct Item {
     /// Whether it is done, if it is a task.
     pub checked: Option<bool>,
-    /// What it says.
+    /// Its content.
     pub blocks: Vec<Block>,
 }
 
-/// What stands below each other.
+/// A block-level element.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Block {
-    /// Words.
+    /// A paragraph.
     Paragraph(Vec<Inline>),
     /// A heading.
     Heading {
         /// From 1 to 6.
         level: usize,
-        /// Its words.
+        /// Its text.
         children: Vec<Inline>,
     },
     /// A block of code.
     Code {
-        /// The language that it names, or nothing.
+        /// Its language; empty if not given.
         language: String,
         /// The code.
         text: String,
     },
-    /// What somebody else said.
+    /// A block quote.
     Quote(Vec<Block>),
     /// A list.
     List {
@@ -81,11 +81,11 @@ pub enum Block {
     },
     /// A table.
     Table {
-        /// By column.
+        /// The alignment of each column.
         align: Vec<Option<Align>>,
-        /// Rows of cells, the head first. They may have more or fewer cells than it.
+        /// Rows of cells, header first. A row may have more or fewer cells than the header.
         rows: Vec<Vec<Vec<Inline>>>,
     },
-    /// A line across.
+    /// A horizontal rule.
     Rule,
 }

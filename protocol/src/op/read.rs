@@ -127,7 +127,7 @@ fn watched(fields: Fields<'_>) -> Result<WatchTarget, Refusal> {
     Ok(WatchTarget::Members { room, from, to })
 }
 
-/// What is searched for; the values are read by whoever searches.
+/// The search parameters; the search code parses their values.
 fn searched(fields: Fields<'_>) -> Result<SearchQuestion, Refusal> {
     let limit = fields.maybe_number("limit")?;
     Ok(SearchQuestion {

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::stream::Stream;
 use crate::ids::NodeId;
 
-/// Why a peer did not carry out a request. It did nothing. Grows only at its end.
+/// Why a peer rejected a request without acting on it. Add new variants only at the end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Rejection {
     /// It is at its limit.
@@ -44,7 +44,7 @@ pub enum SendError {
         /// When to send again.
         retry_after: Duration,
     },
-    /// The message is larger than a stream, or a datagram, takes.
+    /// The message is too large for a stream or a datagram.
     #[error("a message of {bytes} bytes to another node; at most {bytes_max} go")]
     TooLarge {
         /// Its size.
@@ -52,7 +52,7 @@ pub enum SendError {
         /// The bound.
         bytes_max: usize,
     },
-    /// The class has no stream of this number.
+    /// The class has no stream with this number.
     #[error("no stream {} in class {:?}", stream.number, stream.class)]
     NoStream {
         /// The stream named.

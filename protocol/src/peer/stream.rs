@@ -4,18 +4,18 @@ use std::fmt::Debug;
 
 use serde::{Deserialize, Serialize};
 
-/// What a stream carries: sets its priority and how much may wait in its queue.
+/// What a stream carries, which sets its priority and its queue limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Class {
-    /// Consensus: elections, heartbeats, log entries. Before everything else.
+    /// Consensus: elections, heartbeats, log entries. Highest priority.
     Raft,
     /// Placement, joins, handoffs, subscriptions.
     Control,
-    /// What clients send, on its way to the room's owner.
+    /// Client writes on their way to the room's owner.
     Append,
     /// Events that rooms fan out to subscribed nodes.
     Deliver,
-    /// History, snapshots: large, and in no hurry. On a connection of its own.
+    /// History, snapshots: large and not urgent. Uses its own connection.
     Bulk,
 }
 
@@ -23,8 +23,8 @@ impl Class {
     /// All classes, most urgent first.
     pub const ALL: [Self; 5] = [Self::Raft, Self::Control, Self::Append, Self::Deliver, Self::Bulk];
 
-    /// Number of streams: 8 where rooms share a class, so that one room's burst holds up an eighth of the others.
-    /// Raft has 2, so that heartbeats (stream 0) do not wait behind log entries (stream 1).
+    /// Number of streams: 8 where rooms share a class, so that one room's burst delays only an eighth of the
+    /// others. Raft has 2, so that heartbeats (stream 0) do not wait behind log entries (stream 1).
     #[must_use]
     pub const fn streams(self) -> u8 {
         match self {

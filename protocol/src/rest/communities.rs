@@ -1,4 +1,4 @@
-//! Communities, their members, and the invites that lead to them.
+//! Communities, their members and their invites.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,17 +17,17 @@ pub struct Community {
     pub id: CommunityId,
     /// Its name.
     pub name: String,
-    /// A line about it.
+    /// A short description.
     pub description: String,
     /// Its owner.
     pub owner: UserId,
     /// Whether anyone may join.
     pub public: bool,
-    /// When it was made.
+    /// When it was created.
     pub created_at: Timestamp,
     /// How many members it has.
     pub member_count: u64,
-    /// The caller's rights in it. Absent where there is no caller, and in the directory of open communities.
+    /// The caller's permissions in it. Absent if there is no caller, and in the directory of open communities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>, nullable = false)]
     pub permissions: Option<Permissions>,
@@ -39,7 +39,7 @@ pub struct Community {
 pub struct CreateCommunity {
     /// Its name, 1–100 characters.
     pub name: String,
-    /// A line about it.
+    /// A short description.
     #[serde(default)]
     pub description: String,
     /// Whether anyone may join.
@@ -54,7 +54,7 @@ pub struct UpdateCommunity {
     /// Its name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// A line about it.
+    /// A short description.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     /// Whether anyone may join.
@@ -66,7 +66,7 @@ pub struct UpdateCommunity {
 #[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct HandOver {
-    /// The member who owns it from now on.
+    /// The member who becomes the owner.
     pub user: UserId,
 }
 
@@ -75,7 +75,7 @@ pub struct HandOver {
 pub struct Member {
     /// Who.
     pub user: User,
-    /// Since when, in a community.
+    /// When the member joined, for a community.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub joined_at: Option<Timestamp>,
@@ -92,33 +92,33 @@ pub struct Member {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateInvite {
-    /// How often it may be used; no limit when absent.
+    /// How many times it may be used; no limit when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_uses: Option<u32>,
-    /// Seconds it is good for; for ever when absent.
+    /// Seconds until it expires; never expires when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_in_s: Option<u64>,
-    /// Roles given to who joins by it.
+    /// Roles given to members who join with it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub roles: Vec<String>,
 }
 
-/// An invite, as who may make invites sees it.
+/// An invite, as seen by members who may create invites.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Invite {
-    /// What is passed around.
+    /// The code to share.
     pub code: String,
-    /// Where it leads.
+    /// The community it invites to.
     pub community: CommunityId,
-    /// Who made it.
+    /// Who created it.
     pub by: UserId,
-    /// How often it may be used.
+    /// How many times it may be used.
     pub max_uses: Option<u32>,
-    /// How often it was.
+    /// How many times it has been used.
     pub uses: u32,
-    /// When it ends.
+    /// When it expires.
     pub expires_at: Option<Timestamp>,
-    /// When it was made.
+    /// When it was created.
     pub created_at: Timestamp,
 }
 
@@ -127,11 +127,11 @@ pub struct Invite {
 pub struct InvitePreview {
     /// The code.
     pub code: String,
-    /// Where it leads.
+    /// The community it invites to.
     pub community: Community,
 }
 
-/// What accepting an invite, or joining, gives.
+/// The result of joining or of accepting an invite.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Joined {
     /// The community.
@@ -140,10 +140,10 @@ pub struct Joined {
     pub rooms: Vec<Room>,
 }
 
-/// Whether a member may do something, and what says so.
+/// A member's permissions and where they come from.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Explained {
-    /// The rights.
+    /// The permissions.
     #[schema(value_type = String)]
     pub permissions: Permissions,
     /// Their names.

@@ -9,7 +9,7 @@ use super::{
     typed_word::{PART_WEIGHT, Typed},
 };
 
-/// Emoji of one text that it is found by. Each has several names, so a text of nothing else would take megabytes.
+/// Maximum emoji indexed per text. Each has several names, so an emoji-only text would otherwise take megabytes.
 const EMOJI_MAX: u32 = 100;
 
 /// Where a unit comes from, which decides how it is found.
@@ -17,13 +17,13 @@ const EMOJI_MAX: u32 = 100;
 pub(super) enum Source {
     /// A word, or an identifier as a whole.
     Word,
-    /// Two words with a hyphen between them, as those write them who do without: `wifi`.
+    /// Two hyphenated words joined without the hyphen: `wifi`.
     Compound,
     /// A part of an identifier, or a word in the name of an emoji.
     Part,
-    /// Two neighbouring characters of a script without blanks.
+    /// Two adjacent characters of a script without spaces.
     Pair,
-    /// The last character of a run of such, as the others begin a pair; or an ending such as `'s`.
+    /// The last character of such a run, the only one that starts no pair; or a suffix such as `'s`.
     Last,
     /// An emoji itself, or a mention.
     Sign,
@@ -36,27 +36,27 @@ pub(super) struct Unit {
     pub(super) source: Source,
     /// Without case and accents.
     pub(super) word: String,
-    /// In small letters with accents, where that is something else.
+    /// In lower case with accents, if that differs from `word`.
     pub(super) accented: Option<String>,
-    /// Its place among the words.
+    /// Its word position.
     pub(super) position: u32,
     /// Its characters in the text.
     pub(super) at: Range<u32>,
 }
 
 impl Unit {
-    /// In small letters with accents.
+    /// In lower case with accents.
     pub(super) fn lower(&self) -> &str {
         self.accented.as_deref().unwrap_or(&self.word)
     }
 
-    /// A word with accents as those write it who do without.
+    /// The unaccented spelling of an accented word.
     pub(super) fn without_accents(&self) -> Option<Self> {
         let has_accents = self.source == Source::Word && self.accented.is_some();
         has_accents.then(|| Self { accented: None, ..self.clone() })
     }
 
-    /// What it is found by in a text in `language`.
+    /// Its stem in a text written in `language`.
     pub(super) fn stem(&self, language: Language) -> String {
         match self.source {
             Source::Word | Source::Compound => language.stem(&self.word, self.lower()),
@@ -66,7 +66,7 @@ impl Unit {
         }
     }
 
-    /// The same unit as a word of a search: it may be meant in any language.
+    /// The unit as a query word, which may be in any language.
     pub(super) fn typed(&self) -> Typed {
         let mut stems: Vec<(String, f32)> = Vec::new();
         if matches!(self.source, Source::Word | Source::Compound) {
@@ -113,15 +113,15 @@ pub(super) fn units(text: &str) -> Vec<Unit> {
     units
 }
 
-/// Two words that a hyphen joins as one, unless they are a number or have joints of their own.
+/// Joins two hyphenated words, unless they form a number or contain separators of their own.
 fn compound(first: &Piece<'_>, second: &Piece<'_>, position: u32) -> Option<Unit> {
     let text = format!("{}{}", first.text, second.text);
     let is_word = text.chars().all(char::is_alphanumeric) && text.contains(char::is_alphabetic);
     is_word.then(|| unit(Source::Compound, &text, position, first.at.start..second.at.end)).flatten()
 }
 
-/// Adds a word and, if it has some, its parts; returns the next position. Parts that are written apart (`read_file`,
-/// `we've`) have places of their own; those of `macOS` share one, since in a phrase it is a word like others.
+/// Adds a word and any parts; returns the next position. Separated parts (`read_file`, `we've`) each get a
+/// position; those of `macOS` share one, since it counts as one word in a phrase.
 fn add_word(units: &mut Vec<Unit>, piece: &Piece<'_>, position: u32) -> u32 {
     if is_plain(piece.text) {
         units.extend(unit(Source::Word, piece.text, position, piece.at.clone()));
@@ -134,7 +134,7 @@ fn add_word(units: &mut Vec<Unit>, piece: &Piece<'_>, position: u32) -> u32 {
     let endings = piece.text.chars().position(|c| matches!(c, '\'' | '’')).map_or(u32::MAX, |at| at as u32);
     let mut found = Vec::new();
     for (chars, part) in parts.iter().filter(|_| parts.len() > 1) {
-        // An ending is there for phrases alone.
+        // Suffixes are indexed only for phrase searches.
         let source = if chars.start > endings { Source::Last } else { Source::Part };
         let at = piece.at.start + chars.start..piece.at.start + chars.end;
         if let Some(part) = unit(source, part, next, at) {
@@ -147,7 +147,7 @@ fn add_word(units: &mut Vec<Unit>, piece: &Piece<'_>, position: u32) -> u32 {
     next.max(position + 1)
 }
 
-/// Whether `word` has neither joints nor capitals inside, nor accents: most have none.
+/// Whether `word` has no separators, inner capitals or accents, which is the common case.
 fn is_plain(word: &str) -> bool {
     let (first, rest) = word.as_bytes().split_at(1);
     first[0].is_ascii_alphanumeric() && rest.iter().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
@@ -159,13 +159,13 @@ fn unit(source: Source, text: &str, position: u32, at: Range<u32>) -> Option<Uni
     (!word.is_empty()).then_some(Unit { source, word, accented, position, at })
 }
 
-/// `word`, but for the `v` that some write before a version: `v1.2.3`.
+/// `word` without the `v` prefix of a version such as `v1.2.3`.
 fn version(word: &str) -> &str {
     let is_version = |rest: &&str| rest.starts_with(|c: char| c.is_ascii_digit()) && rest.contains('.');
     word.strip_prefix(['v', 'V']).filter(is_version).unwrap_or(word)
 }
 
-/// `word` without `'s` and the like; `don't` is `dont`, as many write it.
+/// `word` without a suffix such as `'s`; `don't` becomes `dont`, a common spelling.
 fn without_ending(word: &str) -> String {
     match word.rsplit_once(['\'', '’']) {
         Some((before, "t" | "T")) => format!("{before}t"),
@@ -174,9 +174,10 @@ fn without_ending(word: &str) -> String {
     }
 }
 
-/// The parts of an identifier or a version, with their characters in it: `read_file`, `readFile`, `HTTPServer`, `12.04`.
+/// The parts of an identifier or a version, with their character ranges: `read_file`, `readFile`, `HTTPServer`,
+/// `12.04`.
 fn parts(word: &str) -> Vec<(Range<u32>, &str)> {
-    // A joint at the end ends the last part like all others.
+    // A trailing separator lets the last part end like all the others.
     let chars: Vec<(usize, char)> = word.char_indices().chain([(word.len(), '_')]).collect();
     let (mut parts, mut begin) = (Vec::new(), 0);
     for (index, &(end, c)) in chars.iter().enumerate() {
@@ -202,7 +203,7 @@ fn parts(word: &str) -> Vec<(Range<u32>, &str)> {
 fn add_pairs(units: &mut Vec<Unit>, piece: &Piece<'_>, position: u32) -> u32 {
     let text = fold::composed(piece.text);
     let chars: Vec<char> = text.chars().collect();
-    // When characters were taken together, each stands for the whole piece.
+    // If normalisation merged characters, each unit covers the whole piece.
     let is_same_length = u32::try_from(chars.len()) == Ok(piece.at.end - piece.at.start);
     let mut next = position;
     for (index, c) in (0_u32..).zip(&chars) {

@@ -32,19 +32,19 @@ use crate::{
     index::{Segments, Watermarks},
 };
 
-/// How often the logs are looked at while people search; each search has them looked at once more.
+/// How often the logs are polled while people search; each search triggers an extra poll.
 pub(super) const EVERY: Duration = Duration::from_millis(250);
-/// How long people count as searching after a search.
+/// How long search counts as in use after the last query.
 const SEARCHED_WITHIN: Duration = Duration::from_secs(60);
 /// While nobody searches, logs are read this many times less often: a round costs the same however little is new.
 const READS_AT_REST: u32 = 8;
-/// How long a store or a disk that fails is left alone.
+/// How long to wait before retrying a failing store or disk.
 pub(super) const RETRY_AFTER: Duration = Duration::from_secs(5);
-/// Messages that are committed at the latest.
+/// The number of pending messages that forces a commit.
 pub(super) const COMMIT_AT: usize = 20_000;
-/// Messages that may wait for a disk that takes none. After that the logs are read no further.
+/// Maximum pending messages while the disk cannot be written. Beyond that, reading of the logs pauses.
 const TAIL_MAX: usize = 2 * COMMIT_AT;
-/// Rooms with another name that may wait to be looked at.
+/// Maximum renamed rooms waiting to be processed.
 const RENAMED_MAX: usize = 10_000;
 
 /// Follows the logs of a node's shards.
@@ -59,7 +59,7 @@ pub(crate) struct Follower {
     pub(super) writing: Background,
     pub(super) places: Places,
     pub(crate) people: Mutex<People>,
-    /// How far the shards are read. Taken before `view` where both are needed.
+    /// How far each shard has been read. Lock before `view` when both are needed.
     pub(crate) shards: Mutex<Shards>,
     pub(super) view: Mutex<View>,
     pub(crate) rounds: Rounds,
@@ -68,14 +68,15 @@ pub(crate) struct Follower {
     pub(super) suspect: AtomicBool,
     pub(super) closing: watch::Sender<bool>,
     pub(super) failure: Mutex<Option<String>>,
-    /// Rooms with another name. A thread's messages may be in another shard than the message that has its title.
+    /// Renamed rooms. A thread's messages may be in a different shard from the message that carries its title.
     pub(super) renamed: Mutex<BTreeSet<RoomId>>,
-    /// Messages to read again because their thread was renamed or deleted, at most one for each thread. Each waits until
-    /// its shard is read up to the given event: if the feed brought it afterwards, it would be indexed twice.
+    /// Messages to read again because their thread was renamed or deleted, at most one per thread. Each waits until
+    /// its shard has been read up to the given event: if the feed delivered it afterwards, it would be indexed
+    /// twice.
     pub(super) stale: Mutex<BTreeMap<Key, ShardSeq>>,
-    /// Rooms that the last sweep missed in the store, for the next commit to take out.
+    /// Rooms that the last sweep did not find in the store; the next commit removes them.
     pub(super) deleted_rooms: Mutex<BTreeSet<RoomId>>,
-    /// How many rooms that sweep looked at.
+    /// How many rooms that sweep checked.
     pub(super) rooms_swept: AtomicU32,
 }
 
@@ -112,14 +113,14 @@ impl Follower {
         follower
     }
 
-    /// What can be searched now, and how far those shards in `ranges` are in it that are behind.
+    /// The current searchable view, and how far it reaches for each lagging shard in `ranges`.
     pub(crate) fn view(&self, ranges: &[Range<u32>]) -> (View, BTreeMap<ShardId, Timestamp>) {
-        // Both at the same moment: what is read later is not in this view.
+        // Take both under one lock: anything read later is not in this view.
         let shards = self.shards.lock();
         (self.view.lock().clone(), shards.through(ranges))
     }
 
-    /// Why nothing is indexed, if nothing is.
+    /// Why indexing is failing, if it is.
     pub(crate) fn failure(&self) -> Option<String> {
         self.failure.lock().clone()
     }
@@ -141,7 +142,7 @@ impl Follower {
         self.rounds.wake();
     }
 
-    /// A room has another name.
+    /// Records that a room was renamed.
     pub(crate) fn renamed(&self, room: RoomId) {
         let mut renamed = self.renamed.lock();
         // A follower that is this far behind reads the new names along with the messages.
@@ -150,19 +151,19 @@ impl Follower {
         }
     }
 
-    /// Makes the index anew.
+    /// Requests a rebuild of the index.
     pub(crate) fn begin_anew(&self) {
         self.anew.store(true, Ordering::Release);
         self.rounds.wake();
     }
 
-    /// Has the index checked for damage, since a search has failed.
+    /// Requests a check of the index for damage, after a search has failed.
     pub(crate) fn suspect(&self) {
         self.suspect.store(true, Ordering::Release);
         self.rounds.wake();
     }
 
-    /// Has [`Follower::run`] end, after a last commit.
+    /// Makes [`Follower::run`] exit after a final commit.
     pub(crate) fn close(&self) {
         self.closing.send_replace(true);
     }
@@ -178,7 +179,7 @@ impl Follower {
         let this = self.clone();
         let opened = tokio::task::spawn_blocking(move || {
             let (segments, watermarks) = open(&this.committer)?;
-            // An index that cannot be read here is found damaged by the check that follows.
+            // If the index cannot be read here, the check that follows detects the damage.
             let mentioned = segments.mentioned_people().unwrap_or_default();
             this.people.lock().mentioned(mentioned);
             Ok((segments, watermarks))
@@ -193,14 +194,14 @@ impl Follower {
                 *self.failure.lock() = None;
             }
             Err(error) => {
-                // The next commit sees that there is none, and begins anew.
+                // The next commit finds no index and rebuilds it.
                 *self.view.lock() = View::default();
                 self.fail(&error);
             }
         }
     }
 
-    /// Notes why nothing is indexed; says so once.
+    /// Records why indexing is failing, and logs it once.
     pub(super) fn fail(&self, error: &tantivy::TantivyError) {
         let text = format!("the search index cannot be written: {error}");
         let mut failure = self.failure.lock();
@@ -220,7 +221,7 @@ impl Follower {
         self.view.lock().tail.len() >= TAIL_MAX
     }
 
-    /// So many times less often, unless people search now.
+    /// The factor by which to slow down: `times`, or 1 while people are searching.
     pub(super) fn unless_searched(&self, times: u32) -> u32 {
         if self.rounds.were_wanted(SEARCHED_WITHIN) { 1 } else { times }
     }

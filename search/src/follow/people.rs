@@ -1,7 +1,8 @@
-//! The present names of the people whom indexed messages mention, in memory, so that a search need not ask the store.
+//! An in-memory cache of the current names of people mentioned in indexed messages, so that a search need not query
+//! the store.
 //!
-//! A name is read when its person is first mentioned, when the account changes, and with every sweep, which covers
-//! changes that this node was not told of.
+//! A name is read when the person is first mentioned, when the account changes, and on every sweep, which catches
+//! changes that this node was not notified of.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -13,18 +14,18 @@ use crate::{
     query::Alias,
 };
 
-/// People whose names are kept, at some 400 bytes each. Those beyond are found by `mentions:` alone.
+/// Maximum people whose names are cached, at about 400 bytes each. Any others are found only by `mentions:`.
 const PEOPLE_MAX: usize = 200_000;
-/// Accounts that are read at once.
+/// Accounts read per batch.
 pub(super) const NAMES_AT_ONCE: usize = 250;
 
 /// People by the words of their names.
 #[derive(Debug, Default)]
 pub(crate) struct People {
-    /// The account's name and the one that is shown.
+    /// The account name and the display name.
     names: HashMap<UserId, [String; 2]>,
     by_word: BTreeSet<(Box<str>, UserId)>,
-    /// Those whose names the next round reads.
+    /// People whose names the next round reads.
     pub(super) wanted: BTreeSet<UserId>,
 }
 
@@ -61,7 +62,8 @@ impl People {
         self.names.insert(user, names);
     }
 
-    /// The names that have one of the `sought` words. Rare names come first, so that a common one cannot crowd them out.
+    /// The names that contain one of the `sought` words. Rare names come first, so that a common one cannot crowd
+    /// them out.
     pub(crate) fn aliases(&self, sought: &Sought) -> Vec<Alias> {
         let called = |word: &str, is_beginning: bool| -> Vec<UserId> {
             let from = self.by_word.range((Box::from(word), UserId::from_raw(0))..);

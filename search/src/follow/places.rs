@@ -1,4 +1,4 @@
-//! In which room a message is read, and what the thread is called that it began: facts beside the log.
+//! Facts kept outside the log: which room governs access to a message, and the title of the thread it started.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -8,19 +8,19 @@ use parking_lot::Mutex;
 
 use crate::document::Place;
 
-/// Rooms that are remembered; a thread never changes its parent.
+/// Maximum rooms cached; a thread's parent never changes.
 const ROOMS_MAX: usize = 100_000;
-/// Threads within threads that are followed up.
+/// Maximum depth of nested threads to resolve.
 const DEPTH_MAX: usize = 8;
 
-/// Remembers for each room the one whose members read it.
+/// Caches each room's scope: the room whose members may read it.
 #[derive(Debug, Default)]
 pub(super) struct Places {
     scopes: Mutex<HashMap<RoomId, RoomId>>,
 }
 
 impl Places {
-    /// The place of each message; none for one whose room is gone, which nobody can read.
+    /// The place of each message; `None` if its room is gone, since nobody can read it then.
     pub(super) async fn of(
         &self,
         store: &(impl RoomStore + ?Sized),
@@ -38,7 +38,7 @@ impl Places {
         Ok(messages.iter().map(place).collect())
     }
 
-    /// The room whose members read each of `rooms`, for those that exist.
+    /// For each of `rooms` that exists, the room whose members may read it.
     async fn scopes(
         &self,
         store: &(impl RoomStore + ?Sized),

@@ -1,7 +1,7 @@
-//! How the logs are read: what is new in them, and what that changes in messages.
+//! Reads new events from the logs and works out how they change messages.
 //!
-//! A round reads in small steps and spreads them over the time until the next round, so that the runtime and the store see
-//! a trickle instead of a burst. The longer the backlog, the shorter the rests; there are none while a search waits.
+//! A round reads in small steps spread over the time until the next round, so that the runtime and the store see a
+//! trickle instead of a burst. The longer the backlog, the shorter the pauses; there are none while a search waits.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,20 +22,21 @@ use hubbub_storage::{
 use super::{Shards, changes::Changed, follower::Follower, people::NAMES_AT_ONCE};
 use crate::{analysis::person_of, document::Key};
 
-/// Events that are read in one step, and messages that are read again: about a millisecond of the runtime.
+/// Maximum events read, or messages reread, in one step: about a millisecond of work for the runtime.
 const STEP_MAX: usize = 250;
-/// Shards of one step. They are read side by side while a search waits,
+/// Maximum shards per step. They are read concurrently while a search waits.
 const FEEDS_MAX: usize = 16;
-/// and otherwise this many at a time, which leaves connections of the store to others.
+/// Shards read concurrently while no search waits, which leaves store connections for other work.
 const FEEDS_AT_REST: usize = 2;
-/// Events that are read in one round, so that a search waits for none of a long log.
+/// Maximum events per round, so that a search never waits for a long log to be read.
 const ROUND_MAX: usize = 5_000;
-/// The longest rest for each event that was read.
+/// The longest pause per event read.
 const REST_PER_EVENT_MAX: Duration = Duration::from_micros(250);
-/// A shorter rest is skipped: timers are no finer.
+/// Shorter pauses are skipped: they are below the timer's resolution.
 const REST_MIN: Duration = Duration::from_millis(1);
 
-/// Groups shards, given with the number of their new events, so that a group has at most [`STEP_MAX`] events or is one shard.
+/// Groups shards, given with their counts of new events, so that each group has at most [`STEP_MAX`] events or is a
+/// single shard.
 fn steps(behind: &[(u64, ShardId)]) -> Vec<Vec<ShardId>> {
     let (mut steps, mut events) = (Vec::<Vec<ShardId>>::new(), 0);
     for (new, shard) in behind {
@@ -51,7 +52,7 @@ fn steps(behind: &[(u64, ShardId)]) -> Vec<Vec<ShardId>> {
     steps
 }
 
-/// The rest after each event that spreads `backlog` events over three quarters of `interval`.
+/// The pause per event that spreads `backlog` events over three quarters of `interval`.
 fn rest_per_event(interval: Duration, backlog: u64) -> Duration {
     (interval * 3 / 4 / u32::try_from(backlog.max(1)).unwrap_or(u32::MAX)).min(REST_PER_EVENT_MAX)
 }
@@ -65,7 +66,7 @@ impl Follower {
         Ok(has_more)
     }
 
-    /// Reads the messages again whose threads were renamed or deleted; returns whether there are more.
+    /// Rereads messages whose threads were renamed or deleted; returns whether there are more.
     pub(super) async fn read_titles(&self) -> Result<bool, StoreError> {
         let renamed = Vec::from_iter(std::mem::take(&mut *self.renamed.lock()));
         if !renamed.is_empty() {
@@ -86,7 +87,7 @@ impl Follower {
         Ok(keys.len() == STEP_MAX)
     }
 
-    /// The messages that began these rooms, if they are threads, each with the present head of its shard.
+    /// The parent messages of those `rooms` that are threads, each with the current head of its shard.
     async fn beginnings(&self, rooms: &[RoomId]) -> Result<Vec<(Key, ShardSeq)>, StoreError> {
         let parents = self.store.rooms(rooms).await?.into_iter().filter_map(|room| room.parent);
         let keys: Vec<Key> = parents.filter(|at| at.seq > Seq(0)).map(|at| (at.room, at.seq)).collect();
@@ -127,7 +128,7 @@ impl Follower {
         Ok(false)
     }
 
-    /// Forgets a shard whose log is another one than was read: it was restored from a backup.
+    /// Forgets a shard whose log no longer matches what was read, because it was restored from a backup.
     fn read_again(&self, shard: ShardId) {
         tracing::info!(shard = %shard, "the log of a shard is another one than was indexed; reading it again");
         let mut shards = self.shards.lock();
@@ -168,7 +169,7 @@ impl Follower {
         renamed.into_iter().for_each(|room| self.renamed(room));
         let mut shards = self.shards.lock();
         for (id, read, end) in ends {
-            // The shard may have been left meanwhile.
+            // The shard may no longer be followed by now.
             if shards.read(id) == Some(read) {
                 shards.advance(id, end);
             } else {
@@ -179,7 +180,7 @@ impl Follower {
         Ok((count, is_all))
     }
 
-    /// Has these messages searched as they are now, but for those of shards that are not followed here.
+    /// Makes the current state of these messages searchable, skipping shards that this node does not follow.
     fn put(&self, shards: &Shards, changes: Vec<Changed>) {
         let tokens = changes.iter().filter_map(|change| change.document.as_ref()).flat_map(|it| &it.tokens);
         self.people.lock().mentioned(tokens.filter_map(|token| person_of(&token.word)));
@@ -195,7 +196,7 @@ impl Follower {
 }
 
 impl Follower {
-    /// Reads the names that are wanted.
+    /// Reads the names queued for lookup.
     pub(super) async fn read_wanted_names(&self) -> Result<(), StoreError> {
         let wanted = Vec::from_iter(std::mem::take(&mut self.people.lock().wanted));
         for people in wanted.chunks(NAMES_AT_ONCE) {

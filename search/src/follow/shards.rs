@@ -1,4 +1,4 @@
-//! How far each shard is read.
+//! How far each shard has been read.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -13,16 +13,16 @@ use crate::index::Watermarks;
 /// A shard that is followed.
 #[derive(Debug, Clone, Copy, Default)]
 struct Shard {
-    /// Its newest event that is searched.
+    /// Its newest searchable event.
     read: Option<Watermark>,
-    /// The newest there is.
+    /// Its newest event.
     head: ShardSeq,
-    /// Whether the log may be another one than was indexed: it was not looked at since the index was opened.
+    /// Whether the log may differ from the one indexed: it has not been checked since the index was opened.
     is_unchecked: bool,
 }
 
 impl Shard {
-    /// A shard that the index has so far.
+    /// A shard that is indexed up to `read`.
     fn indexed(read: Option<Watermark>) -> Self {
         Self { read, is_unchecked: read.is_some(), ..Self::default() }
     }
@@ -44,18 +44,18 @@ impl Shard {
 #[derive(Debug, Default)]
 pub(crate) struct Shards {
     followed: BTreeMap<ShardId, Shard>,
-    /// Those of which the index still has messages that it should not have.
+    /// Shards whose messages must still be removed from the index.
     dropped: BTreeSet<ShardId>,
-    /// Those that a commit is taking out.
+    /// Shards that a commit is removing.
     dropping: BTreeSet<ShardId>,
-    /// What the index had when it was opened, of shards that are not followed yet.
+    /// The watermarks found when the index was opened, for shards that are not followed yet.
     found: Watermarks,
     /// Whether anything was read since the last commit.
     changed: bool,
 }
 
 impl Shards {
-    /// Begins with an index that is so far.
+    /// Starts from a newly opened index with these watermarks.
     pub(crate) fn opened(&mut self, watermarks: Watermarks) {
         self.dropped.clear();
         self.dropping.clear();
@@ -66,12 +66,12 @@ impl Shards {
         self.found.retain(|id, _| !self.followed.contains_key(id));
     }
 
-    /// Whether these are followed, and no others are in the index.
+    /// Whether exactly these shards are followed, and no others are in the index.
     pub(crate) fn are(&self, wanted: &BTreeSet<ShardId>) -> bool {
         self.found.is_empty() && self.followed.keys().eq(wanted)
     }
 
-    /// Follows these shards and no others; returns those that are followed no more.
+    /// Follows exactly these shards; returns those that are no longer followed.
     pub(crate) fn follow(&mut self, wanted: &BTreeSet<ShardId>) -> Vec<ShardId> {
         for id in wanted {
             self.followed.entry(*id).or_insert_with(|| Shard::indexed(self.found.remove(id)));
@@ -85,7 +85,7 @@ impl Shards {
         left
     }
 
-    /// Has a shard read from its beginning.
+    /// Resets a shard so that it is read from the beginning.
     pub(super) fn forget(&mut self, id: ShardId) {
         self.dropped.insert(id);
         self.changed = true;
@@ -99,8 +99,8 @@ impl Shards {
         self.followed.keys().copied().collect()
     }
 
-    /// Notes how many events the shards have; returns those whose log is shorter than what was read of it: it was
-    /// restored from a backup.
+    /// Records the shards' heads. Returns the shards whose log is shorter than what was already read, which means
+    /// it was restored from a backup.
     pub(super) fn heads(&mut self, heads: &[(ShardId, ShardSeq)]) -> Vec<ShardId> {
         let mut restored = Vec::new();
         for (id, head) in heads {
@@ -114,8 +114,7 @@ impl Shards {
         restored
     }
 
-    /// Shards with events that are not read, or whose log is unchecked, and how many events these are; those with the
-    /// fewest first.
+    /// Shards with unread events or an unchecked log, each with its backlog, smallest first.
     pub(super) fn behind(&self) -> Vec<(u64, ShardId)> {
         let mut behind: Vec<(u64, ShardId)> =
             self.followed.iter().map(|(id, shard)| (missing(shard) + u64::from(shard.is_unchecked), *id)).collect();
@@ -124,12 +123,12 @@ impl Shards {
         behind
     }
 
-    /// How far `id` is read; `None` when it is not followed any more.
+    /// How far `id` has been read; `None` if it is no longer followed.
     pub(super) fn read(&self, id: ShardId) -> Option<Option<Watermark>> {
         self.followed.get(&id).map(|shard| shard.read)
     }
 
-    /// Whether nothing of `id` up to `head` is still to be read.
+    /// Whether `id` has nothing left to read up to `head`.
     pub(super) fn has_read(&self, id: ShardId, head: ShardSeq) -> bool {
         self.followed.get(&id).is_none_or(|shard| shard.read_to() >= head)
     }
@@ -150,22 +149,22 @@ impl Shards {
         }
     }
 
-    /// Whether the index still has what it had of `id` before the shard was forgotten.
+    /// Whether the index still holds messages of `id` from before the shard was forgotten.
     pub(super) fn has_dropped(&self, id: ShardId) -> bool {
         self.dropped.contains(&id) || self.dropping.contains(&id)
     }
 
-    /// Whether the index has messages that it should not have any more.
+    /// Whether the index holds messages that are due for removal.
     pub(super) fn have_dropped(&self) -> bool {
         !self.dropped.is_empty()
     }
 
-    /// Whether a commit would have anything to note.
+    /// Whether a commit would have anything to record.
     pub(super) const fn have_changed(&self) -> bool {
         self.changed
     }
 
-    /// What a commit notes: shards to take out, and how far the others are.
+    /// The data for a commit: the shards to remove, and the watermarks of the others.
     pub(super) fn commit(&mut self) -> (BTreeSet<ShardId>, Watermarks) {
         self.changed = false;
         let watermarks = self.followed.iter().filter_map(|(id, shard)| Some((*id, shard.read?)));
@@ -174,7 +173,7 @@ impl Shards {
         (self.dropping.clone(), watermarks)
     }
 
-    /// The commit is done, or has failed.
+    /// Records that the commit succeeded or failed.
     pub(super) fn committed(&mut self, is_done: bool) {
         let dropping = std::mem::take(&mut self.dropping);
         if !is_done {
@@ -183,14 +182,14 @@ impl Shards {
         }
     }
 
-    /// The time up to which shards are searched that are behind, of those in `ranges`, or of all when there are none.
+    /// For each lagging shard in `ranges`, the time up to which it is searchable. Empty `ranges` means all shards.
     pub(crate) fn through(&self, ranges: &[Range<u32>]) -> BTreeMap<ShardId, Timestamp> {
         let is_asked = |id: &ShardId| ranges.is_empty() || ranges.iter().any(|range| range.contains(&id.0));
         let behind = self.followed.iter().filter(|(id, shard)| shard.is_behind() && is_asked(id));
         behind.map(|(id, shard)| (*id, shard.read.map_or(Timestamp(0), |read| read.ts))).collect()
     }
 
-    /// How many shards there are, how many events they have, and how many of those are not searched.
+    /// The numbers of shards, of their events, and of events not yet searchable.
     pub(crate) fn count(&self) -> (u32, u64, u64) {
         let events = self.followed.values().map(|shard| shard.head.0).sum();
         let shards = u32::try_from(self.followed.len()).unwrap_or(u32::MAX);

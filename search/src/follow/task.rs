@@ -14,13 +14,13 @@ use super::{
     upkeep::Upkeep,
 };
 
-/// How often it is logged that the store fails.
+/// How often store failures are logged.
 const LOGGED_EVERY: Duration = Duration::from_secs(60);
 
-/// How long a stop waits for the last events to be read and for deleted rooms to be found,
+/// How long shutdown waits for the last events to be read and deleted rooms to be found.
 const LAST_READ_WITHIN: Duration = Duration::from_secs(3);
 
-/// and for all of it. What is not committed by then is read again after the next start.
+/// How long shutdown waits in total. Anything not committed by then is read again after the next start.
 const CLOSE_WITHIN: Duration = Duration::from_secs(8);
 
 impl Follower {
@@ -76,7 +76,7 @@ impl Follower {
             if self.is_full() {
                 self.committer.pace.hurry(true);
                 upkeep.idle().await;
-                // A disk that takes nothing is left alone for a while.
+                // Back off while the disk cannot be written.
                 pause = if self.is_full() { pause.max(EVERY) } else { pause };
             }
             if !pause.is_zero() {
@@ -85,7 +85,7 @@ impl Follower {
         }
     }
 
-    /// Takes in what has happened since the last round, deleted rooms included.
+    /// Catches up on changes since the last round, including deleted rooms.
     async fn read_last(&self) -> Result<bool, StoreError> {
         self.read_logs().await?;
         self.sweep().await;

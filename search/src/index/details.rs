@@ -1,4 +1,4 @@
-//! What the second ranking needs to know of the messages that the first one has chosen.
+//! Loads the details that the second ranking needs for the messages chosen by the first.
 
 use std::cmp::Reverse;
 
@@ -8,7 +8,7 @@ use super::{Lookup, lookup::Chosen, statistics::Statistics};
 use crate::{conditions::Facts, hit::Hit, matching::frequency, ranking::Candidate};
 
 impl Lookup<'_> {
-    /// The chosen messages with how often they have each word.
+    /// The chosen messages, with the frequency of each word.
     pub(super) fn details(&self, chosen: Vec<Chosen>, statistics: &Statistics) -> tantivy::Result<Vec<Candidate>> {
         let mut chosen: Vec<(usize, DocId)> = chosen.into_iter().map(|(_, Reverse(place))| place).collect();
         chosen.sort_unstable();
@@ -33,7 +33,7 @@ impl Lookup<'_> {
         Ok(candidates)
     }
 
-    /// Reads how often each word is in `chosen` messages of a segment, in order.
+    /// Reads each word's frequency in the `chosen` messages of a segment, in order.
     fn count_words(
         &self,
         segment: usize,
@@ -58,7 +58,7 @@ impl Lookup<'_> {
         self.count_typed(segment, chosen, candidates)
     }
 
-    /// Has words count less that are there in another form than the typed one.
+    /// Reduces the weight of words that occur in a form other than the one typed.
     fn count_typed(
         &self,
         segment: usize,

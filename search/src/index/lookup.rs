@@ -26,28 +26,28 @@ use crate::{
     tail::Tail,
 };
 
-/// How many messages are looked at between two looks at the clock.
+/// Messages examined between deadline checks.
 const STRIDE: u32 = 1_024;
 
-/// A message that the formula of the index has chosen: how good it is, its segment and its number there.
+/// A message chosen by the index's scoring: its score, its segment and its number in that segment.
 pub(super) type Chosen = (Score, Reverse<(usize, DocId)>);
 
-/// What one search looks at, and for how long.
+/// The inputs and deadline of one search.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Lookup<'a> {
     /// The index.
     pub(crate) segments: &'a Segments,
-    /// What is not in it yet.
+    /// Changes not yet in the index.
     pub(crate) tail: &'a Tail,
-    /// What is looked for.
+    /// What to search for.
     pub(crate) plan: &'a Plan,
     /// What else must be true.
     pub(crate) conditions: &'a Conditions,
-    /// When it has to end, with whatever is found by then.
+    /// The deadline, at which the search returns what it has found so far.
     pub(crate) until: Instant,
 }
 
-/// Matches of which only the number counts.
+/// A count of matches.
 #[derive(Debug, Default)]
 pub(crate) struct Total {
     /// How many there are, up to [`TOTAL_MAX`].
@@ -55,7 +55,7 @@ pub(crate) struct Total {
     by_place: Option<ByPlace>,
 }
 
-/// The same by room and by author, where that is asked for.
+/// Match counts by room and by author, if requested.
 #[derive(Debug, Default)]
 struct ByPlace {
     rooms: IdMap<RoomId>,
@@ -65,7 +65,7 @@ struct ByPlace {
 type IdMap<T> = HashMap<T, u64, BuildHasherDefault<IdHasher>>;
 
 impl Total {
-    /// That of `hits`, which are all there are.
+    /// Counts `hits`, which must be all the matches.
     pub(crate) fn of(hits: &[Hit], by_place: bool) -> Self {
         let mut total = Self::new(by_place);
         for hit in hits {
@@ -74,19 +74,19 @@ impl Total {
         total
     }
 
-    /// Begins to count, by room and author as well or not.
+    /// Starts a count, optionally also by room and author.
     fn new(by_place: bool) -> Self {
         Self { total: 0, by_place: by_place.then(ByPlace::default) }
     }
 
-    /// The same by room and author, where that was asked for.
+    /// The counts by room and author, if requested.
     pub(crate) fn counts(&self) -> Option<Counts> {
         let ByPlace { rooms, authors } = self.by_place.as_ref()?;
         let rooms = rooms.iter().map(|(room, count)| (*room, *count));
         Some(Counts::of(rooms, authors.iter().map(|(user, count)| (*user, *count))))
     }
 
-    /// Counts a match of which `place` tells room and author; returns whether there is more to count.
+    /// Counts a match, whose room and author `place` returns. Returns whether to keep counting.
     fn add(&mut self, place: impl FnOnce() -> (RoomId, UserId)) -> bool {
         self.total += 1;
         if let Some(ByPlace { rooms, authors }) = &mut self.by_place {
@@ -98,11 +98,11 @@ impl Total {
     }
 }
 
-/// Keeps the greatest of many things.
+/// Keeps the largest of the values pushed.
 struct Greatest<T> {
     things: Vec<T>,
     most: usize,
-    /// The least of those that were kept when there were twice as many as wanted.
+    /// The smallest value kept at the last trim, which happens at twice the wanted size.
     least: Option<T>,
 }
 
@@ -139,13 +139,13 @@ impl Lookup<'_> {
         Instant::now() >= self.until
     }
 
-    /// Whether a message of the index is still as it was, and may be answered.
+    /// Whether an indexed message is still current and may be returned.
     pub(super) fn accepts(&self, columns: &Columns, doc: DocId) -> bool {
         let row = columns.row(doc);
         self.conditions.accept(&row) && !self.is_hidden(&row)
     }
 
-    /// Whether the reader may see a message of the index that is still as it was.
+    /// Whether an indexed message is still current and visible to the reader.
     pub(super) fn may_read(&self, columns: &Columns, doc: DocId) -> bool {
         let row = columns.row(doc);
         self.conditions.readable().contains(&row.scope()) && !self.is_hidden(&row)
@@ -160,7 +160,7 @@ impl Lookup<'_> {
         Statistics::of(self.plan, self.segments, self.tail)
     }
 
-    /// The best matches, best first, and whether these are all there are.
+    /// The best matches, best first, and whether they are all the matches.
     pub(crate) fn best(&self, statistics: &Statistics) -> tantivy::Result<(Vec<Hit>, bool)> {
         let searcher = &self.segments.searcher;
         let (mut candidates, mut are_all) = (Vec::new(), true);
@@ -181,7 +181,7 @@ impl Lookup<'_> {
         Ok((ranking::rank(candidates, &weights), are_all))
     }
 
-    /// What the plain formula of the index takes for the best: score, segment and message.
+    /// The best matches by the index's basic scoring: score, segment and message.
     fn candidates(&self, weight: &dyn Weight) -> tantivy::Result<Vec<Chosen>> {
         let (mut best, mut seen, mut is_late) = (Greatest::new(HITS_MAX), 0_u32, false);
         for (index, segment) in self.segments.searcher.segment_readers().iter().enumerate() {
@@ -194,15 +194,15 @@ impl Lookup<'_> {
                 }
                 seen += 1;
                 is_late |= seen.is_multiple_of(STRIDE) && self.is_late();
-                // Nothing can be as good as that, so the rest is skipped.
+                // No score can beat this threshold, so the rest is skipped.
                 if is_late { Score::MAX } else { least(&best) }
             })?;
         }
         Ok(best.into_vec())
     }
 
-    /// Calls `found` for each match in the index, segments with newer messages first, until it says that it is enough.
-    /// `wants` says whether a segment whose newest message is that old is of any interest.
+    /// Calls `found` for each match in the index, newest segments first, until it returns false. `wants` decides
+    /// from the time of a segment's newest message whether to search the segment.
     fn each(
         &self,
         query: &dyn Query,
@@ -235,7 +235,7 @@ impl Lookup<'_> {
         Ok(())
     }
 
-    /// The newest matches behind `after`, newest first.
+    /// The newest matches past the cursor `after`, newest first.
     pub(crate) fn newest(
         &self,
         statistics: &Statistics,
@@ -264,7 +264,7 @@ impl Lookup<'_> {
         Ok(newest.into_vec().into_iter().map(hit).collect())
     }
 
-    /// How many messages match, by room and author as well or not.
+    /// Counts the matches, optionally also by room and author.
     pub(crate) fn total(&self, statistics: &Statistics, by_place: bool) -> tantivy::Result<Total> {
         let mut total = Total::new(by_place);
         for document in self.tail.documents() {

@@ -1,6 +1,6 @@
-//! The words of the index: what a word was meant to be that nobody has written, and what a beginning may become.
+//! The index's vocabulary: spelling corrections for unknown words, and completions of prefixes.
 //!
-//! Only words of messages that the reader may see are told of, and whether a word is known at all is asked of those alone.
+//! Only messages that the reader may see are used, both to suggest words and to decide whether a word is known.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -24,17 +24,18 @@ use crate::{
 
 /// Shorter words have too many neighbours, and longer ones take too long to compare.
 const CHARS: RangeInclusive<usize> = 4..=30;
-/// Most words of a search that are corrected: one with more of them is a text, and is found by its other words.
+/// Maximum words corrected per search. A query with more unknown words is running text, which its other words will
+/// match.
 const CORRECTED_MAX: usize = 4;
 /// From this length on, two letters may be wrong.
 const LONG_CHARS: usize = 8;
-/// Most words that are searched for in place of one.
+/// Maximum corrections per word.
 const INSTEAD_MAX: usize = 3;
-/// Most words whose messages are looked at.
+/// Maximum candidate words whose messages are checked.
 const LOOKED_AT_MAX: usize = 30;
-/// Most words with one beginning that are compared, in each segment.
+/// Maximum words compared per segment for one prefix.
 const BEGINNINGS_MAX: usize = 5_000;
-/// Most messages that are looked at for one that may be read.
+/// Maximum messages scanned to find a readable one.
 const MESSAGES_MAX: usize = 20_000;
 
 impl Segments {
@@ -53,10 +54,10 @@ impl Segments {
 }
 
 impl Lookup<'_> {
-    /// What to search for in place of words that no message has.
+    /// Corrections for words that occur in no message.
     pub(crate) fn corrections(&self) -> tantivy::Result<Vec<Correction>> {
         let (mut corrections, mut unknown) = (Vec::new(), 0);
-        // What stands in quotes is meant as it is.
+        // Quoted words are never corrected.
         for word in self.plan.words.iter().filter(|word| word.is_needed) {
             let is_correctable =
                 CHARS.contains(&word.typed.chars().count()) && word.typed.chars().all(char::is_alphabetic);
@@ -78,12 +79,12 @@ impl Lookup<'_> {
         word.stems.len() == 1
     }
 
-    /// What the tail has that may be read.
+    /// The messages in the tail that the reader may see.
     fn readable_tail(&self) -> impl Iterator<Item = &Document> {
         self.tail.documents().filter(|document| self.conditions.readable().contains(&document.scope))
     }
 
-    /// Whether a message that may be read has `word`.
+    /// Whether any readable message contains `word`.
     fn is_written(&self, word: &Word) -> tantivy::Result<bool> {
         let has = |stem: &str| word.stems.iter().any(|(known, _)| known == stem);
         let is_in = |tokens: &[Token]| tokens.iter().any(|token| has(&token.stem));
@@ -95,7 +96,8 @@ impl Lookup<'_> {
         Ok(self.readable_tail().any(|document| is_in(&document.tokens)))
     }
 
-    /// Whether a message of the index that may be read has `text` in `field`. Of very many only the first are asked.
+    /// Whether a readable message in the index has `text` in `field`. If very many have it, only the first are
+    /// checked.
     fn is_readable(&self, field: Field, text: &str) -> tantivy::Result<bool> {
         let (term, mut left) = (Term::from_field_text(field, text), MESSAGES_MAX);
         for (segment, columns) in self.segments.searcher.segment_readers().iter().zip(&self.segments.columns) {
@@ -147,7 +149,7 @@ impl Lookup<'_> {
         Ok(Vec::new())
     }
 
-    /// Words that begin so, the most frequent first.
+    /// Words with this prefix, the most frequent first.
     pub(crate) fn beginning_with(&self, beginning: &str, limit: usize) -> tantivy::Result<Vec<String>> {
         let typed = typed(beginning);
         let Some(word) = typed.words.last().map(|word| &*word.word).or(typed.character.as_deref()) else {
@@ -176,7 +178,7 @@ impl Lookup<'_> {
         self.readable_words(found.into_iter().map(|(text, count)| (count, text)).collect(), limit)
     }
 
-    /// The most frequent of `found` that stand in messages that may be read.
+    /// The most frequent words of `found` that occur in readable messages.
     fn readable_words(&self, mut found: Vec<(u64, String)>, limit: usize) -> tantivy::Result<Vec<String>> {
         found.sort_unstable_by(|one, other| other.0.cmp(&one.0).then_with(|| one.1.cmp(&other.1)));
         let in_tail = |word: &str| {

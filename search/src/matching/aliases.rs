@@ -1,7 +1,7 @@
-//! Lets names find mentions. A text holds `<@ID>` where its readers see `@bob`, and the index keeps the id.
+//! Matches names against mentions. A text holds `<@ID>` where its readers see `@bob`, and the index stores the id.
 //!
-//! Names are put in when somebody searches, so a new name counts at once, an old one is in no file, and the name of a room
-//! finds nothing for a reader who cannot see the room.
+//! Names are resolved at search time, so a new name takes effect at once, an old one remains in no file, and a
+//! room's name finds nothing for a reader who cannot see the room.
 
 use std::collections::BTreeSet;
 
@@ -11,14 +11,14 @@ use crate::{
     query::{Alias, Query, Term},
 };
 
-/// Most names that one search considers, and most alternatives that they make of one word or phrase.
+/// Maximum names considered per search, and maximum alternatives generated per word or phrase.
 pub const ALIASES_MAX: usize = 200;
-/// Alternatives of a phrase in which further names are looked for: enough for a phrase with four mentions.
+/// Maximum alternatives of a phrase that are scanned for further names: enough for a phrase with four mentions.
 const NESTED_MAX: usize = 16;
 
 type Phrase = Vec<(u32, String)>;
 
-/// The words of a search, by which the names are chosen that may matter to it.
+/// The words of a search, used to select the names relevant to it.
 #[derive(Debug, Default)]
 pub struct Sought {
     pub(crate) words: BTreeSet<String>,
@@ -27,7 +27,7 @@ pub struct Sought {
 }
 
 impl Sought {
-    /// Those of `query`.
+    /// The words of `query`.
     #[must_use]
     pub fn of(query: &Query) -> Self {
         let mut sought = Self::default();
@@ -64,7 +64,7 @@ impl<'a> Aliases<'a> {
         Self(aliases.iter().map(|alias| (&*alias.mention, tokens(&alias.name))).collect())
     }
 
-    /// Makes the mentions whose names have `word` further forms of it.
+    /// Adds the mentions whose names contain `word` as further forms of it.
     pub(super) fn extend_word(&self, word: &mut Word) {
         let own = word.stems.len();
         for (mention, name) in &self.0 {
@@ -77,7 +77,7 @@ impl<'a> Aliases<'a> {
         }
     }
 
-    /// Adds what each of `matchers` stands for where a text has mentions in place of names.
+    /// Adds variants of `matchers` that match mentions in place of names.
     pub(super) fn extend_matchers(&self, matchers: &mut Vec<Matcher>) {
         let more: Vec<Phrase> = matchers.iter().flat_map(|matcher| self.alternatives(matcher)).collect();
         matchers.extend(more.into_iter().map(Matcher::Phrase));
@@ -101,7 +101,8 @@ impl<'a> Aliases<'a> {
     }
 }
 
-/// `phrase` with `mention` in place of `name`, once for each place of it. At its ends a phrase may have part of a name.
+/// One variant of `phrase` per occurrence of `name`, with `mention` substituted. A partial name may match at either
+/// end of the phrase.
 fn with_mention(phrase: &[(u32, String)], mention: &str, name: &[Token]) -> Vec<Phrase> {
     let length = name.last().map_or(0, |token| i64::from(token.position));
     let mut starts = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! Conditions on the tokens of a text: a stem, a phrase, the beginning of a word.
+//! Conditions on the tokens of a text: a stem, a phrase or a prefix.
 
 use std::ops::Range;
 
@@ -10,11 +10,11 @@ use crate::{
 /// A condition on the tokens of a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Matcher {
-    /// One of these stems is there.
+    /// One of these stems occurs.
     Stem(Vec<String>),
-    /// These words are there, each so many places after the first.
+    /// These words occur, each at the given offset from the first.
     Phrase(Vec<(u32, String)>),
-    /// A word that begins so is there.
+    /// A word with this prefix occurs.
     Prefix(String),
 }
 
@@ -50,7 +50,7 @@ impl Matcher {
         }
     }
 
-    /// Adds the characters that fulfil the condition.
+    /// Adds the character ranges that match.
     pub(super) fn mark(&self, tokens: &[Token], marks: &mut Vec<Range<u32>>) {
         match self {
             Self::Stem(stems) => {
@@ -66,7 +66,7 @@ impl Matcher {
     }
 }
 
-/// Where the words of a phrase stand: the characters from the first to the last.
+/// The character range of each occurrence of a phrase, from its first word to its last.
 fn phrases<'a>(words: &'a [(u32, String)], tokens: &'a [Token]) -> impl Iterator<Item = Range<u32>> + 'a {
     let at = move |position: u32, word: &str| {
         let first = tokens.partition_point(|token| token.position < position);

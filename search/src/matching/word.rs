@@ -2,21 +2,22 @@
 
 use crate::analysis::typed_word::Typed;
 
-/// A word that is weighed.
+/// A word that is scored.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Word {
     /// As it was typed.
     pub(crate) typed: String,
-    /// Its other forms that were typed, too.
+    /// Other forms of it in the query.
     pub(super) forms: Vec<String>,
-    /// Its stems, each with what it counts.
+    /// Its stems, each with its weight.
     pub(crate) stems: Vec<(String, f32)>,
-    /// Whether it stands on its own. Words of phrases are weighed too, and do not make a message match.
+    /// Whether it is a standalone word. Words in phrases are also scored, but do not make a message match.
     pub(crate) is_needed: bool,
 }
 
 impl Word {
-    /// Adds `word` to `words`, or to the one of which it is another form: *tests testing* tells no more than *tests*.
+    /// Adds `word` to `words`, merging it with any other form of the same word: *tests testing* says no more than
+    /// *tests*.
     pub(super) fn add(words: &mut Vec<Self>, word: Typed, is_needed: bool) {
         let Some(known) = words.iter_mut().find(|known| known.stems.first() == word.stems.first()) else {
             words.push(Self { typed: word.word, forms: Vec::new(), stems: word.stems, is_needed });

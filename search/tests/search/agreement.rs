@@ -1,5 +1,5 @@
-//! Random conversations, changes, rights and searches: index and tail answer exactly what every message judged by itself
-//! gives, and nothing that the reader may not read has a part in it.
+//! Random conversations, changes, permissions and searches: the index and the tail return exactly what matching
+//! each message individually gives, and messages that the reader may not read never affect the result.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -69,7 +69,7 @@ const SEARCHES: [&str; 24] = [
 ];
 const ROOMS: u64 = 3;
 
-/// Something that happens to the conversation, or a look at it.
+/// A change to the conversation, or a search of it.
 #[derive(Debug, Clone)]
 enum Step {
     Say(u64, u64, Vec<usize>),
@@ -106,7 +106,7 @@ fn text(words: &[usize]) -> String {
     words.iter().map(|word| WORDS[*word]).collect::<Vec<_>>().join(" ")
 }
 
-/// A conversation, as it is told step by step.
+/// A conversation, built up step by step.
 struct World {
     talk: Talk,
     folder: TempDir,
@@ -210,7 +210,7 @@ impl World {
         assert_eq!(counts.authors.iter().map(|(_, count)| count).sum::<u64>(), found.total);
     }
 
-    /// Every message that matches, judged by itself, with the room whose members read it.
+    /// Every message that matches when tested individually, with the room whose members may read it.
     async fn expected(&self, request: &Request, found: &Found) -> BTreeMap<(RoomId, Seq), RoomId> {
         let marks = Highlighter::new(&request.query, &found.corrections);
         let mut expected = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! Words that were taken back leave the files of the index, and a failed commit adds nothing twice.
+//! Deleted words are purged from the index files, and a failed commit indexes nothing twice.
 
 use std::{
     collections::BTreeSet,
@@ -14,7 +14,7 @@ use hubbub_protocol::{
     text::Mentions,
 };
 use hubbub_search::{Request, Searcher, remove_index};
-use hubbub_storage::{Effect, EffectStore as _, RoomStore as _};
+use hubbub_storage::{Effect, EffectStore as _};
 use tempfile::TempDir;
 
 use crate::talk::{INDEX, NEVER, SOON, Talk, find, query, said};

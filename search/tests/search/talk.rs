@@ -1,4 +1,4 @@
-//! People who talk: a store in memory, with rooms, threads and whatever happens to messages.
+//! A test fixture for conversations: an in-memory store with rooms, threads and message events.
 
 use std::{
     collections::BTreeMap,
@@ -30,12 +30,12 @@ pub(crate) const BITS: ShardBits = ShardBits::new(2);
 pub(crate) const INDEX: &str = "3";
 /// Long enough for nothing to be committed.
 pub(crate) const NEVER: Duration = Duration::from_secs(3_600);
-/// Short enough for everything to be.
+/// Short enough for everything to be committed.
 pub(crate) const SOON: Duration = Duration::from_millis(5);
-/// When everything begins.
+/// The start time of the tests.
 const DAWN: i64 = 1_720_000_000_000;
 
-/// What happens in some rooms.
+/// The activity in a set of rooms.
 pub(crate) struct Talk {
     pub(crate) store: Arc<MemStore>,
     heads: BTreeMap<ShardId, ShardSeq>,
@@ -43,16 +43,16 @@ pub(crate) struct Talk {
     now: i64,
 }
 
-/// Something that happens: where, by whom, when if that matters, and what.
+/// An event: its room, author, optional time and body.
 pub(crate) type Happening = (RoomId, UserId, Option<Timestamp>, EventBody);
 
-/// What somebody says.
+/// The body of a new message.
 pub(crate) fn said(text: &str, reply_to: Option<Seq>) -> EventBody {
     let (text, mentions) = (text.to_owned(), Mentions::of(text));
     EventBody::MessageCreated(Box::new(MessageContent { text, mentions, reply_to, ..MessageContent::default() }))
 }
 
-/// What user 1 searches for, to whom user 2 is `bob`.
+/// A query by user 1, who knows user 2 as `bob`.
 pub(crate) fn query(text: &str) -> Query {
     let parsed = parse(text, &Zone::utc(Timestamp(1_720_600_000_000))).expect("a search");
     let people = [("bob".to_owned(), vec![UserId::from_raw(2)])].into();
@@ -67,7 +67,7 @@ impl Talk {
         Self { store, heads: BTreeMap::new(), seqs: BTreeMap::new(), now: DAWN }
     }
 
-    /// Makes a room, or the room of a thread.
+    /// Creates a room or a thread's room.
     pub(crate) async fn room(&self, id: u64, name: &str, parent: Option<Parent>) -> RoomId {
         let id = RoomId::from_raw(id);
         let room = Room {
@@ -84,18 +84,18 @@ impl Talk {
         id
     }
 
-    /// Makes an account, or renames it.
+    /// Creates or renames an account.
     pub(crate) async fn person(&self, id: UserId, name: &str, display: &str) {
         let user = User { display: display.to_owned(), ..User::new(id, name, Timestamp(DAWN)) };
         self.store.apply(&[Effect::PutUser(Box::new(user))]).await.expect("a store in memory");
     }
 
-    /// Lets one thing happen; returns its seq.
+    /// Appends one event; returns its seq.
     pub(crate) async fn happen(&mut self, room: RoomId, by: UserId, body: EventBody) -> Seq {
         self.happen_all(vec![(room, by, None, body)]).await[0]
     }
 
-    /// Lets many things happen, in order.
+    /// Appends several events, in order.
     pub(crate) async fn happen_all(&mut self, happenings: Vec<Happening>) -> Vec<Seq> {
         let (mut parts, mut seqs): (BTreeMap<ShardId, ShardAppend>, Vec<Seq>) = Default::default();
         for (room, by, ts, body) in happenings {
@@ -122,7 +122,7 @@ impl Talk {
         seqs
     }
 
-    /// A searcher of all of it.
+    /// A searcher over all shards.
     pub(crate) async fn searcher(&self, folder: &Path, commit_every: Duration) -> Searcher {
         let settings = Settings { commit_every, ..Settings::in_folder(folder.to_owned()) };
         let searcher = Searcher::open(settings, self.store.clone(), BITS).await;
@@ -131,7 +131,7 @@ impl Talk {
     }
 }
 
-/// Searches until everything that was said before is searched.
+/// Repeats the search until it covers all earlier messages.
 pub(crate) async fn find(searcher: &Searcher, request: &Request) -> Found {
     let begun = Instant::now();
     loop {

@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 use super::world::{ADA, BOB, EVE};
 use crate::{Aftermath, Effect, Store, StoreError, facts::User};
 
-/// An account with something in each of its fields.
+/// An account with every field set.
 pub(super) fn user(id: UserId, name: &str) -> User {
     User {
         display: format!("{name} 🦉"),

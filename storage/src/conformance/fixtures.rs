@@ -1,4 +1,4 @@
-//! The facts that cases of several subjects start from.
+//! Initial data shared by the cases of several topics.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Invites: none is used more often than it may be, whoever comes at once.
+//! Invites: the limit on uses holds even under concurrent use.
 
 use std::sync::Arc;
 

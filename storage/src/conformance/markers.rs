@@ -1,4 +1,4 @@
-//! Read markers, unread mentions, and what names of an archive became.
+//! Read markers, unread mentions, and the mapping of imported names.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -181,7 +181,7 @@ pub async fn names_of_an_archive_lead_to_what_they_became(store: Arc<dyn Store>)
     assert_eq!(message["m1"], (6, Seq(8)));
 }
 
-/// Everything that [`every_effect`] touches, as a store tells it.
+/// Everything that [`every_effect`] touches, as the store reports it.
 async fn snapshot(store: &Arc<dyn Store>) -> String {
     let names = ["a".to_owned()];
     let told = (

@@ -1,4 +1,4 @@
-//! Rooms, and the members of those that have their own.
+//! Rooms, and the members of rooms with their own membership.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Signed-in devices, and what client sessions leave behind to resume from.
+//! Signed-in devices, and the state that client sessions save for resuming.
 
 use std::sync::Arc;
 

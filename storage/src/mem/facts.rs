@@ -1,6 +1,6 @@
 //! The facts in memory, and how effects change them.
 //!
-//! Effects are checked before the first is applied, and applying cannot fail: so all or none.
+//! All effects are checked before the first is applied, and applying cannot fail, so either all apply or none do.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,12 +23,12 @@ use crate::{
 pub(super) const USER_MIN: UserId = UserId::from_raw(0);
 pub(super) const USER_MAX: UserId = UserId::from_raw(u64::MAX);
 
-/// The values of `of` in order, each once.
+/// The distinct values in `of`, sorted.
 pub(super) fn distinct<T: Ord>(of: &[T]) -> impl Iterator<Item = &T> {
     of.iter().collect::<BTreeSet<_>>().into_iter()
 }
 
-/// An archive's name: its community, the number of its kind, the name.
+/// A name from an imported archive: its community, its kind as a number, and the name itself.
 pub(super) type ImportedName = (CommunityId, u8, String);
 
 /// All facts.
@@ -61,7 +61,7 @@ impl Facts {
         Ok(())
     }
 
-    /// Plays the names of accounts through, as `effects` would leave them one after another.
+    /// Checks account names by simulating `effects` in order.
     fn check_names(&self, effects: &[Effect]) -> Result<(), StoreError> {
         let mut holders: BTreeMap<&str, Option<UserId>> = BTreeMap::new();
         let mut names: BTreeMap<UserId, &str> = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! The log in memory, as callers ask for it.
+//! The caller-facing interface of the in-memory log.
 
 use std::ops::Bound::{Excluded, Unbounded};
 

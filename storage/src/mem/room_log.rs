@@ -1,4 +1,4 @@
-//! One room's log in memory, with what it takes to fold its messages quickly.
+//! One room's log in memory, with indexes for folding its messages quickly.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,7 +27,7 @@ pub(super) struct RoomLog {
     about: BTreeMap<Seq, Vec<Seq>>,
     purges: Vec<Seq>,
     keys: BTreeMap<(UserId, MessageKey), Seq>,
-    /// The same by message, for reading them newest first.
+    /// The same keys indexed by message, for reading them newest first.
     keyed: BTreeMap<Seq, (UserId, MessageKey)>,
 }
 
@@ -92,7 +92,8 @@ impl RoomLog {
         Some(StoredEvent { push, ..event.clone() })
     }
 
-    /// Whether the text that event `said` gave a message is deleted: the message was deleted, or purged since.
+    /// Whether the message text set by event `said` is gone, because the message was deleted or has since been
+    /// purged.
     fn is_deleted(&self, message: Seq, said: Seq) -> bool {
         let about = self.about.get(&message).into_iter().flatten();
         let mut deletions = about.filter(|seq| self.events[seq].kind == EventKind::MessageDeleted);
@@ -121,7 +122,7 @@ impl RoomLog {
     }
 
     pub(super) fn page(&self, window: Window, limit: usize) -> Result<MessagePage, StoreError> {
-        // Positions before `split` are read backwards, from it on forwards.
+        // Positions before `split` are read backwards, the rest forwards.
         let (split, before_max, after_max) = match window {
             Window::Newest => (Unbounded, limit, 0),
             Window::Before(seq) => (Included(seq), limit, 0),

@@ -106,7 +106,7 @@ impl Log {
         }
     }
 
-    /// Whether the feed holds exactly the events of `part` where it wanted them.
+    /// Whether the feed holds exactly the events of `part` at their intended positions.
     fn holds(&self, part: &ShardAppend) -> bool {
         let same = |event: &NewEvent| {
             let place = self.feeds.get(&(part.shard, event.shard_seq));

@@ -1,7 +1,7 @@
 //! Activates shards: raises their fences for a new owner.
 //!
-//! An activation raises the epochs of its shards in one statement and returns the heads of the very rows
-//! it raised: after a wait for an append under way these are read again, so they count its events.
+//! An activation raises its shards' epochs in one statement and returns the heads from those same rows. If it has
+//! to wait for an append in flight, the rows are re-read, so the heads include that append's events.
 
 use hubbub_protocol::{
     ids::{Epoch, NodeId, ShardSeq},
@@ -34,7 +34,7 @@ impl Work<Vec<Activation>> for Activate {
         let taken: Vec<(ShardId, ShardSeq)> = rows.iter().map(taken).collect();
         let all: Vec<ShardId> = self.0.iter().map(|(shard, _)| *shard).collect();
         let Fences { sql, shards } = Fences::of(all);
-        // Only for those that were refused, whose epochs never fall again.
+        // Only needed for refused shards; their epochs never decrease.
         let stand = if taken.len() == shards.len() { Vec::new() } else { fences(connection, sql, &shards).await? };
         let mut activations = Vec::with_capacity(shards.len());
         for (place, shard) in shards.iter().enumerate() {

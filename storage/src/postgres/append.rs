@@ -1,8 +1,8 @@
-//! Appends under the fence: one statement for a batch of many rooms and shards.
+//! Fenced appends: one statement for a batch that spans many rooms and shards.
 //!
-//! The statement locks those fences that still match the batch, in the order of the shards,
-//! moves their heads, and inserts the events of these shards alone. A fence that another transaction
-//! holds is waited for and looked at again, so that of two who append at one head one is refused.
+//! The statement locks the fences that still match the batch, in shard order, advances their heads, and inserts the
+//! events of those shards only. If another transaction holds a fence, the statement waits and rechecks it, so when
+//! two appends start from the same head, one is refused.
 
 use hubbub_protocol::{
     ids::{Epoch, Seq, ShardSeq},
@@ -28,7 +28,7 @@ use crate::{
     },
 };
 
-/// The statement, with what else is inserted for the shards of `f`.
+/// The append statement, plus any additional inserts for the shards in `f`.
 macro_rules! append {
     ($more:literal) => {
         concat!(
@@ -61,11 +61,11 @@ const APPEND_WITH_MENTIONS: &str = append!(
 /// Epoch and head of shards, in no order; shards without a row are left out.
 const FENCES: &str = "SELECT shard_id, epoch, head FROM shard_fence WHERE shard_id = ANY($1)";
 
-/// The same, but waits until no append to these shards is running.
+/// The same, but waits until no append to these shards is in flight.
 pub(super) const SETTLED_FENCES: &str =
     "SELECT shard_id, epoch, head FROM shard_fence WHERE shard_id = ANY($1) ORDER BY shard_id FOR SHARE";
 
-/// A batch on its way: its events by column, and what else it changes.
+/// A batch in flight: its events by column, and its other changes.
 pub(super) struct Append {
     parts: Vec<ShardAppend>,
     events: Events,
@@ -95,7 +95,7 @@ struct Mentions {
 }
 
 impl Append {
-    /// The events of `batch` by column. What is left of its parts are fences and effects.
+    /// Arranges the events of `batch` by column. Its parts are kept for their fences and effects.
     pub(super) fn of(batch: &AppendBatch) -> Self {
         let (mut events, mut mentions) = (Events::default(), Mentions::default());
         for part in &batch.shards {
@@ -105,14 +105,14 @@ impl Append {
         Self { parts: batch.shards.clone(), events, mentions }
     }
 
-    /// Whether the one statement says it all.
+    /// Whether a single statement covers the whole batch.
     pub(super) fn is_plain(&self) -> bool {
         let mut effects = self.parts.iter().flat_map(|part| &part.effects);
         effects.all(|effect| matches!(effect, Effect::AddMention { .. }))
             && self.deletions(|_| true).next().is_none()
     }
 
-    /// The events that delete messages, of shards that are `wanted`.
+    /// The events that delete messages in the `wanted` shards.
     fn deletions(&self, wanted: impl Fn(ShardId) -> bool) -> impl Iterator<Item = &NewEvent> {
         let parts = self.parts.iter().filter(move |part| wanted(part.shard));
         parts.flat_map(|part| &part.events).filter(|event| event.kind.deletes())
@@ -193,7 +193,7 @@ impl Mentions {
     }
 }
 
-/// The usual append: one statement that commits itself.
+/// The common case: one autocommit statement.
 impl Work<Vec<AppendOutcome>> for Append {
     async fn run(self, connection: &mut PgConnection) -> Result<Vec<AppendOutcome>, WorkError> {
         let mut tries = 1;
@@ -207,8 +207,8 @@ impl Work<Vec<AppendOutcome>> for Append {
     }
 }
 
-/// An append that changes facts or deletes messages: the statement, and what else the shards that are held have to
-/// change, in one transaction.
+/// An append that changes facts or deletes messages: the statement and the remaining changes for the shards still
+/// held run in one transaction.
 impl TransactionWork<Vec<AppendOutcome>> for Append {
     async fn run(&self, connection: &mut PgConnection) -> Result<Vec<AppendOutcome>, WorkError> {
         let held = self.append(connection).await?;
@@ -224,7 +224,8 @@ impl TransactionWork<Vec<AppendOutcome>> for Append {
     }
 }
 
-/// Reads fences by one of the statements above; in the order of `shards`, zeros for one without a row.
+/// Reads fences with one of the statements above. Results are in the order of `shards`, with zeros for a shard that
+/// has no row.
 pub(super) async fn fences(
     connection: &mut PgConnection,
     sql: &'static str,

@@ -1,4 +1,4 @@
-//! Tables to be filled at once, as an earlier release or this one makes them.
+//! Empty tables for a bulk load, with the schema of this or an earlier release.
 
 use sqlx::{Connection as _, Row};
 
@@ -11,11 +11,11 @@ use super::{
 };
 use crate::error::StoreError;
 
-/// Whether a node has ever run over the store: its first start creates keys.
+/// Whether a node has ever run on this store: the first start creates keys.
 const IS_USED: &str = "SELECT EXISTS (SELECT 1 FROM secret) OR EXISTS (SELECT 1 FROM user_account)";
 
-/// Makes the tables in the database at `url`. Returns `false`, and changes nothing, if it has later tables already, or
-/// earlier ones that are in use.
+/// Creates the tables in the database at `url`. Returns `false` and changes nothing if it already has a newer
+/// schema, or an older one that is in use.
 pub(crate) async fn blank(url: &PostgresUrl, schema: usize) -> Result<bool, StoreError> {
     let failed = |error: sqlx::Error| open_failed(url, &error);
     let steps = MIGRATIONS.get(..schema).unwrap_or(MIGRATIONS);
@@ -29,12 +29,12 @@ pub(crate) async fn blank(url: &PostgresUrl, schema: usize) -> Result<bool, Stor
         return Ok(false);
     }
     if steps.len() == MIGRATIONS.len() {
-        // This also checks that the server is fit.
+        // This also checks that the server is suitable.
         PostgresStore::upgrade(url).await?;
     } else {
         Box::pin(migrate(link, url, steps)).await?;
     }
-    // Only closed; an error changes nothing.
+    // An error while closing is harmless.
     let _ = session.connection.close().await;
     Ok(true)
 }

@@ -32,7 +32,8 @@ pub(super) struct PageCoalescer {
 }
 
 impl PageCoalescer {
-    /// The page for `key`. Once `wait` has finished, `read` gets its result and reads for everyone who has joined by then.
+    /// The page for `key`. When `wait` completes, `read` receives its result and reads the page for every request
+    /// that has joined by then.
     pub(super) async fn page<Permit, Read>(
         &self,
         key: PageKey,
@@ -94,7 +95,8 @@ impl<'a> Waiter<'a> {
 }
 
 impl Drop for Waiter<'_> {
-    /// The last cancelled request removes the page from the list; then only the list and itself hold it.
+    /// The last request to be cancelled removes the page from the list; at that point it and the list hold the only
+    /// references.
     fn drop(&mut self) {
         let mut waiting = self.all.waiting.lock();
         let is_ours = waiting.get(&self.key).is_some_and(|other| Arc::ptr_eq(other, &self.answer));

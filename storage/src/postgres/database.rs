@@ -27,9 +27,9 @@ use crate::{
     },
 };
 
-/// Attempts of a write that ends in a deadlock or serialisation failure.
+/// Maximum attempts for a write that hits a deadlock or serialisation failure.
 pub(super) const TRIES_MAX: u32 = 4;
-/// Attempts of a read whose connection fails: after a restart of the server all idle ones do.
+/// Maximum attempts for a read whose connection fails. After a server restart, every idle connection does.
 const READS_MAX: u32 = 12;
 
 type Bound = Query<'static, Postgres, PgArguments>;
@@ -52,7 +52,7 @@ fn bind(query: Bound, value: Value) -> Bound {
     }
 }
 
-/// Carries statements out in order; more than one only inside the caller's transaction.
+/// Executes statements in order. More than one requires the caller's transaction.
 pub(super) async fn run(
     connection: &mut PgConnection,
     statements: &[Statement],
@@ -92,7 +92,7 @@ pub(super) trait TransactionWork<T>: Send + Sync + 'static {
     fn run(&self, connection: &mut PgConnection) -> impl Future<Output = Result<T, WorkError>> + Send;
 }
 
-/// Runs work in a transaction, and again after a deadlock or serialisation failure.
+/// Runs work in a transaction, retrying after a deadlock or serialisation failure.
 pub(super) struct Transaction<W>(pub(super) W);
 
 impl<T: Send, W: TransactionWork<T>> Work<T> for Transaction<W> {
@@ -140,7 +140,7 @@ impl Work<WriteResult<PgRow>> for Statements {
     }
 }
 
-/// Reads, again when the connection fails: reading twice changes nothing.
+/// Reads, retrying if the connection fails: reads are safe to repeat.
 pub(super) async fn read_with<T, W>(pool: &Pool, work: impl Fn() -> W) -> Result<T, WorkError>
 where
     T: Send + 'static,
@@ -149,7 +149,7 @@ where
     let (mut tries, begun) = (1, Instant::now());
     loop {
         match pool.run(work()).await {
-            // Connecting was retried already.
+            // Connecting has already been retried.
             Err(failure) if failure.is_transient() && tries < READS_MAX && begun.elapsed() < RETRY_CONNECT => {
                 tries += 1
             }
@@ -158,7 +158,7 @@ where
     }
 }
 
-/// Reads one statement, first with a permit that the caller has acquired.
+/// Runs one read statement. The first attempt uses a permit that the caller has acquired.
 pub(super) async fn read_with_permit(
     pool: &Pool,
     permit: Permit,

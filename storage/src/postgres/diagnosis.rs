@@ -8,7 +8,7 @@ use super::{
 };
 use crate::error::{Cause, Diagnosis};
 
-/// What is said while a synchronous standby is missing.
+/// The message reported while a synchronous standby is missing.
 pub(super) const AWAITS_STANDBY: &str = "the database waits for its synchronous standby: start the standby, or take it \
      out of the server's `synchronous_standby_names`";
 

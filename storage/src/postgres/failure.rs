@@ -1,4 +1,4 @@
-//! Classifies database errors: whether the connection is still usable, whether a retry helps, and the sentence for an
+//! Classifies database errors: whether the connection is still usable, whether a retry helps, and what to tell the
 //! operator.
 
 use std::io::ErrorKind;
@@ -8,13 +8,13 @@ use sqlx::postgres::PgDatabaseError;
 use super::PostgresUrl;
 use crate::error::{Cause, StoreError};
 
-/// What the driver says of a server that does not take the request for TLS.
+/// The driver's message when a server declines TLS.
 const WITHOUT_TLS: &str = "server does not support TLS";
 
 /// Why work on a connection failed.
 #[derive(Debug)]
 pub(crate) enum WorkError {
-    /// It was refused, for a reason that the caller gets.
+    /// The work was refused; the reason is passed to the caller.
     Refused(StoreError),
     /// The database failed.
     Failed(Cause),
@@ -40,7 +40,7 @@ impl WorkError {
         }
     }
 
-    /// Whether the connection it happened on must not be used again.
+    /// Whether the connection must be discarded after this error.
     pub(super) fn breaks_connection(&self) -> bool {
         match self {
             Self::Refused(_) => false,
@@ -48,18 +48,18 @@ impl WorkError {
         }
     }
 
-    /// Whether the same may succeed in a moment: the server restarts, or is short of connections.
+    /// Whether a retry may soon succeed: the server is restarting or is out of connections.
     pub(super) fn is_transient(&self) -> bool {
         self.driver().is_some_and(is_transient)
     }
 
-    /// Whether the server rolled back and asks for another try: a deadlock, or a serialisation failure.
+    /// Whether the server rolled back and expects a retry: a deadlock or a serialisation failure.
     pub(super) fn wants_retry(&self) -> bool {
         self.driver().is_some_and(|error| matches!(code(error), "40001" | "40P01"))
     }
 }
 
-/// The five characters by which PostgreSQL names a failure; empty for those of the way there.
+/// PostgreSQL's five-character error code; empty for transport errors.
 pub(super) fn code(error: &sqlx::Error) -> &str {
     error.as_database_error().and_then(|error| error.try_downcast_ref::<PgDatabaseError>()).map_or("", |e| e.code())
 }
@@ -68,8 +68,8 @@ fn breaks_connection(error: &sqlx::Error) -> bool {
     match error {
         sqlx::Error::Database(_) => {
             let code = code(error);
-            // The session is being ended (57P..), was never made (08, 53300), or is on a standby, which
-            // a new connection may not be.
+            // The session is being terminated (57P..), was never established (08, 53300), or is on a standby,
+            // whereas a new connection may reach the primary.
             code.starts_with("57P") || code.starts_with("08") || matches!(code, "53300" | "25006")
         }
         sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) | sqlx::Error::RowNotFound => false,
@@ -97,7 +97,7 @@ pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
             "{url} refuses the user {user}: correct user name and password in `store.url`, or the server's \
              pg_hba.conf"
         ),
-        // Its words tell whether it was for want of TLS.
+        // The server's message shows whether missing TLS was the cause.
         ("28000", error) => format!(
             "{url} refuses the user {user}: correct user name and `sslmode` in `store.url`, or the server's \
              pg_hba.conf ({error})"
@@ -137,7 +137,7 @@ pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
     }
 }
 
-/// The sentence for a handshake that failed: mostly a certificate that `sslmode` does not let pass.
+/// The message for a failed handshake, usually caused by a certificate that `sslmode` rejects.
 fn not_believed(url: &PostgresUrl, error: &std::io::Error) -> String {
     format!(
         "cannot speak TLS with {url}: its certificate must end in the file `sslrootcert` in `store.url`, or in a \
@@ -145,7 +145,7 @@ fn not_believed(url: &PostgresUrl, error: &std::io::Error) -> String {
     )
 }
 
-/// The sentence for a server that only reads.
+/// The message for a read-only server.
 pub(super) fn read_only(url: &PostgresUrl) -> String {
     format!("{url} is read-only, as a standby is: set `store.url` to the primary server")
 }
@@ -154,5 +154,5 @@ pub(super) fn open_failed(url: &PostgresUrl, error: &sqlx::Error) -> StoreError 
     StoreError::Open(sentence(url, error))
 }
 
-/// The failure of a server whose disk is full.
+/// The error code for a full disk on the server.
 pub(super) const DISK_FULL: &str = "53100";

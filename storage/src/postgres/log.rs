@@ -54,7 +54,8 @@ impl LogStore for PostgresStore {
     }
 
     async fn probe_write(&self) -> Result<(), StoreError> {
-        // A commit waits for the disk only when it has something in the journal; this is in the journal alone.
+        // A commit waits for the disk only if it wrote to the journal; this statement writes to the journal and
+        // nowhere else.
         let mark = Statement::of("SELECT pg_logical_emit_message(true, 'hubbub', 'probe'::text)");
         self.write("a probe", vec![mark]).await.map(drop)
     }
@@ -85,8 +86,8 @@ impl LogStore for PostgresStore {
     }
 
     async fn resolve(&self, batch: &AppendBatch) -> Result<Vec<AppendOutcome>, StoreError> {
-        // By the batch's own lane: its turn comes after that of the append, and what a connection that
-        // failed left at work is ended before another is made.
+        // Use the batch's own lane: this queues behind the append, and any work left running by a failed connection
+        // is terminated before a new one is used.
         let shards: Vec<ShardId> = batch.shards.iter().map(|part| part.shard).collect();
         let settled = Fences { sql: SETTLED_FENCES, shards };
         let fences = self.lane(batch).run(settled).await.map_err(read_failed("fences"))?;

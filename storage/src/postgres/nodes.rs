@@ -1,4 +1,4 @@
-//! Finds the nodes that are connected to a store, by the names of their sessions.
+//! Finds the nodes connected to a store by their session names.
 
 use sqlx::{Connection as _, Row};
 
@@ -9,8 +9,8 @@ use super::{
 };
 use crate::error::StoreError;
 
-/// Where the pooled sessions of this store come from. If other schemas of the database hold stores too, the advisory
-/// lock of a session tells which is its own; nodes of earlier releases take none.
+/// The client addresses of this store's pooled sessions. If other schemas in the database also hold stores, a
+/// session's advisory lock shows which one it belongs to; nodes of earlier releases take no such lock.
 const NODES: &str = "SELECT DISTINCT coalesce(host(client_addr), 'the server''s machine') FROM pg_stat_activity \
      WHERE datname = current_database() AND application_name ~ '^hubbub (lanes|readers|writers) ' \
      AND to_regclass('shard_fence') IS NOT NULL \
@@ -27,7 +27,7 @@ impl PostgresStore {
         let failed = |error: sqlx::Error| open_failed(url, &error);
         let mut session = Session::connect(url.options(), "checking").await.map_err(failed)?;
         let rows = sqlx::query(NODES).bind(STORE_LOCK).fetch_all(&mut session.connection).await;
-        // Only closed; an error changes nothing.
+        // An error while closing is harmless.
         let _ = session.connection.close().await;
         Ok(rows.map_err(failed)?.iter().map(|row| row.get(0)).collect())
     }

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{error::StoreError, sql::redaction};
 
-/// The oldest server that has all that we use, as it numbers itself: 14.
+/// The oldest server version with every feature we use, 14, in PostgreSQL's numeric format.
 const SERVER_MIN: i32 = 140_000;
 /// How long an idle connection is used without a ping. Writers are always pinged: a write on a dead connection cannot be
 /// retried, since its outcome is unknown.
@@ -28,13 +28,13 @@ impl PostgresStore {
     /// Opens the store in the database at `url`, creating or upgrading its tables.
     ///
     /// # Errors
-    /// [`StoreError::Open`] with a sentence that names the remedy: unreachable, refused, read-only, out of
-    /// connections, of a newer version.
+    /// [`StoreError::Open`] with a message that gives the remedy: the database is unreachable, refuses access, is
+    /// read-only, is out of connections, or has a newer version.
     pub async fn open(url: &PostgresUrl, config: PostgresConfig) -> Result<Self, StoreError> {
         Self::open_with(url, config, url.options.clone().disable_statement_logging()).await
     }
 
-    /// The same, but tables of an earlier release stay as they are. Only the secrets of such a store can be used.
+    /// The same, but leaves an earlier release's tables unchanged. In such a store only the secrets are usable.
     ///
     /// # Errors
     /// As [`PostgresStore::open`].
@@ -45,7 +45,7 @@ impl PostgresStore {
         if schema == 0 {
             Box::pin(migrate(&mut session.connection, url, MIGRATIONS)).await?;
         }
-        // Only closed; an error changes nothing.
+        // An error while closing is harmless.
         let _ = session.connection.close().await;
         let store = Self::with_pools(config, &options);
         if schema == SCHEMA_VERSION {
@@ -54,7 +54,7 @@ impl PostgresStore {
         Ok(store)
     }
 
-    /// Upgrades the tables at `url`, or completes an upgrade that was interrupted. Logs whom it waits for.
+    /// Upgrades the tables at `url`, or completes an interrupted upgrade. Logs the sessions that block it.
     ///
     /// # Errors
     /// As [`PostgresStore::open`].
@@ -90,7 +90,7 @@ impl PostgresStore {
     }
 }
 
-/// Connects to a server that is fit for a store.
+/// Connects, and checks that the server is suitable for a store.
 async fn connect(url: &PostgresUrl, options: &PgConnectOptions) -> Result<Session, StoreError> {
     let mut session = Session::connect(options, "opening").await.map_err(|error| open_failed(url, &error))?;
     check(&mut session.connection, url).await?;
@@ -101,7 +101,7 @@ async fn upgrade_with(url: &PostgresUrl, options: &PgConnectOptions) -> Result<(
     let mut session = connect(url, options).await?;
     // Boxed, since everything that opens a store would otherwise carry this large future.
     Box::pin(migrate(&mut session.connection, url, MIGRATIONS)).await?;
-    // Only closed; an error changes nothing.
+    // An error while closing is harmless.
     let _ = session.connection.close().await;
     Ok(())
 }

@@ -32,7 +32,7 @@ use crate::pool::PoolStatus;
 const WAIT_MAX: Duration = Duration::from_secs(10);
 /// How long an idle connection may take to answer a ping.
 const PING_TIMEOUT: Duration = Duration::from_secs(1);
-/// Pause between two tries to connect.
+/// Pause between connection attempts.
 const CONNECT_PAUSE: Duration = Duration::from_millis(100);
 /// How long to wait for sessions of lost connections to end, and how often to check.
 const END_TIMEOUT: Duration = Duration::from_secs(1);
@@ -42,7 +42,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Work on a connection.
 pub(super) trait Work<T>: Send + 'static {
-    /// Does it.
+    /// Runs the work.
     fn run(self, connection: &mut PgConnection) -> impl Future<Output = Result<T, WorkError>> + Send;
 }
 
@@ -54,8 +54,8 @@ struct Counts {
     lost: AtomicU64,
 }
 
-/// When a connection was last found dead: others that have not answered since are taken for dead, too. Shared by the
-/// pools of a store.
+/// When a connection was last found dead. Others that have not responded since are assumed dead too. Shared by a
+/// store's pools.
 #[derive(Debug, Default)]
 pub(super) struct Outage(Mutex<Option<Instant>>);
 
@@ -76,7 +76,7 @@ struct Inner {
     name: &'static str,
     max: usize,
     options: PgConnectOptions,
-    /// How long connecting is retried while the server is not reachable.
+    /// How long to keep trying to connect while the server is unreachable.
     retry_connect: Duration,
     /// A connection that has been idle for longer is pinged before it is used.
     trusted_idle: Duration,
@@ -130,12 +130,12 @@ impl Pool {
         }
     }
 
-    /// How its connections are made.
+    /// The options used to open its connections.
     pub(super) fn options(&self) -> &PgConnectOptions {
         &self.0.options
     }
 
-    /// Waits for the right to use a connection.
+    /// Waits for a permit to use a connection.
     pub(super) async fn acquire(&self) -> Result<Permit, WorkError> {
         let permits = self.0.permits.clone();
         if let Ok(permit) = permits.clone().try_acquire_owned() {
@@ -168,7 +168,7 @@ impl Pool {
 
     pub(super) async fn close(&self) {
         let everyone = u32::try_from(self.0.max).unwrap_or(u32::MAX);
-        // Work that takes longer is cut off by the end of the process.
+        // Work that takes longer is cut off when the process exits.
         let _ = tokio::time::timeout(CLOSE_TIMEOUT, self.0.permits.acquire_many(everyone)).await;
         self.0.permits.close();
         let idle = std::mem::take(&mut *self.0.idle.lock());
@@ -179,7 +179,7 @@ impl Pool {
     }
 }
 
-/// The right to use a connection.
+/// A permit to use a connection.
 #[derive(Debug)]
 pub(super) struct Permit {
     pool: Arc<Inner>,
@@ -187,7 +187,7 @@ pub(super) struct Permit {
 }
 
 impl Permit {
-    /// Runs `work` to its end, even if the caller is cancelled.
+    /// Runs `work` to completion, even if the caller is cancelled.
     pub(super) async fn run<T: Send + 'static>(self, work: impl Work<T>) -> Result<T, WorkError> {
         let Self { pool, permit } = self;
         let task = tokio::spawn(async move {
@@ -258,8 +258,8 @@ impl Inner {
         Ok(session)
     }
 
-    /// Ends the sessions of lost connections on the server, or waits for them. Fewer than `max` may keep running, so that
-    /// their number is bounded.
+    /// Terminates the server sessions of lost connections, or waits for them to end. Fewer than `max` may be left
+    /// running, which bounds their number.
     async fn end_orphaned(&self, session: &mut Session) -> Result<(), WorkError> {
         let begun = Instant::now();
         loop {
@@ -267,8 +267,8 @@ impl Inner {
             let left = match session.end_others(&orphaned).await {
                 Ok(left) => left,
                 Err(error) => {
-                    // A server that does not let us end our own sessions still ends them after the statement's
-                    // time, and appends are safe under the fence meanwhile.
+                    // Even if the server does not let us terminate our own sessions, the statement timeout ends
+                    // them, and the fence keeps appends safe until then.
                     tracing::warn!(%error, "could not end what lost connections left at work");
                     Vec::new()
                 }
@@ -315,5 +315,5 @@ impl Drop for Lease {
     }
 }
 
-/// How long a reader or writer retries to connect. A lane does not: its caller retries.
+/// How long a reader or writer keeps trying to connect. Lanes leave retrying to their caller.
 pub(super) const RETRY_CONNECT: Duration = Duration::from_secs(3);

@@ -1,5 +1,5 @@
-//! A database for each test, copied from one with the schema in it, since making 330 tables and indexes
-//! takes a second.
+//! One database per test, copied from a template that has the schema, because creating 330 tables and indexes takes
+//! a second.
 
 use std::{
     hash::{DefaultHasher, Hash, Hasher},
@@ -15,11 +15,11 @@ use crate::{
     postgres::{PostgresConfig, PostgresStore, PostgresUrl},
 };
 
-/// A lock of the tests' own.
+/// A lock used only by the tests.
 const LOCK: i64 = 4_711;
 
-/// An empty store's database. Dropping it takes half a second, so it is left to a server that goes with
-/// the run.
+/// The database of an empty store. Dropping it takes half a second, so that is skipped if the server is discarded
+/// after the test run.
 #[derive(Debug)]
 pub(crate) struct Database {
     pub(crate) url: PostgresUrl,
@@ -41,7 +41,7 @@ fn name() -> String {
     format!("hubbub_test_{}_{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed))
 }
 
-/// Makes the database that others are copied from, once for each schema.
+/// Creates the template database, once per schema.
 async fn template(connection: &mut PgConnection) -> String {
     let mut hasher = DefaultHasher::new();
     MIGRATIONS.hash(&mut hasher);
@@ -56,7 +56,7 @@ async fn template(connection: &mut PgConnection) -> String {
     let url = database_of(shared(), &part).parse::<PostgresUrl>().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     store.close().await;
-    // A session that has closed is seen for a moment longer.
+    // A closed session remains visible for a moment.
     run(
         connection,
         format!("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{part}'"),
@@ -77,7 +77,7 @@ impl Database {
         made
     }
 
-    /// An empty database without any.
+    /// An empty database without tables.
     pub(crate) async fn bare() -> Self {
         let made = Self::named(name());
         run(&mut admin().await, format!("CREATE DATABASE {}", made.name)).await;
@@ -110,7 +110,7 @@ impl Drop for Database {
                 }
             });
         };
-        // A runtime cannot be started on a thread that is in one.
+        // A runtime cannot be started on a thread that is already inside one.
         let _ = std::thread::spawn(drop).join();
     }
 }

@@ -28,7 +28,7 @@ use super::{
 };
 use crate::error::StoreError;
 
-/// The lock under which one node at a time changes the schema: "hubbub" in ASCII.
+/// The lock that lets only one node at a time change the schema: "hubbub" in ASCII.
 pub(super) const MIGRATION_LOCK: i64 = 0x0068_7562_6275_6200;
 /// How long the first attempt waits for a table: a few commits. Each further attempt waits twice as long.
 const LOCK_TIMEOUT_MS: u32 = 50;
@@ -40,7 +40,7 @@ const VERSIONS: &str =
 const PARTITIONS: &str =
     "SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = to_regclass($1) ORDER BY 1";
 
-/// Brings the schema to the version that `steps` end in.
+/// Migrates the schema to the last version in `steps`.
 pub(super) async fn migrate(
     connection: &mut PgConnection,
     url: &PostgresUrl,
@@ -82,7 +82,7 @@ fn record_version(version: usize) -> String {
     format!("INSERT INTO schema_version (version, made_at) VALUES ({version}, now())")
 }
 
-/// Creates all tables in one transaction, so that nobody takes a new database for an old one.
+/// Creates all tables in one transaction, so that a new database is never mistaken for an old one.
 async fn create(connection: &mut PgConnection, steps: &[&'static str]) -> Result<(), sqlx::Error> {
     let mut sql = VERSIONS.to_owned();
     for (version, step) in (1..).zip(steps) {
@@ -101,7 +101,8 @@ async fn upgrade(
     // Lets the server stop an index build whose node is gone. Servers on some systems lack the setting.
     let _ = run(connection, "SET client_connection_check_interval = '1s'".to_owned()).await;
     let pending: Vec<Step> = steps.iter().skip(from).map(|sql| Step::parse(sql)).collect();
-    // The release before cannot start after the first step, so even that waits for the tables of all steps.
+    // The previous release can no longer start once the first step has run, so wait for the tables of all steps
+    // before running it.
     let altered: Vec<String> = pending.iter().flat_map(|step| step.altered.clone()).collect();
     Wait::begin().for_long_holders(connection, &altered, Conflicts::ReadersAndWriters).await?;
     for (version, step) in (from + 1..).zip(&pending) {
@@ -131,7 +132,7 @@ async fn transaction(connection: &mut PgConnection, sql: &str) -> Result<(), sql
     done
 }
 
-/// Runs `sql`, which locks `tables`, at a moment when it gets its locks at once.
+/// Runs `sql`, which locks `tables`, when it can get its locks immediately.
 async fn when_free(
     connection: &mut PgConnection,
     sql: &str,
@@ -174,7 +175,8 @@ async fn build(connection: &mut PgConnection, url: &PostgresUrl, index: &Index) 
     if tables.is_empty() {
         return build_concurrently(connection, url, name, table, definition).await;
     }
-    // A partitioned table has no concurrent build. Its plain one only adopts matching indexes of the partitions.
+    // An index on a partitioned table cannot be built concurrently. A plain build only attaches the partitions'
+    // matching indexes.
     for partition in &tables {
         build_concurrently(connection, url, &index.name_on(partition), partition, definition).await?;
     }
@@ -198,7 +200,7 @@ async fn build_concurrently(
     run_concurrently(connection, url, format!("CREATE INDEX CONCURRENTLY {name} ON {table} {definition}")).await
 }
 
-/// Runs a `CONCURRENTLY` statement: it waits for older transactions, and nobody waits for it.
+/// Runs a `CONCURRENTLY` statement, which waits for older transactions but blocks no others.
 async fn run_concurrently(
     connection: &mut PgConnection,
     url: &PostgresUrl,

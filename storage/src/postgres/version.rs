@@ -1,11 +1,11 @@
-//! The migrations of the schema, and the version that a database is at.
+//! Schema migrations, and a database's current version.
 
-use sqlx::{Executor as _, PgConnection, Row};
+use sqlx::{PgConnection, Row};
 
 use super::{PostgresUrl, failure::open_failed};
 use crate::error::StoreError;
 
-/// Each step of the schema, oldest first; a step that was released never changes.
+/// The schema migrations, oldest first. A released migration never changes.
 pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0001_first.sql"),
     include_str!("schema/0002_deleted.sql"),
@@ -17,7 +17,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
 /// The schema this program writes.
 pub const SCHEMA_VERSION: usize = MIGRATIONS.len();
 
-/// The version of the schema, unless it is newer than what is `known`.
+/// The schema version; an error if it is newer than `known`.
 pub(super) async fn version(
     connection: &mut PgConnection,
     url: &PostgresUrl,

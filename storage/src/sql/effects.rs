@@ -11,10 +11,10 @@ use crate::{
     facts::{Community, Invite, Member, Room, User},
 };
 
-/// What is taken when an account's name is.
+/// What the error reports as taken when an account name is already in use.
 pub(crate) const USERS_NAME: &str = "the user's name";
 
-/// The statements of one effect, to be carried out in order within one transaction.
+/// The statements for one effect, to be executed in order in one transaction.
 pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
     let one = match effect {
         Effect::PutUser(user) => put_user(user),
@@ -70,13 +70,13 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
     vec![one]
 }
 
-/// Who is mentioned, as stored: 0 stands for everyone, and no account has that id.
+/// The stored id of a mention's target: 0 means everyone, and no account has that id.
 pub(crate) fn mentioned(user: Option<UserId>) -> i64 {
     user.map_or(0, UserId::to_sql)
 }
 
-/// Renames a thread, and edits its event by `sql`, whose parameters are the room and seq of the thread's message, and the
-/// old and the new title as fields of JSON.
+/// Renames a thread and edits its event with `sql`. The parameters of `sql` are the room and seq of the thread's
+/// message, and the old and new titles as JSON fields.
 pub(crate) fn retitle(sql: &'static str, thread: RoomId, parent: Parent, from: &str, to: &str) -> Vec<Statement> {
     let field = |title: &str| format!("\"title\":{}", serde_json::Value::from(title));
     let event = Statement::of(sql).bind(parent.room.to_sql()).bind(parent.seq.to_sql());
@@ -91,7 +91,7 @@ fn pair(sql: &'static str, room: RoomId, user: UserId) -> Statement {
     Statement::of(sql).bind(room.to_sql()).bind(user.to_sql())
 }
 
-/// Makes an account, which must not be there yet.
+/// Creates an account, which must not exist yet.
 pub(crate) fn insert_user(user: &User) -> Statement {
     let sql = "INSERT INTO user_account \
                (id, name, display, email, avatar, is_owner, disabled, imported, created_at, unnamed_on_web) \

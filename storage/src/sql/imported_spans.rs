@@ -1,16 +1,16 @@
-//! Finds the newest message of a room that precedes imported ones.
+//! Finds a room's newest message that precedes imported ones.
 //!
-//! No column tells imported messages apart, so their rows have to be read. To read them only once, a long span of the log
-//! that holds nothing but imported or deleted messages is remembered: one row a room in the table `imported`, with the
-//! room's id as `community_id`, and the span `(id, seq]`.
+//! No column marks a message as imported, so the rows have to be read. To avoid reading them again, a long span of
+//! the log with only imported or deleted messages is remembered: one row per room in the table `imported`, with the
+//! room's id as `community_id` and the span as `(id, seq]`.
 //!
 //! # Invariants
 //!
-//! * A remembered span stays true, since no message stops being imported or deleted.
+//! * A remembered span stays valid, since no message stops being imported or deleted.
 //!
 //! # Failure
 //!
-//! A span that could not be stored only makes the next search slower.
+//! Failing to store a span only makes the next search slower.
 
 use std::collections::HashMap;
 
@@ -24,9 +24,9 @@ use crate::error::{ErrorChain, StoreError};
 
 /// The `kind` of these rows; no [`ImportKind`](crate::effect::ImportKind) has it.
 const KIND: u8 = 5;
-/// Events of one room that one statement reads at most, far below any timeout.
+/// The most events that one statement reads per room; small enough to stay far below any timeout.
 const STEP: u64 = 20_000;
-/// Events read from which a span is worth a write.
+/// A span is worth saving once this many events have been read.
 const SAVE_AFTER: u64 = 64;
 
 /// The search in one room.
@@ -42,7 +42,7 @@ struct Search {
 }
 
 impl Search {
-    /// Skips the remembered span; says whether there is more to read.
+    /// Skips the remembered span; returns whether there is more to read.
     fn goes_on(&mut self) -> bool {
         if !self.is_found && self.span.0 < self.cursor && self.cursor <= self.span.1 {
             self.cursor = self.span.0;
@@ -70,8 +70,8 @@ pub(super) fn is_imported<D: Database>(row: &str) -> String {
     D::body_contains(row, &String::from_utf8_lossy(Imported::MARK))
 }
 
-/// For each room that has one, the newest message up to the given seq that is not imported and meets `condition`, which
-/// speaks of the row `m` in the room `wanted.value`, and must never become true again once it is false.
+/// For each room, the newest message up to the given seq that is not imported and meets `condition`, if any.
+/// `condition` refers to the row `m` in the room `wanted.value`, and must never become true again once it is false.
 pub(super) async fn newest_not_imported<D: Database>(
     database: &D,
     rooms: &[(RoomId, Seq)],
@@ -103,7 +103,7 @@ pub(super) async fn newest_not_imported<D: Database>(
         let found: HashMap<RoomId, u64> = rows.iter().filter_map(found).collect();
         open.into_iter().for_each(|search| search.step(found.get(&search.room).copied()));
     }
-    // In the order of the rooms, so that two writers cannot deadlock.
+    // Sorted by room, so that two writers cannot deadlock.
     searches.sort_unstable_by_key(|search| search.room);
     let saves: Vec<Statement> =
         searches.iter().filter(|search| search.events_read >= SAVE_AFTER).map(Search::save).collect();

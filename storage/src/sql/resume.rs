@@ -12,8 +12,8 @@ use super::{
 };
 use crate::{error::StoreError, facts::ResumeState, resume::ResumeStore};
 
-/// Rows per `INSERT`, largest first, so that only three statements are ever prepared. Larger ones would not pay: the SQLite
-/// driver looks parameter names up one by one.
+/// Rows per `INSERT`, largest first, so that only three statements are ever prepared. Larger ones would not help:
+/// the SQLite driver looks up parameter names one by one.
 const RESUME_ROWS: [usize; 3] = [64, 8, 1];
 
 fn put_resume_states(states: &[ResumeState]) -> Vec<Statement> {

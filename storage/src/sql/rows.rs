@@ -1,4 +1,4 @@
-//! Rows into facts.
+//! Converts rows into facts.
 
 use super::columns::Columns;
 use crate::facts::{Community, Invite, Member, ResumeState, Room, Session, User};

@@ -1,5 +1,5 @@
-//! Fenced appends. One statement moves the heads of all shards of a batch whose fence still matches, and their events are
-//! inserted together, so a batch costs a few statements however many shards it has.
+//! Fenced appends. One statement advances the heads of every shard in a batch whose fence still matches, and their
+//! events are inserted together, so a batch costs a few statements however many shards it has.
 
 use std::collections::HashSet;
 
@@ -25,7 +25,7 @@ use crate::{
     },
 };
 
-/// Rows of one insert, largest first: four statements to prepare, whatever the size of a batch.
+/// Rows per insert, largest first, so that only four statements are prepared whatever the batch size.
 const ROWS: [usize; 4] = [64, 16, 4, 1];
 
 async fn fence(connection: &mut SqliteConnection, shard: ShardId) -> Result<(Epoch, ShardSeq), sqlx::Error> {
@@ -64,7 +64,7 @@ impl AsyncWork<Vec<AppendOutcome>> for Append {
     }
 }
 
-/// Moves the heads of those shards whose fence is as their part of the batch says; returns them.
+/// Advances the heads of the shards whose fence matches their part of the batch, and returns those shards.
 async fn move_heads(
     connection: &mut SqliteConnection,
     parts: &[ShardAppend],
@@ -149,7 +149,8 @@ impl AsyncWork<Vec<Activation>> for Activate {
 }
 
 impl SqliteStore {
-    /// Appends an eligible batch in one statement; `false` when a fence did not match and it has to go shard by shard.
+    /// Appends an eligible batch in one statement. Returns `false` if a fence did not match and the batch must be
+    /// appended shard by shard.
     async fn append_fast(&self, batch: &AppendBatch) -> Result<bool, StoreError> {
         let mut writer = self.writer.lock().await;
         let appended = match writer.as_mut() {
@@ -166,7 +167,7 @@ impl LogStore for SqliteStore {
     async fn fences(&self, shards: &[ShardId]) -> Result<Vec<(Epoch, ShardSeq)>, StoreError> {
         let failed = read_failed("fences");
         let mut connection = self.reader().await.map_err(&failed)?;
-        // One statement: the search asks for all shards several times a second.
+        // One statement, because search polls all shards several times a second.
         let wanted = format!("{:?}", shards.iter().map(|shard| shard.0).collect::<Vec<_>>());
         let sql = "SELECT coalesce(f.epoch, 0), coalesce(f.head, 0) FROM json_each(?) AS wanted \
                    LEFT JOIN shard_fence AS f ON f.shard_id = wanted.value ORDER BY wanted.key";

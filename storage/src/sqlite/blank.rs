@@ -1,4 +1,4 @@
-//! A new file to be filled at once: fast, and of no use until it was filled and synced.
+//! A new file for a bulk load: fast, but unusable until it has been filled and synced.
 
 use std::path::Path;
 
@@ -13,7 +13,7 @@ use super::{
 };
 use crate::error::StoreError;
 
-/// Makes `file` with the tables of an earlier or this release. Nothing of it is synced, and nothing can be taken back.
+/// Creates `file` with the tables of this or an earlier release. Writes are not synced and cannot be rolled back.
 pub(crate) async fn blank(file: &Path, schema: usize) -> Result<SqliteConnection, StoreError> {
     let options = SqliteConnectOptions::new()
         .filename(file)

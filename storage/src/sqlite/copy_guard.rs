@@ -1,14 +1,14 @@
-//! Refuses a copy of the store's file that was made while the store was open, without its journal.
+//! Refuses a copy of the store's file that was made while the store was open and lacks its journal.
 //!
-//! Much of an open store is in its journal alone, and in a young one everything. So the file of an open store carries a
-//! mark, a number made of its inode, and a clean close takes it away. A file with the mark of another inode and no
-//! journal beside it is such a copy.
+//! Much of an open store's data exists only in the journal; in a new store, all of it does. So the file of an open
+//! store carries a mark, a number derived from its inode, which a clean close removes. A file with another inode's
+//! mark and no journal beside it is such a copy.
 //!
-//! Not recognised: a copy that took the inode's number by chance, one of a store that no release with marks has opened,
-//! and a journal that was deleted beside the original.
+//! Not detected: a copy that happens to get the same inode number, a copy of a store never opened by a release that
+//! sets marks, and an original whose journal was deleted.
 //!
-//! Taken for one by mistake: the whole file of a node that was killed, once another program has brought its journal in
-//! and the file was copied elsewhere. So the refusal says how to go on.
+//! False positive: the complete file of a killed node, if another program merged its journal and the file was then
+//! copied elsewhere. The error therefore explains how to proceed.
 
 use std::{
     ffi::OsString,
@@ -22,9 +22,9 @@ use sqlx::{AssertSqlSafe, SqliteConnection};
 
 use crate::error::StoreError;
 
-/// How a SQLite file begins.
+/// The first bytes of a SQLite file.
 const MAGIC: &[u8] = b"SQLite format 3\0";
-/// Where the header of a SQLite file has the number that `PRAGMA application_id` sets, big-endian.
+/// Offset in the SQLite header of the big-endian number that `PRAGMA application_id` sets.
 const MARK_AT: usize = 68;
 /// Size of that header.
 const HEADER_BYTES: usize = 100;
@@ -32,19 +32,19 @@ const HEADER_BYTES: usize = 100;
 /// The mark of the file with this inode, never 0.
 fn mark_of(inode: u64) -> i32 {
     let folded = inode ^ (inode >> 32);
-    // Only its low half is left.
+    // The mask leaves only the low 32 bits.
     let low = u32::try_from(folded & 0xffff_ffff).unwrap_or_default();
     low.max(1).cast_signed()
 }
 
-/// Marks `file`, which `writer` has open; in the journal at first, like everything.
+/// Marks `file`, which `writer` has open. Like any write, the mark goes to the journal first.
 pub(super) async fn mark(writer: &mut SqliteConnection, file: &Path) -> Result<(), sqlx::Error> {
     let inode = fs::metadata(file)?.ino();
     set(writer, mark_of(inode)).await?;
     sqlx::query("PRAGMA wal_checkpoint(PASSIVE)").execute(writer).await.map(drop)
 }
 
-/// Takes the mark away, before the last connection brings the journal into the file.
+/// Removes the mark before the last connection merges the journal into the file.
 pub(super) async fn unmark(writer: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     set(writer, 0).await
 }
@@ -73,7 +73,7 @@ pub(super) fn check(file: &Path) -> Result<(), StoreError> {
     let mut journal = OsString::from(file);
     journal.push("-wal");
     let journal = PathBuf::from(journal);
-    // A file that is missing, or not SQLite's, fails when it is opened.
+    // A missing or non-SQLite file fails later, when it is opened.
     if !is_lone_copy(file, &journal).unwrap_or(false) {
         return Ok(());
     }

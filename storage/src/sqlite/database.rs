@@ -34,7 +34,7 @@ fn bind(query: Bound, value: Value) -> Bound {
     }
 }
 
-/// Carries statements out in order, inside the caller's transaction.
+/// Executes statements in order, inside the caller's transaction.
 pub(super) async fn run(
     connection: &mut SqliteConnection,
     statements: Vec<Statement>,

@@ -1,6 +1,6 @@
 //! The migrations of the embedded store's schema.
 
-/// Each step of the schema, oldest first; a step that was released never changes.
+/// The schema migrations, oldest first. A released migration never changes.
 pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0001_first.sql"),
     include_str!("schema/0002_tally.sql"),

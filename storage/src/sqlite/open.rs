@@ -18,21 +18,21 @@ use tokio::sync::Mutex;
 use super::{SqliteStore, Writer, copy_guard, migrations::MIGRATIONS, rollback};
 use crate::{error::StoreError, sql::redaction};
 
-/// What the journal is given at the start: 1,000 pages of 4 KiB. It grows to what it may hold as it is needed.
+/// The journal's preallocated size: 1,000 pages of 4 KiB. It grows to its limit as needed.
 const JOURNAL_BYTES: u64 = 1_000 * 4_096;
-/// Free space from which the journal is given its size at the start: sixteen times what that takes.
+/// Free space required to preallocate the journal at startup: sixteen times its size.
 const SPARE_BYTES: u64 = 16 * JOURNAL_BYTES;
-/// Pages that the writing connection keeps, as SQLite takes it: 16 MiB. The indexes of an archive that is taken in are
-/// written all over, and a page that is not kept is read again.
+/// The writing connection's page cache in SQLite's notation: 16 MiB. Importing an archive writes all over the
+/// indexes, and evicted pages have to be read again.
 const WRITER_CACHE: &str = "-16384";
-/// Pages that the journal holds before they are brought into the file, 16 MiB: a page that an archive changes again and
-/// again is brought there once.
+/// Pages the journal holds before a checkpoint, 16 MiB, so that a page an import changes repeatedly is written to
+/// the file only once.
 const CHECKPOINT_PAGES: &str = "4000";
-/// Connections that read side by side: two cores' worth, and as many that wait for the disk.
+/// Concurrent read connections: two to keep two cores busy, and two more waiting for the disk.
 const READERS: u32 = 4;
-/// How long a lock is waited for. Only another process could hold one.
+/// How long to wait for a lock. Only another process could hold one.
 pub(super) const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
-/// Time between two looks at a lock that SQLite itself does not wait for.
+/// Polling interval for a lock that SQLite does not wait for itself.
 const BUSY_PAUSE: Duration = Duration::from_millis(10);
 /// Longest wait for a reader when all are in use.
 const READER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -40,16 +40,16 @@ const READER_TIMEOUT: Duration = Duration::from_secs(10);
 const STATEMENTS_MAX: usize = 200;
 
 impl SqliteStore {
-    /// Opens the store in `file`, making it when it is not there.
+    /// Opens the store in `file`, creating it if it does not exist.
     ///
     /// # Errors
-    /// [`StoreError::Open`] with a sentence that names the remedy: the file cannot be written, is
-    /// damaged, or comes from a newer version.
+    /// [`StoreError::Open`] with a message that gives the remedy: the file cannot be written, is damaged, or comes
+    /// from a newer version.
     pub async fn open(file: &Path) -> Result<Self, StoreError> {
         Self::open_with(file, options(file).disable_statement_logging(), BUSY_TIMEOUT).await
     }
 
-    /// Opens the store, and waits for a lock as long as `busy` says.
+    /// Opens the store, waiting up to `busy` for a lock.
     pub(super) async fn open_with(
         file: &Path,
         options: SqliteConnectOptions,
@@ -61,24 +61,24 @@ impl SqliteStore {
             .clone()
             .pragma("cache_size", WRITER_CACHE)
             .pragma("wal_autocheckpoint", CHECKPOINT_PAGES)
-            // What is overwritten, as the text of a deleted message is, is not left in the free part of its page.
+            // Overwritten data, such as a deleted message's text, must not linger in the free space of its page.
             .pragma("secure_delete", "fast");
         copy_guard::check(file)?;
         close_to_others(file);
         let mut writer = connect(&writing, busy).await.map_err(fail)?;
         migrate(&mut writer, file, MIGRATIONS).await?;
         if has_space_for_journal(file) {
-            // Without it commits only take longer; a failing disk shows at the next write.
+            // Without preallocation commits are merely slower; a failing disk shows up at the next write.
             let _ = reserve_journal(&mut writer).await;
         }
-        // On a full disk there is none, and the store serves what it has.
+        // On a full disk the mark cannot be written, but the store still serves its data.
         let _ = copy_guard::mark(&mut writer, file).await;
         let readers = options.read_only(true).create_if_missing(false);
         let readers = SqlitePoolOptions::new()
             .max_connections(READERS)
             .min_connections(1)
             .acquire_timeout(READER_TIMEOUT)
-            // A connection to a file does not go away by itself.
+            // A connection to a file does not drop on its own.
             .test_before_acquire(false)
             .connect_with(readers)
             .await
@@ -90,10 +90,10 @@ impl SqliteStore {
     }
 }
 
-/// Makes the file when it is missing, and keeps it and its journal from other users, wherever its folder is: it holds
-/// password hashes and the keys that sign tokens. SQLite gives a new journal the rights of the file.
+/// Creates the file if it is missing, and makes it and its journal inaccessible to other users, wherever its folder
+/// is: it holds password hashes and token signing keys. SQLite gives a new journal the file's permissions.
 ///
-/// What cannot be changed stays as it is; a file that cannot be used is told when it is opened.
+/// Permissions that cannot be changed are left alone; an unusable file is reported when it is opened.
 fn close_to_others(file: &Path) {
     let _ = OpenOptions::new().append(true).create(true).mode(0o600).open(file);
     for end in ["", "-wal", "-shm"] {
@@ -106,8 +106,8 @@ fn close_to_others(file: &Path) {
     }
 }
 
-/// Connects to the file, which may be new. Giving it its journal takes the whole file, and SQLite refuses at once who
-/// finds it taken for that, whatever its time limit: so this asks again until `busy` has passed.
+/// Connects to the file, which may be new. Setting up its journal locks the whole file, and meanwhile SQLite
+/// rejects other connections immediately, whatever their timeout. So this retries until `busy` has elapsed.
 async fn connect(options: &SqliteConnectOptions, busy: Duration) -> Result<SqliteConnection, sqlx::Error> {
     let until = Instant::now() + busy;
     loop {
@@ -124,9 +124,8 @@ fn has_space_for_journal(file: &Path) -> bool {
     rustix::fs::statvfs(folder).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) >= SPARE_BYTES)
 }
 
-/// Lets the journal have its full size from the start. One that grows has its length brought to disk
-/// with every commit, which costs a write and a wait as long as that of the commit itself. The pages
-/// of the file that this takes are free for what comes later.
+/// Preallocates the journal. A growing journal has its length synced on every commit, which costs an extra write
+/// and a wait as long as the commit's own. The file pages used for this are free for later reuse.
 async fn reserve_journal(writer: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     let fill = AssertSqlSafe(format!(
         "BEGIN IMMEDIATE; DROP TABLE IF EXISTS journal_space; CREATE TABLE journal_space (bytes BLOB); \
@@ -136,7 +135,7 @@ async fn reserve_journal(writer: &mut SqliteConnection) -> Result<(), sqlx::Erro
     if filled.is_err() {
         rollback(writer).await;
     }
-    // Another who opens the file may have done so meanwhile.
+    // Another connection opening the file may already have dropped the table.
     sqlx::raw_sql("DROP TABLE IF EXISTS journal_space; PRAGMA wal_checkpoint(RESTART)").execute(writer).await?;
     filled.map(drop)
 }
@@ -153,8 +152,8 @@ pub(super) fn options(file: &Path) -> SqliteConnectOptions {
         .pragma("temp_store", "memory")
 }
 
-/// Brings the schema up to date, a step at a time: each in a transaction that looks at the version
-/// first, so that two who open a new file at once do not both make it.
+/// Brings the schema up to date one step at a time. Each step's transaction checks the version first, so that two
+/// connections opening a new file at once do not both create the schema.
 pub(super) async fn migrate(
     writer: &mut SqliteConnection,
     file: &Path,
@@ -174,7 +173,7 @@ pub(super) async fn migrate(
     Ok(())
 }
 
-/// The version of the schema in the file, unless it is newer than what is `known`.
+/// The file's schema version; an error if it is newer than `known`.
 async fn version(connection: &mut SqliteConnection, file: &Path, known: usize) -> Result<usize, StoreError> {
     let row = sqlx::query("PRAGMA user_version").fetch_one(connection).await;
     let row = row.map_err(|error| open_failed(file, &error))?;
@@ -189,13 +188,13 @@ async fn version(connection: &mut SqliteConnection, file: &Path, known: usize) -
     Ok(version)
 }
 
-/// The kind of an error, in SQLite's numbers.
+/// SQLite's numeric code for the kind of error.
 fn code(error: &sqlx::Error) -> Option<u32> {
     let code = error.as_database_error()?.code()?.parse::<u32>().ok()?;
     Some(code & 0xff)
 }
 
-/// Whether another has the file, or a part of it.
+/// Whether another connection has locked the file, or part of it.
 fn is_busy(error: &sqlx::Error) -> bool {
     matches!(code(error), Some(5 | 6))
 }

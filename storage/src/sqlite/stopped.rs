@@ -1,7 +1,7 @@
-//! Works on the file of a stopped node without upgrading it: copies it, and records where its data was moved.
+//! Works on a stopped node's file without upgrading it: copies it, and records where its data was moved.
 //!
-//! The record of a move is a table outside the schema, so it fits a file of any version, stays with a copy of the file,
-//! and is part of no backup.
+//! A move is recorded in a table outside the schema, so the record works with any file version, is included in
+//! copies of the file, and is excluded from backups.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -27,10 +27,10 @@ async fn connect(file: &Path) -> Result<SqliteConnection, StoreError> {
 }
 
 impl SqliteStore {
-    /// Copies the store in `file`, with what its journal holds, to the single file `to`, which must not exist.
+    /// Copies the store in `file`, including its journal's contents, to the single file `to`, which must not exist.
     ///
     /// # Errors
-    /// [`StoreError::Open`]; no part of the copy is left.
+    /// [`StoreError::Open`]; no partial copy is left behind.
     pub async fn copy(file: &Path, to: &Path) -> Result<(), StoreError> {
         let mut connection = connect(file).await?;
         let copied = write_copy(&mut connection, to).await;
@@ -74,7 +74,7 @@ impl SqliteStore {
     pub async fn set_moved_to(file: &Path, place: Option<&str>) -> Result<(), StoreError> {
         let mut connection = connect(file).await?;
         let written = write_move(&mut connection, place).await;
-        // A journal that could not be merged is found by the next start.
+        // If the journal cannot be merged, the next start picks it up.
         let _ = connection.close().await;
         written.map_err(|error| open_failed(file, &error))
     }
@@ -84,7 +84,7 @@ async fn write_copy(source: &mut SqliteConnection, to: &Path) -> Result<(), sqlx
     // SQLite would let other users read a file that it creates.
     OpenOptions::new().write(true).create_new(true).mode(0o600).open(to)?;
     sqlx::query("VACUUM INTO $1").bind(to.to_string_lossy().into_owned()).execute(source).await?;
-    // The file of a killed node still has its mark, with which the copy would be refused as incomplete.
+    // A killed node's file still has its mark, which would get the copy refused as incomplete.
     let options = SqliteConnectOptions::new().filename(to).disable_statement_logging();
     let mut copy = SqliteConnection::connect_with(&options).await?;
     copy_guard::unmark(&mut copy).await?;

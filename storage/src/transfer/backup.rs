@@ -1,34 +1,35 @@
-//! A store in one file: all rows as they were at one moment, whichever store they come from and go to.
+//! A store in one file: a snapshot of all rows, in the same format for either kind of store.
 //!
 //! # Format
 //!
 //! | part | bytes |
 //! |---|---|
-//! | mark | `hubbub backup 1` and a line feed: the number is the version of this format |
-//! | frames | kind (1), length of the content (4), content |
+//! | mark | `hubbub backup 1` and a line feed; the number is the format version |
+//! | frames | kind (1), content length (4), content |
 //!
-//! Numbers are unsigned and little-endian. The frames, in their order:
+//! Numbers are unsigned and little-endian. The frames, in order:
 //!
 //! | kind | how many | content |
 //! |---|---|---|
-//! | `H` | 1 | [`Header`] as JSON: who made it, when, of which store and schema, and the tables with their columns |
-//! | `R` | any | number of the table in the header (2), number of rows (4), the rows, as `transfer/packed.rs` says |
-//! | `D` | one or more a table | the same for its digests: room (0 where it has none), rows, XOR of their SHA-256 |
-//! | `E` | 1 | how many rows there are (8): a file without it is cut short |
+//! | `H` | 1 | [`Header`] as JSON: creator, time, source store and schema, and the tables with their columns |
+//! | `R` | any | table index in the header (2), row count (4), the rows as encoded by `transfer/packed.rs` |
+//! | `D` | one or more per table | the same for its digests: room (0 if none), row count, XOR of the rows' SHA-256 |
+//! | `E` | 1 | total row count (8); a file without this frame is truncated |
 //!
-//! Who keeps it in a file packs it with gzip, whose sums find a byte that was changed; the digests find a row.
+//! A backup saved to a file is compressed with gzip. Its checksums detect a changed byte; the digests detect a
+//! changed row.
 //!
 //! # Invariants
 //!
-//! * All rows are of one moment: one read transaction of the embedded store, one snapshot of PostgreSQL.
-//! * Writers are not held up. SQLite's own online backup would begin anew whenever somebody writes; a reader only keeps
-//!   the journal from being begun anew, which therefore grows by what is sent meanwhile.
-//! * Memory does not grow with the store, but for some 100 bytes a room.
-//! * Nothing that a file holds makes the reader panic or take more memory than [`frame::CONTENT_BYTES_MAX`] allows for.
+//! * All rows come from one point in time: one read transaction of the embedded store, or one PostgreSQL snapshot.
+//! * Writers are not blocked. SQLite's own online backup would restart on every write. A reader only keeps the
+//!   journal from being reset, so the journal grows by whatever is sent during the backup.
+//! * Memory use does not grow with the store, except for about 100 bytes per room.
+//! * No file content can make the reader panic or use more memory than [`frame::CONTENT_BYTES_MAX`] allows for.
 //!
 //! # Failure
 //!
-//! A [`Flaw`] says what is wrong with the file and what to do; what was begun with it is undone.
+//! A [`Flaw`] says what is wrong with the file and what to do. Any partial restore from it is undone.
 
 mod error;
 pub mod frame;

@@ -22,7 +22,7 @@ impl Cell {
         }
     }
 
-    /// Feeds a form of the value to `hash` that no other value has.
+    /// Feeds an unambiguous encoding of the value to `hash`.
     pub(super) fn feed(&self, hash: &mut Sha256) {
         let mut feed = |kind: u8, bytes: Option<&[u8]>| {
             let length = bytes.map_or(u64::MAX, |bytes| bytes.len() as u64);

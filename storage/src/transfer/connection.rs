@@ -4,15 +4,15 @@ use futures_util::{TryStreamExt as _, stream::BoxStream};
 use sqlx::{AssertSqlSafe, Connection as _, Executor as _, PgConnection, Row, SqliteConnection};
 
 use super::{cell::Cell, digest::Digests, shape::Shape, tables::Kind};
-use crate::{log::LogStore as _, postgres::stored_text};
+use crate::postgres::stored_text;
 
 /// Rows written by one call, and kept in memory together: 4,000 messages take about 40 ms.
 pub(crate) const BATCH_ROWS: usize = 4_000;
-/// Bytes of such rows, for rooms full of long messages.
+/// The byte limit for such a batch, for rooms full of long messages.
 pub(crate) const BATCH_BYTES: usize = 1024 * 1024;
-/// Values given to one statement of SQLite; more of them cost more to bind than the statements they save.
+/// Values per SQLite statement. With more, the cost of binding outweighs the statements saved.
 const VALUES_MAX: usize = 1_000;
-/// Removes a secret unless it has the given value; none has the value NULL.
+/// Removes a secret unless it has the given value; NULL matches no secret.
 const REMOVE_SECRET: &str = "DELETE FROM secret WHERE name = $1 AND bytes IS DISTINCT FROM $2";
 
 /// The connection.
@@ -22,7 +22,7 @@ pub(crate) enum StoreConnection {
     Postgres(PgConnection),
 }
 
-/// The values of one column, of which the matching ones are kept.
+/// The values of one column, keeping only cells of the given variant.
 macro_rules! column {
     ($cells:expr, $variant:ident) => {
         $cells
@@ -51,7 +51,7 @@ impl StoreConnection {
         Ok(count.cast_unsigned())
     }
 
-    /// All rows, one after the other: as many wait in memory as the driver reads ahead.
+    /// Streams all rows. Only the driver's read-ahead is held in memory.
     pub(crate) fn rows<'a>(&'a mut self, shape: &'a Shape) -> BoxStream<'a, Result<Vec<Cell>, sqlx::Error>> {
         let sql = AssertSqlSafe(shape.select());
         match self {
@@ -132,7 +132,7 @@ async fn insert_values(
     let mut rows = rows.into_iter();
     while rows.len() > 0 {
         let count = at_once.min(rows.len());
-        // Another number of rows is another statement, of which one is kept.
+        // Each row count needs its own statement; only the full-size one is cached.
         let mut query = sqlx::query(AssertSqlSafe(shape.insert_values(count))).persistent(count == at_once);
         for cell in rows.by_ref().take(count).flatten() {
             query = match cell {
@@ -175,7 +175,7 @@ async fn insert_lists(
     query.execute(connection).await.map(drop)
 }
 
-/// A change to a secret, by its name, that is committed together with the restored rows.
+/// A change to a named secret, committed together with the restored rows.
 #[derive(Debug, Clone)]
 pub enum SecretChange {
     /// Gives it this value.

@@ -1,4 +1,4 @@
-//! What a set of rows comes to, in whatever order they are read.
+//! Order-independent digests of sets of rows.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{cell::Cell, shape::Shape, tables::Kind};
 
-/// Rows, and the sum of their SHA-256 hashes: no two rows of a table are equal, so none cancels another.
+/// A row count and the XOR of the rows' SHA-256 hashes. No two rows of a table are equal, so none cancels another.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Digest {
     pub(crate) rows: u64,
@@ -25,7 +25,7 @@ impl Digest {
     }
 }
 
-/// Digests of a table's rows: one a room where it has rooms of its own, else one, under 0.
+/// Digests of a table's rows: one per room if its rows belong to rooms, otherwise a single one under key 0.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Digests(pub(crate) BTreeMap<i64, Digest>);
 
@@ -38,7 +38,7 @@ impl Digests {
         self.0.entry(room).or_default().add(cells);
     }
 
-    /// The same as rows of [`Digests::shape`].
+    /// The digests as rows in the shape of [`Digests::shape`].
     pub(crate) fn as_rows(&self) -> Vec<Vec<Cell>> {
         let row = |(room, digest): (&i64, &Digest)| {
             let rows = digest.rows.cast_signed();
@@ -47,12 +47,12 @@ impl Digests {
         self.0.iter().map(row).collect()
     }
 
-    /// How [`Digests::as_rows`] look.
+    /// The shape of the rows from [`Digests::as_rows`].
     pub(crate) fn shape() -> Shape {
         Shape::of("digest", &[("room", Kind::Number), ("rows", Kind::Number), ("sum", Kind::Bytes)])
     }
 
-    /// Takes a row of another's [`Digests::as_rows`]; `None` for one that is none.
+    /// Adds a row produced by [`Digests::as_rows`]; `None` if the row is malformed.
     pub(crate) fn take(&mut self, row: Vec<Cell>) -> Option<()> {
         let row = <[Cell; 3]>::try_from(row).ok()?;
         let [Cell::Number(Some(room)), Cell::Number(Some(rows)), Cell::Bytes(Some(sum))] = row else { return None };
@@ -64,7 +64,7 @@ impl Digests {
         self.0.values().map(|digest| digest.rows).sum()
     }
 
-    /// Which room's log, or which table, is another one in `other`.
+    /// Names the room log or table that differs in `other`, if any.
     pub(crate) fn different(&self, shape: &Shape, other: &Self) -> Option<String> {
         let room =
             self.0.keys().chain(other.0.keys()).copied().find(|room| self.0.get(room) != other.0.get(room))?;

@@ -7,16 +7,16 @@ use crate::error::{Cause, ErrorChain, StoreError};
 pub struct Progress {
     /// Steps done.
     pub done: u64,
-    /// Steps in all.
+    /// Total steps.
     pub total: u64,
 }
 
 /// What was transferred.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TransferSummary {
-    /// Rows of all tables.
+    /// Total rows in all tables.
     pub rows: u64,
-    /// Messages and other events among them.
+    /// How many of those rows are messages or other events.
     pub events: u64,
     /// Rooms whose logs were compared.
     pub rooms: u64,
@@ -37,7 +37,7 @@ pub enum TransferError {
     /// The target cannot be written.
     #[error("cannot write the target: {}", ErrorChain(&**.0))]
     Target(#[source] Cause),
-    /// One of them cannot be opened.
+    /// The source or the target cannot be opened.
     #[error(transparent)]
     Open(#[from] StoreError),
 }

@@ -1,13 +1,13 @@
-//! Rows as bytes, one value after the other: a byte that says what follows, and that.
+//! Encodes rows as a sequence of values, each a tag byte followed by its payload.
 //!
-//! | byte | follows |
+//! | tag | payload |
 //! |---|---|
-//! | 0 | nothing: there is no value |
+//! | 0 | none: the value is null |
 //! | 1 | a number, 8 bytes |
-//! | 2 | a text, its length (4) and its bytes in UTF-8 |
-//! | 3 | bytes, their length (4) and they themselves |
+//! | 2 | text: its length (4), then its UTF-8 bytes |
+//! | 3 | bytes: their length (4), then the bytes |
 //! | 4 | a UUID, 16 bytes |
-//! | 5, 6 | nothing: it is false, or true |
+//! | 5, 6 | none: false and true, respectively |
 //!
 //! Numbers are little-endian.
 
@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{cell::Cell, shape::Shape, tables::Kind};
 
-/// The bytes of `rows`, after those in `bytes`.
+/// Appends the encoding of `rows` to `bytes`.
 pub(crate) fn pack(bytes: &mut Vec<u8>, rows: &[Vec<Cell>]) {
     let long = |bytes: &mut Vec<u8>, tag: u8, value: &[u8]| {
         bytes.push(tag);
@@ -69,7 +69,7 @@ fn cell(kind: Kind, bytes: &mut &[u8]) -> Option<Cell> {
     })
 }
 
-/// The `count` rows of `shape` that `bytes` hold; `None` when they hold anything else.
+/// Decodes `count` rows of `shape` from `bytes`; `None` if they hold anything else.
 pub(crate) fn unpack(shape: &Shape, count: usize, mut bytes: &[u8]) -> Option<Vec<Vec<Cell>>> {
     let mut rows = Vec::new();
     for _ in 0..count {

@@ -1,6 +1,6 @@
-//! What the rows of a table look like, and the statements that read and write them in either store.
+//! The row layout of a table, and the statements that read and write its rows in either store.
 //!
-//! The shapes of this release are those of [`TABLES`]; a backup brings its own, since it may be older.
+//! This release's shapes come from [`TABLES`]; a backup carries its own, since it may be older.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,9 +9,9 @@ use super::{
     tables::{Cells, Kind, TABLES, Table},
 };
 
-/// Longest name of a table or column: what PostgreSQL keeps of one.
+/// Maximum length of a table or column name; PostgreSQL truncates longer ones.
 const NAME_BYTES_MAX: usize = 63;
-/// Most columns of a table; ours have up to 14.
+/// Maximum columns per table; ours have up to 14.
 const COLUMNS_MAX: usize = 100;
 
 /// A table with its columns.
@@ -77,20 +77,21 @@ fn is_name(text: &str) -> bool {
 }
 
 impl Shape {
-    /// A shape of columns that belong to no store.
+    /// A shape for columns that are not part of any store.
     pub(crate) fn of(name: &str, columns: &[(&str, Kind)]) -> Self {
         let column = |(name, kind): &(&str, Kind)| Column { name: (*name).to_owned(), kind: *kind };
         Self { name: name.to_owned(), columns: columns.iter().map(column).collect(), by_room: false }
     }
 
-    /// Whether it can be made into statements: one that was read may hold anything.
+    /// Whether statements can safely be built from it: a shape read from a backup may contain anything.
     pub(crate) fn is_sound(&self) -> bool {
         let names = self.columns.iter().map(|column| column.name.as_str()).chain([self.name.as_str()]);
         let rooms = !self.by_room || self.columns.first().is_some_and(|first| first.kind == Kind::Number);
         (1..=COLUMNS_MAX).contains(&self.columns.len()) && rooms && names.into_iter().all(is_name)
     }
 
-    /// The shape with only those columns that `exists` by the names of table and column; `None` without any.
+    /// The shape with only the columns for which `exists` returns true, given the table and column names; `None` if
+    /// none remain.
     pub(crate) fn retain(mut self, exists: impl Fn(&str, &str) -> bool) -> Option<Self> {
         self.columns.retain(|column| exists(&self.name, &column.name));
         (!self.columns.is_empty()).then_some(self)
@@ -101,7 +102,7 @@ impl Shape {
         self.columns.iter().map(|column| column.kind)
     }
 
-    /// Reads all rows. Numbers are widened, which only one of the two needs.
+    /// The statement that reads all rows. It widens numbers, although only one of the two databases needs that.
     pub(super) fn select(&self) -> String {
         let column = |Column { name, kind }: &Column| match kind {
             Kind::Number => format!("CAST({name} AS bigint)"),
@@ -111,7 +112,7 @@ impl Shape {
         format!("SELECT {columns} FROM {}", self.name)
     }
 
-    /// The values of a row that [`Shape::select`] gave.
+    /// The values of a row returned by [`Shape::select`].
     pub(super) fn cells(&self, row: &impl Cells) -> Vec<Cell> {
         let cell = |(at, kind): (usize, Kind)| match kind {
             Kind::Number => Cell::Number(row.maybe_number(at)),
@@ -127,7 +128,7 @@ impl Shape {
         self.columns.iter().map(|column| column.name.as_str()).collect::<Vec<_>>().join(", ")
     }
 
-    /// Writes rows to PostgreSQL, given as one list a column.
+    /// The statement that writes rows to PostgreSQL, with one list parameter per column.
     pub(super) fn insert_lists(&self) -> String {
         let list = |(at, kind): (usize, Kind)| {
             let kind = match kind {

@@ -1,6 +1,6 @@
-//! Every table of the schema, and what its columns hold.
+//! Every table in the schema, and what its columns hold.
 //!
-//! A test compares the list with both schemas, so a table or column that is added is moved, too.
+//! A test compares the list with both schemas, so that new tables and columns are transferred too.
 
 use sqlx::{Row, postgres::PgRow, sqlite::SqliteRow};
 use uuid::Uuid;
@@ -151,7 +151,7 @@ pub(super) const TABLES: &[Table] = &[
     ),
 ];
 
-/// A row that tells its keys, too.
+/// A row that can also return its UUID keys.
 pub(super) trait Cells: Columns {
     fn key(&self, at: usize) -> Option<Uuid>;
 }

@@ -1,4 +1,4 @@
-//! That everything is moved, to the byte, or nothing.
+//! A transfer moves everything, byte for byte, or nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,7 @@ pub(super) async fn embedded() -> (SqliteStore, TempDir) {
     (store, folder)
 }
 
-/// Puts a row into every table: numbers at their ends, texts that PostgreSQL cannot keep as they are.
+/// Puts a row into every table, with extreme numbers and text that PostgreSQL cannot store verbatim.
 pub(super) async fn fill(folder: &TempDir) {
     let url = format!("sqlite://{}", folder.path().join("hubbub.sqlite").display());
     let mut raw = SqliteConnection::connect(&url).await.expect("plain SQLite");
@@ -91,7 +91,7 @@ async fn a_transfer_that_was_broken_off_is_begun_anew() {
         }
     };
     assert!(broken.await, "it was given up on the way");
-    // The server may still be ending what was begun.
+    // The server may still be rolling back the cancelled transfer.
     let done = async {
         loop {
             match to_postgres(&store, &target.url, |_| {}).await {

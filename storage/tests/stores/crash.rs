@@ -1,7 +1,7 @@
-//! What was acknowledged is there after `kill -9` at any moment.
+//! Acknowledged data survives a `kill -9` at any moment.
 //!
-//! The test starts itself again as a child that appends and says what was committed; the child is
-//! killed, and its store opened. The next child goes on in the same file.
+//! The test re-runs itself as a child process that appends and reports each commit. The child is killed and its
+//! store is opened. The next child continues in the same file.
 
 use std::{
     env,
@@ -30,7 +30,7 @@ const NAME: &str = "crash::what_was_acknowledged_survives_kill_9";
 const KILLS: u64 = 12;
 const USER: UserId = UserId::from_raw(9);
 const SHARDS: [ShardId; 2] = [ShardId(1), ShardId(2)];
-/// Events of each shard in a batch: enough for a transaction of several statements and pages.
+/// Events per shard in a batch: enough for a transaction to span several statements and pages.
 const EVENTS: u64 = 40;
 
 /// A shard has one room here, so a head is the seq of its newest event too.
@@ -54,7 +54,7 @@ fn part(shard: ShardId, epoch: Epoch, head: u64) -> ShardAppend {
     ShardAppend { shard, epoch, old_head: ShardSeq(head), events, effects }
 }
 
-/// The child: appends until it is killed, and says the head of both shards after each commit.
+/// The child: appends until it is killed, and prints the head of both shards after each commit.
 async fn append_for_ever(file: &Path) {
     let store = SqliteStore::open(file).await.expect("the store opens after a crash");
     let (epoch, _) = store.fences(&SHARDS).await.expect("a read")[0];
@@ -75,13 +75,13 @@ async fn append_for_ever(file: &Path) {
 /// When a child is killed.
 #[derive(Debug, Clone, Copy)]
 enum Kill {
-    /// So long after it was started: often while it opens the store.
+    /// This long after it starts, often while it is opening the store.
     Started(Duration),
-    /// So long after its first commit.
+    /// This long after its first commit.
     Committed(Duration),
 }
 
-/// Runs a child and kills it; returns the last head it said was committed.
+/// Runs a child and kills it; returns the last head that it reported as committed.
 async fn run_and_kill(file: &Path, kill: Kill) -> u64 {
     let mut child = Command::new(env::current_exe().expect("this test"))
         .args([NAME, "--exact", "--nocapture"])
@@ -111,7 +111,7 @@ async fn run_and_kill(file: &Path, kill: Kill) -> u64 {
     last.map_or(0, |head| head.parse().expect("a number"))
 }
 
-/// Opens what a child left; returns the head, which is the same for both shards.
+/// Opens the store a child left behind; returns the head, which is the same for both shards.
 async fn check(file: &Path, acknowledged: u64) -> u64 {
     let store = SqliteStore::open(file).await.expect("the store opens after a crash");
     let fences = store.fences(&SHARDS).await.expect("a read");

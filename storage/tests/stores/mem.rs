@@ -1,4 +1,4 @@
-//! The store in memory: it keeps what every store promises, and does wrong what it is asked to.
+//! The in-memory store: it meets the contract of every store, and injects the requested faults.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The embedded store: it keeps what every store promises, and says clearly why it cannot be opened.
+//! The embedded store: it meets the contract of every store, and explains clearly why it cannot be opened.
 
 use std::sync::Arc;
 

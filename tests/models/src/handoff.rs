@@ -1,19 +1,19 @@
-//! Handing a shard over: from `Moving` to the next owner, without a message lost, doubled or out of order.
+//! Shard handoff: from `Moving` to the next owner, without losing, duplicating or reordering a message.
 //!
-//! One shard with one room, two nodes, and an edge through which one session sends its messages in order. Somebody else
-//! sends one message, to either node, as often as they like. The control
-//! plane is the product's [`Control::apply`]: it begins moves, ends them when the owner says that it has let go, or
-//! without its word when it is silent for too long, and takes them back. Each node and the edge learn of the map when
-//! they learn of it.
+//! The model has one shard with one room, two nodes, and an edge through which one session sends its messages in
+//! order. A second sender sends one message, to either node, any number of times. The control plane is the
+//! product's [`Control::apply`]. It begins moves, cancels them, and finishes them when the owner reports that it
+//! has released the shard or stays silent for too long. Each node and the edge learn of map changes after an
+//! arbitrary delay.
 //!
-//! The edge has one batch of asks under way at a time, and asks the owner it believes in, again and again, under the
-//! same keys, until every ask of the batch is answered (`actors/src/peers/forward.rs`). An ask may arrive at any later
-//! time, any number of times, or never. A statement arrives at any later time or never, unless the owner has resolved
-//! that it was not committed.
+//! The edge has one batch of requests in flight at a time. It keeps resending them, with the same keys, to the node
+//! it considers the owner, until every request in the batch is answered (`actors/src/peers/forward.rs`). A request
+//! may arrive at any later time, any number of times, or never. A statement may arrive at any later time or never,
+//! unless the owner has resolved it as not committed.
 //!
 //! # Bounds
 //!
-//! [`KEYS`] messages of the session and one other, [`EPOCHS`] epochs, [`CANCELS`] moves taken back.
+//! [`KEYS`] messages from the session plus one other, [`EPOCHS`] epochs, [`CANCELS`] cancelled moves.
 
 use std::collections::BTreeSet;
 
@@ -24,13 +24,13 @@ use stateright::{Model, Property};
 mod map;
 mod steps;
 
-/// Messages of the session, in the order of their keys from 1.
+/// The number of messages the session sends, in key order starting at 1.
 pub const KEYS: u8 = 2;
-/// The key of the message that somebody else sends.
+/// The key of the second sender's message.
 pub const OTHER: u8 = KEYS + 1;
-/// Epochs: one more than there are moves.
+/// The number of epochs: one more than the number of moves.
 pub const EPOCHS: u8 = 3;
-/// Moves taken back.
+/// The number of cancelled moves.
 pub const CANCELS: u8 = 1;
 
 /// Promises 1 and 17.
@@ -43,26 +43,26 @@ pub const IN_ORDER: &str = "the session's messages are stored in the order it se
 pub const FENCED: &str = "an append is accepted only at the fence's epoch";
 /// Promise 10.
 pub const ONE_OWNER: &str = "no two nodes own the shard at one epoch";
-/// Shows that the model can do what it is for.
+/// Shows that the model can reach its goal.
 pub const ALL_MOVED: &str = "all is acknowledged after two moves, and both nodes stored some of it";
-/// Shows that the fence is put to work.
+/// Shows that the fence is exercised.
 pub const LATE: &str = "an append of the old owner is under way when the new one owns the shard";
 
-/// What of the design is there.
+/// Which parts of the design are enabled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Design {
-    /// An owner that lets go waits for the append under way.
+    /// An owner waits for the append in flight before it releases the shard.
     pub waits: bool,
-    /// The store compares epoch and head. The primary key is always there.
+    /// The store compares epoch and head. The primary key always applies.
     pub fence: bool,
-    /// The leader ends the move of an owner that is silent.
+    /// The leader finishes a move if the owner is silent.
     pub ends_silent_moves: bool,
     /// The edge waits for the answers to one batch before it sends the next.
     pub one_batch: bool,
 }
 
 impl Design {
-    /// All of it.
+    /// The complete design.
     pub const WHOLE: Self = Self { waits: true, fence: true, ends_silent_moves: true, one_batch: true };
 }
 
@@ -73,64 +73,64 @@ pub struct Owner {
     pub epoch: u8,
     /// The room's head.
     pub head: u8,
-    /// The number of each stored key, 0 for none.
+    /// The seq of each stored key, or 0 if it is not stored.
     pub keys: [u8; OTHER as usize],
-    /// The key under way to the store.
+    /// The key in flight to the store.
     pub sent: Option<u8>,
 }
 
-/// A statement on its way to the store: `key` as number `seq`.
+/// A statement in flight to the store, which appends `key` at `seq`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Statement {
-    /// Whose.
+    /// The sending node.
     pub node: u8,
-    /// At which epoch.
+    /// The sender's epoch.
     pub epoch: u8,
-    /// What.
+    /// The message key.
     pub key: u8,
-    /// As which number.
+    /// The seq to store it at.
     pub seq: u8,
 }
 
-/// A batch of asks on its way: the keys from `first` to `last`, to `node`.
+/// A batch of requests in flight to `node`, with the keys from `first` to `last`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ask {
-    /// To whom.
+    /// The destination node.
     pub node: u8,
     /// The first key.
     pub first: u8,
-    /// The last.
+    /// The last key.
     pub last: u8,
 }
 
-/// Everything there is.
+/// The complete model state.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct State {
     /// What the control plane has decided.
     pub place: Placed,
-    /// What the nodes and, last, the edge believe; of a shard that is another's they know only that.
+    /// The view of each node, followed by the edge's. Of a shard owned by another, they know only who owns it.
     pub views: [Placed; 3],
-    /// The nodes that own the shard, or think so.
+    /// The nodes that own the shard, or think they do.
     pub owners: [Option<Owner>; 2],
-    /// Epochs whose owner has said that it let go.
+    /// Epochs whose owner has reported releasing the shard.
     pub released: BTreeSet<u8>,
-    /// Moves taken back.
+    /// Moves cancelled so far.
     pub cancels: u8,
     /// The fence's epoch.
     pub fence: u8,
-    /// The log, number by number: the key, and who stored it.
+    /// The log in seq order: each key, and the node that stored it.
     pub log: Vec<(u8, u8)>,
-    /// Every statement that may still come.
+    /// Every statement that may still arrive.
     pub statements: BTreeSet<Statement>,
-    /// Every batch that may still come.
+    /// Every batch that may still arrive.
     pub asks: BTreeSet<Ask>,
-    /// The edge's batch under way.
+    /// The edge's batch in flight.
     pub batch: Option<(u8, u8)>,
-    /// By key, the number it was answered with, 0 for none.
+    /// The seq that each key was acknowledged with, or 0 for none.
     pub acked: [u8; OTHER as usize],
-    /// Whether some key was answered with two numbers.
+    /// Whether any key was acknowledged with two different seqs.
     pub two_answers: bool,
-    /// Whether an append was accepted at another epoch than the fence's.
+    /// Whether an append was accepted at an epoch other than the fence's.
     pub unfenced: bool,
 }
 
@@ -139,19 +139,19 @@ pub struct State {
 pub enum Step {
     /// The leader begins a move to the other node.
     Begin,
-    /// The leader takes it back.
+    /// The leader cancels the move.
     Cancel,
-    /// The leader ends it without the owner's word.
+    /// The leader finishes the move without the owner's confirmation.
     EndSilent,
-    /// A command of an owner that let go at `epoch` is carried out.
+    /// The command from an owner that released the shard at `epoch` is applied.
     Finish { epoch: u8 },
-    /// A node, or the edge as number 2, learns of the map.
+    /// A node, or the edge (number 2), receives the current map.
     Learn { who: u8 },
-    /// A node that the map names raises the fence, loads the log, and owns the shard.
+    /// The node named in the map raises the fence, loads the log, and takes ownership of the shard.
     Activate { node: u8 },
-    /// An owner has let go, and says so.
+    /// An owner releases the shard and reports it.
     Release { node: u8 },
-    /// The edge asks for all up to `last`, or asks again.
+    /// The edge sends or resends the keys up to `last`.
     Ask { last: u8 },
     /// The other message reaches a node.
     Other { node: u8 },
@@ -161,16 +161,16 @@ pub enum Step {
     Answered,
     /// A statement reaches the store. `heard`: its answer reaches the node.
     Execute { statement: Statement, heard: bool },
-    /// An owner in doubt asks the store.
+    /// An owner that is unsure of an append's outcome queries the store.
     Resolve { node: u8 },
 }
 
 /// The model of one design.
 #[derive(Clone)]
 pub struct Handoff {
-    /// Which.
+    /// The design being checked.
     pub design: Design,
-    /// A founded cluster of both nodes, for the product's rules to work on.
+    /// A founded cluster with both nodes, to apply the product's rules to.
     control: Control,
 }
 

@@ -1,12 +1,12 @@
-//! Joining: who a token admits, and under which number.
+//! Joining: which nodes a token admits, and which numbers they get.
 //!
-//! Every step is an entry of the Raft log, carried out by the product's [`Control::apply`]. Candidates join and try
-//! again, before and after the token's end; a proposal may stand in the log twice; nodes are removed, and come back
-//! with the key they had.
+//! Every step is a Raft log entry, applied by the product's [`Control::apply`]. Candidates join and retry, before
+//! and after the token expires. A proposal may appear in the log twice. Nodes are removed, and rejoin with their
+//! old key.
 //!
 //! # Bounds
 //!
-//! [`CANDIDATES`] candidates, one token for [`USES`] of them, [`CHANGES`] entries that change anything.
+//! [`CANDIDATES`] candidates, one token for [`USES`] of them, [`CHANGES`] entries that change the state.
 
 use std::{
     collections::BTreeSet,
@@ -24,7 +24,7 @@ use stateright::{Model, Property};
 pub const CANDIDATES: u8 = 3;
 /// How many the token admits.
 pub const USES: u8 = 2;
-/// Entries after which a state has no next one.
+/// The number of entries after which a state has no successor.
 pub const CHANGES: u8 = 6;
 
 /// Promise 15.
@@ -37,7 +37,7 @@ pub const NEW_NUMBERS: &str = "no number is given to a second node";
 pub const SAME_NUMBER: &str = "a member that joins again with its key is given its number";
 /// Promise 14.
 pub const REVOKED: &str = "a removed node is revoked and no member";
-/// Shows that the model can do what it is for.
+/// Shows that the model can reach its goal.
 pub const ALL_USED: &str = "the token has admitted as many as it says, and refused another";
 /// Shows that nodes leave and come back.
 pub const CAME_BACK: &str = "a removed node is a member again, under another number";
@@ -47,33 +47,33 @@ const END_MS: u64 = 1_000;
 /// The first entry after the cluster was founded.
 const FIRST_INDEX: u64 = 10;
 
-/// A design with one thing changed, around the product's rules.
+/// A variant of the design with one change, wrapped around the product's rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mutant {
     /// The design as it is.
     None,
-    /// A use of the token is not written down.
+    /// Uses of the token are not recorded.
     UsesForgotten,
-    /// The number of a node is not the index of its own entry.
+    /// A node's number is not the index of its own entry.
     IndexRepeated,
-    /// A member's key is not looked for: what a retry would be if each made a new key.
+    /// A member's key is not recognised, as if every retry generated a new key.
     KeyForgotten,
 }
 
-/// Everything there is.
+/// The complete model state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct State {
     /// The product's facts.
     pub control: Control,
     /// Entries so far that changed something.
     pub changes: u8,
-    /// Each admission: candidate, number, whether the token was over.
+    /// Each admission: candidate, number, and whether the token had expired.
     pub admitted: Vec<(u8, u64, bool)>,
     /// Numbers of removed nodes.
     pub removed: BTreeSet<u64>,
-    /// Whether a member was answered another number than its own.
+    /// Whether a member was given a number other than its own.
     pub renumbered: bool,
-    /// Whether the token refused somebody before its end.
+    /// Whether the token refused a candidate before it expired.
     pub refused: bool,
 }
 
@@ -87,8 +87,8 @@ impl Hash for State {
 /// An entry of the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
-    /// A candidate joins. `late`: after the token's end. `named`: under the name of its one request, so that a second
-    /// such entry is the same proposal twice.
+    /// A candidate joins. `late`: after the token has expired. `named`: with the candidate's fixed request id, so
+    /// that a second such entry duplicates the proposal.
     Join { candidate: u8, late: bool, named: bool },
     /// Two candidates in one entry.
     JoinTogether { first: u8, second: u8 },
@@ -99,7 +99,7 @@ pub enum Step {
 /// The model of one design.
 #[derive(Debug, Clone)]
 pub struct Join {
-    /// Which.
+    /// The variant being checked.
     pub mutant: Mutant,
 }
 
@@ -130,7 +130,7 @@ impl Join {
                 next.admitted.iter().filter(|(of, number, _)| *of == candidate && !next.removed.contains(number));
             let known = known.map(|(_, number, _)| *number).next_back();
             match (answer, known) {
-                // A proposal that stands in the log twice is answered as the first time, though its node was removed.
+                // A duplicate proposal gets the same response as the first, even if its node has been removed.
                 (Answer::Joined { node: NodeId(number), .. }, _) if next.removed.contains(&number) => {}
                 (Answer::Joined { node: NodeId(number), .. }, Some(known)) => next.renumbered |= number != known,
                 (Answer::Joined { node: NodeId(number), .. }, None) => {

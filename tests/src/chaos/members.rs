@@ -1,9 +1,9 @@
-//! The nodes of a lab, as their operator runs them: `init`, `token create`, `join`, `serve`, and signals.
+//! The nodes of a lab, run as an operator would run them: `init`, `token create`, `join`, `serve`, and signals.
 //!
 //! # Invariants
 //!
-//! * A node is found by its number in the lab, from 0; what the cluster calls it is known here alone.
-//! * Every process is a child, ended by its id with this value.
+//! * A node is addressed by its index in the lab, starting at 0; only this module knows its number in the cluster.
+//! * Every process is a child, and is killed by its id when this value is dropped.
 
 use std::{
     fs::File,
@@ -26,27 +26,28 @@ use crate::{postgres::Server, secrets};
 
 mod asking;
 
-/// How long a node may take until it is ready: an election and a settled member are 5 s; the rest is a busy machine.
+/// How long a node may take to become ready. An election and settling as a member take 5 s; the rest allows for a
+/// busy machine.
 pub const READY_WITHIN: Duration = Duration::from_secs(60);
-/// How long a node may take to hand everything over and end.
+/// How long a node may take to hand everything over and exit.
 const ENDS_WITHIN: Duration = Duration::from_secs(90);
-/// How often the nodes are asked whether they are well, and how long that may take.
+/// The interval and timeout of health checks.
 const ASKED_EVERY: Duration = Duration::from_millis(250);
 const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
-/// How long a command of the operator's may take.
+/// How long an operator command may take.
 const COMMAND_WITHIN: Duration = Duration::from_secs(60);
 /// The nodes.
 #[derive(Debug)]
 pub struct Members {
     /// Where they run.
     pub lab: Lab,
-    /// Where everything is kept.
+    /// The database server.
     pub server: Arc<Server>,
     program: PathBuf,
     folder: PathBuf,
     environment: Vec<(String, String)>,
     children: Vec<Mutex<Option<Child>>>,
-    /// What the cluster calls each.
+    /// Each node's number in the cluster.
     numbers: Vec<u64>,
 }
 
@@ -56,15 +57,15 @@ fn signal(child: &Child, name: &str) -> anyhow::Result<()> {
 }
 
 impl Members {
-    /// Founds a cluster of all nodes of `lab` on `server`, and waits until it can lose any of them.
+    /// Founds a cluster of all nodes in `lab` on `server`, and waits until it can survive losing any of them.
     ///
     /// # Errors
-    /// What a command of the operator's said instead.
+    /// The error output of a failed operator command.
     pub async fn found(lab: Lab, server: Server, program: &Path, folder: &Path) -> anyhow::Result<Self> {
         Self::found_with(lab, server, program, folder, Vec::new()).await
     }
 
-    /// The same, with further variables in every node's environment.
+    /// The same, with extra environment variables for every node.
     ///
     /// # Errors
     /// As [`Members::found`].
@@ -120,7 +121,7 @@ impl Members {
         self.folder.join(format!("n{node}.toml"))
     }
 
-    /// Settings are the defaults, but for where things are, and that people who test may be many and fast.
+    /// Uses the default settings, apart from addresses, open registration and disabled rate limits.
     fn configure(&self, node: usize) -> anyhow::Result<()> {
         let (address, ports) = (self.lab.address(node), self.lab.ports(node));
         let text = format!(
@@ -142,10 +143,10 @@ impl Members {
         command
     }
 
-    /// Runs a command of the operator's on a node; returns how it ended, and what it said.
+    /// Runs an operator command on a node; returns its exit status and output.
     ///
     /// # Errors
-    /// When it does not end.
+    /// If it does not exit.
     pub async fn run(&self, node: usize, arguments: &[&str]) -> anyhow::Result<Output> {
         let mut command = self.command(node);
         command.args(arguments);
@@ -154,33 +155,33 @@ impl Members {
         Ok(done.with_context(|| format!("hubbub {arguments:?} did not end"))??)
     }
 
-    /// Runs a command of the operator's on a node; returns what it printed.
+    /// Runs an operator command on a node; returns what it printed.
     ///
     /// # Errors
-    /// What it said.
+    /// The command's error output.
     pub async fn tell(&self, node: usize, arguments: &[&str]) -> anyhow::Result<String> {
         let done = self.run(node, arguments).await?;
         if !done.status.success() {
             let said = String::from_utf8_lossy(&done.stderr);
-            // A token is among the arguments of some.
+            // Some commands have a token among their arguments.
             bail!("hubbub {} of n{node}: {}", arguments.first().unwrap_or(&""), said.trim());
         }
         Ok(String::from_utf8_lossy(&done.stdout).into_owned())
     }
 
-    /// How many there are.
+    /// The number of nodes.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.children.len()
     }
 
-    /// Whether there are none, which no lab is made for.
+    /// Whether there are no nodes, which no lab is meant for.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.children.is_empty()
     }
 
-    /// What the cluster calls a node.
+    /// A node's number in the cluster.
     #[must_use]
     pub fn called_in_cluster(&self, node: usize) -> u64 {
         self.numbers[node]
@@ -192,7 +193,7 @@ impl Members {
         format!("http://{}:{}", self.lab.address(node), self.lab.ports(node).public)
     }
 
-    /// What a node has said so far is in here.
+    /// The path of a node's log file.
     #[must_use]
     pub fn log(&self, node: usize) -> PathBuf {
         let own = self.folder.file_name().unwrap_or_default().to_string_lossy();
@@ -206,10 +207,10 @@ impl Members {
         self.children[node].lock().expect("nobody panics with a child in hand")
     }
 
-    /// Starts a node that does not run.
+    /// Starts a stopped node.
     ///
     /// # Errors
-    /// When the program cannot be started.
+    /// If the program cannot be started.
     pub fn start(&self, node: usize) -> anyhow::Result<()> {
         let log = File::options().create(true).append(true).open(self.log(node))?;
         let mut command = self.command(node);
@@ -220,22 +221,22 @@ impl Members {
         Ok(())
     }
 
-    /// The process id of a node that runs.
+    /// The process id of a running node.
     #[must_use]
     pub fn pid(&self, node: usize) -> Option<u32> {
         self.child(node).as_ref().map(Child::id)
     }
 
-    /// Whether its process runs, or is paused.
+    /// Whether the node's process is alive, even if paused.
     #[must_use]
     pub fn runs(&self, node: usize) -> bool {
         self.child(node).as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)))
     }
 
-    /// Ends a node as a loss of power would.
+    /// Kills a node as a power failure would.
     pub fn kill(&self, node: usize) {
         if let Some(mut child) = self.child(node).take() {
-            // One that has died already is as dead.
+            // It does not matter if it has already died.
             let _ = child.kill();
             let _ = child.wait();
         }
@@ -249,18 +250,18 @@ impl Members {
         self.child(node).as_ref().map_or_else(|| bail!("n{node} does not run"), |child| signal(child, "-STOP"))
     }
 
-    /// Lets a paused node go on.
+    /// Resumes a paused node.
     ///
     /// # Errors
-    /// When it is gone.
+    /// If it is gone.
     pub fn go_on(&self, node: usize) -> anyhow::Result<()> {
         self.child(node).as_ref().map_or_else(|| bail!("n{node} does not run"), |child| signal(child, "-CONT"))
     }
 
-    /// Asks a node to end, and waits until it has.
+    /// Asks a node to shut down, and waits for it to exit.
     ///
     /// # Errors
-    /// When it does not, or not with success; it is dead then all the same.
+    /// If it does not exit, or exits with an error. The process is dead either way.
     pub async fn stop(&self, node: usize) -> anyhow::Result<()> {
         let Some(mut child) = self.child(node).take() else { bail!("n{node} does not run") };
         signal(&child, "-TERM")?;
@@ -279,10 +280,10 @@ impl Members {
         bail!("n{node} did not end within {} s of SIGTERM", ENDS_WITHIN.as_secs())
     }
 
-    /// Waits until a node serves.
+    /// Waits until a node is serving.
     ///
     /// # Errors
-    /// When it does not, with the end of what it said.
+    /// If it is not ready in time; includes the tail of its log.
     pub async fn ready_within(&self, node: usize, within: Duration) -> anyhow::Result<()> {
         let until = Instant::now() + within;
         while Instant::now() < until {
@@ -300,17 +301,17 @@ impl Members {
         bail!("n{node} is not ready after {} s; it said:\n{}", within.as_secs(), self.last_words(node))
     }
 
-    /// Whether a node gave its start up because the database was away; its service starts it again (`deploy/systemd`). One
-    /// that has begun to serve must not end for that.
+    /// Whether a node aborted its startup because the database was unavailable; its service would restart it
+    /// (`deploy/systemd`). A node that is already serving must not exit for that reason.
     fn ended_for_want_of_database(&self, node: usize) -> bool {
         let said = std::fs::read_to_string(self.log(node)).unwrap_or_default();
-        // Each start says the first, and goes on to the second once the node serves.
+        // Every start logs the first phrase, and logs the second once the node is serving.
         let since_start = said.rsplit("clients may hold").next().unwrap_or_default();
         let last = since_start.lines().next_back().unwrap_or_default();
         last.starts_with("hubbub: ") && last.contains("the database") && !since_start.contains("this is node")
     }
 
-    /// The end of what a node has said.
+    /// The tail of a node's log.
     #[must_use]
     pub fn last_words(&self, node: usize) -> String {
         let said = std::fs::read_to_string(self.log(node)).unwrap_or_default();
@@ -318,7 +319,7 @@ impl Members {
         lines[lines.len().saturating_sub(12)..].join("\n")
     }
 
-    /// Whether a node says that it serves.
+    /// Whether a node reports that it is ready.
     pub async fn is_ready(&self, node: usize) -> bool {
         let address = (self.lab.address(node), self.lab.ports(node).admin);
         let request = async {
@@ -331,7 +332,7 @@ impl Members {
         timeout(ANSWERS_WITHIN, request).await.is_ok_and(|answered| answered.unwrap_or(false))
     }
 
-    /// Asks all nodes again and again whether they are well, as a load balancer does. Ends with the last receiver.
+    /// Polls the health of all nodes, as a load balancer does. Stops when the last receiver is dropped.
     #[must_use]
     pub fn watched(self: &Arc<Self>) -> Health {
         let (tell, health) = tokio::sync::watch::channel(vec![true; self.len()]);

@@ -21,22 +21,27 @@ pub(crate) fn unexplained_cycles(repository: &Repository) -> Vec<String> {
     let roots = repository.ending(&["Cargo.toml"]).map(|manifest| manifest.replace("Cargo.toml", "src"));
     let mut graph: Graph = roots.flat_map(|root| rust::graph(repository, &root)).collect();
     graph.extend(scripts::graph(repository));
-    for (file, imported) in [("node/src/serve.rs", "node/src/node.rs"), ("web/src/app/main.tsx", "web/src/app/app.tsx")] {
+    for (file, imported) in
+        [("node/src/serve.rs", "node/src/node.rs"), ("web/src/app/main.tsx", "web/src/app/app.tsx")]
+    {
         assert!(graph[file].contains(imported), "the imports of {file} are read");
     }
     let found = cycles(&graph);
     let is_same = |cycle: &Vec<String>, files: &[&str]| cycle.iter().eq(files);
     let new = found.iter().filter(|cycle| !ACCEPTED.iter().any(|(files, _)| is_same(cycle, files)));
     let gone = ACCEPTED.iter().filter(|(files, _)| !found.iter().any(|cycle| is_same(cycle, files)));
-    let gone = gone.map(|(files, reason)| format!("{files:?} ({reason}) is no cycle any more: remove it from the list"));
+    let gone =
+        gone.map(|(files, reason)| format!("{files:?} ({reason}) is no cycle any more: remove it from the list"));
     new.map(|cycle| describe(&graph, cycle)).chain(gone).collect()
 }
 
 /// The groups of files in which each one leads to all others.
 pub(crate) fn cycles(graph: &Graph) -> BTreeSet<Vec<String>> {
-    let reach: BTreeMap<&str, BTreeSet<&str>> = graph.keys().map(|file| (&**file, reachable(graph, file))).collect();
+    let reach: BTreeMap<&str, BTreeSet<&str>> =
+        graph.keys().map(|file| (&**file, reachable(graph, file))).collect();
     let leads = |from: &str, to: &str| reach.get(from).is_some_and(|reached| reached.contains(to));
-    let group = |file: &str| reach[file].iter().filter(|other| leads(other, file)).map(|it| (*it).to_owned()).collect();
+    let group =
+        |file: &str| reach[file].iter().filter(|other| leads(other, file)).map(|it| (*it).to_owned()).collect();
     graph.keys().filter(|file| leads(file, file)).map(|file| group(file)).collect()
 }
 

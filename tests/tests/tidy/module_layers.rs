@@ -38,7 +38,10 @@ pub(crate) fn broken_in_the_node(repository: &Repository) -> Vec<String> {
             if layer(import) > layer(&file) {
                 findings.push(format!("{file} imports {import}, which is in a higher layer"));
             }
-            modules.entry(module_of(root, &file).to_owned()).or_default().insert(module_of(root, import).to_owned());
+            modules
+                .entry(module_of(root, &file).to_owned())
+                .or_default()
+                .insert(module_of(root, import).to_owned());
         }
     }
     findings.extend(cycles(&modules).iter().map(|cycle| describe(&modules, cycle)));

@@ -23,13 +23,14 @@ use crate::{
 pub(super) async fn load(deps: Arc<Dependencies>, room: RoomId, actor: ActorRef<RoomMessage>) {
     let loaded = Box::new(read(&deps, room).await);
     let rules = rules_of_thread(&deps, room).await;
-    // When the room has died meanwhile nobody waits for this.
+    // If the room has stopped in the meantime, nobody needs the result.
     let _ = actor.cast(RoomMessage::Loaded(loaded, rules));
 }
 
 async fn read(deps: &Dependencies, room: RoomId) -> Result<Loaded, LoadError> {
     let (env, directory) = (&deps.env, &deps.directory);
-    // The fence first: what another owner stored before it lost the shard is read below, and more cannot come.
+    // Fence first: the reads below then see everything a previous owner stored before losing the shard, and it
+    // cannot store more.
     let shard = env.shard_of(room);
     let epoch = deps.appenders.of(shard).activate(shard).await?.ok_or(LoadError::NotOwner)?;
     let facts = directory.room(room).await.ok().flatten();
@@ -48,9 +49,10 @@ async fn read_keys(env: &Env, room: RoomId, rules: Rules) -> Result<KeyWindow, L
     let recent = env.store.recent_keys(room, since, KEYS_MAX).await?;
     let mut forgotten = Vec::new();
     if let Some(first) = recent.last().filter(|_| recent.len() == KEYS_MAX) {
-        // Some may be dated in the future: the earliest time tells when the oldest was stored at the latest.
+        // Some keys may be dated in the future, so the earliest timestamp is an upper bound on when the oldest was
+        // stored.
         since = recent.iter().map(|key| key.ts).fold(first.ts, Ord::min).plus_ms(1);
-        // A new key from a clock that is behind can be told from old ones only if the window reaches back this far.
+        // The window must reach back this far to distinguish old keys from a new one made by a slow clock.
         let needed = now.plus_ms(-2 * SKEW_MS);
         if needed < since {
             forgotten = env.store.latest_keys(room, needed, first.seq, AUTHORS_MAX).await?;
@@ -69,7 +71,7 @@ async fn read_keys(env: &Env, room: RoomId, rules: Rules) -> Result<KeyWindow, L
     Ok(keys)
 }
 
-/// What a thread allows: it is archived with the room that it grew out of.
+/// A thread's rules: it is archived together with its parent room.
 async fn rules_of_thread(deps: &Dependencies, room: RoomId) -> Option<Rules> {
     let thread = deps.directory.room(room).await.ok().flatten().filter(|room| room.parent.is_some())?;
     let archived = deps.directory.is_archived(&thread).await.ok()?;

@@ -15,16 +15,16 @@ impl RoomState {
         loaded: Result<Loaded, LoadError>,
         rules: Option<Rules>,
     ) -> Result<(), ActorProcessingErr> {
-        // What it was told meanwhile is newer.
+        // Settings received during the load are newer.
         self.new_rules = self.new_rules.or(rules);
         match loaded {
-            // What waited has been asked anew; a successor may be loaded already.
+            // Waiting requests have been resent, and a successor may already be loaded.
             _ if self.releasing.is_some() => {}
             Ok(loaded) => self.begin(loaded),
             Err(LoadError::Store(error)) => return Err(error.into()),
             Err(LoadError::BatchLoad(error)) => return Err(error.into()),
             Err(LoadError::NotOwner) => {
-                // What is in the mailbox already is asked elsewhere, too.
+                // Requests already in the mailbox are forwarded too.
                 self.deps.slots.leave_room(self.room, self.me.get_id());
                 let _ = self.me.cast(RoomMessage::NotOwner);
             }

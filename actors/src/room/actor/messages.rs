@@ -1,4 +1,4 @@
-//! Requests about a message: its state is read first, if it is not known, and what waits goes on then.
+//! Requests about a message. If its state is unknown, they wait until it has been read.
 
 use std::collections::BTreeSet;
 
@@ -22,11 +22,11 @@ use crate::{
     },
 };
 
-/// Messages whose state is kept for changes; a page of history that everyone reacts to.
+/// Messages whose state is cached for changes: enough for a page of history that everyone reacts to.
 const MESSAGES_MAX: usize = 256;
 
 impl RoomState {
-    /// Carries out a request about the message `seq`, once that is known.
+    /// Executes a request about message `seq` once its state is known.
     pub(super) fn about_message(&mut self, seq: Seq, waiting: QueuedRequest) {
         let is_pin = matches!(waiting.1.request, RoomRequest::Change { change: Change::Pin, .. });
         let lacks_pins = is_pin && self.core.as_ref().is_some_and(|core| !core.has_pins());
@@ -76,7 +76,7 @@ impl RoomState {
 
     fn remember(&mut self, seq: Seq, message: MessageState) {
         if self.messages.len() >= MESSAGES_MAX {
-            // The store does not yet show what events in flight do to their messages, such as a thread's new title.
+            // The store does not yet reflect changes by in-flight events, such as a thread's new title.
             let changing: BTreeSet<Seq> =
                 self.in_flight.iter().filter_map(|flying| flying.event.target()).collect();
             self.messages.retain(|seq, _| changing.contains(seq));
@@ -84,7 +84,7 @@ impl RoomState {
         self.messages.insert(seq, message);
     }
 
-    /// Decides about a change of a message that is known, or about its thread.
+    /// Decides on a change or thread request for a message whose state is known.
     fn change_message(&mut self, seq: Seq, (permit, pending): QueuedRequest) {
         let (Some(core), Some(message)) = (&self.core, self.messages.get(&seq)) else {
             pending.refuse(unavailable());
@@ -143,7 +143,7 @@ impl RoomState {
         }
     }
 
-    /// Reads rights that are no longer in memory, and asks for the change again.
+    /// Reloads permissions that are no longer cached, and resubmits the change.
     fn read_access_for_change(&self, author: UserId, (permit, mut pending): QueuedRequest) {
         let (deps, room, me) = (self.deps.clone(), self.room, self.me.clone());
         tokio::spawn(async move {

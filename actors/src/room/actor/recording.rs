@@ -1,4 +1,4 @@
-//! Events that somebody else has judged: changes of communities and rooms, and archives.
+//! Events that were validated elsewhere: changes to communities and rooms, and archives.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -20,7 +20,7 @@ use crate::{
 };
 
 impl RoomState {
-    /// Stores what was judged before.
+    /// Stores events that have already been validated.
     pub(super) fn record(&mut self, PendingRequest { request, answer, .. }: PendingRequest) {
         let Some(head) = self.core.as_ref().map(RoomCore::head) else { return };
         let rooms_changed = *self.rooms_changed.get_or_insert(head);
@@ -34,7 +34,7 @@ impl RoomState {
             RoomRequest::Import { events, .. } if events.is_empty() => {
                 return answer.give(Ok(RoomReply::Seq(next)));
             }
-            // Somebody else was faster: the archive is built anew.
+            // Another write got there first, so the archive must be rebuilt.
             RoomRequest::Import { first, .. } if first != next => Err(busy()),
             RoomRequest::Import { events, effects, .. } => {
                 let events = events.into_iter().map(Json::open).collect::<Result<_, Refusal>>();
@@ -66,7 +66,7 @@ impl RoomState {
         let mut newest = core.not_before(now);
         let mut accepted = Vec::with_capacity(events.len());
         for (seq, ImportedEvent { by, ts, key, body }) in (first.0..).map(Seq).zip(events) {
-            // What is dated in the future says nothing of those that follow.
+            // An event dated in the future does not affect the timestamps of later ones.
             newest = if ts > now { newest } else { newest.max(ts) };
             let event = Event { room: self.room, seq, ts: ts.max(newest), by, key, body };
             accepted.push(Accepted { event, reply: None });

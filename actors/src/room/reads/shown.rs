@@ -1,7 +1,8 @@
-//! What somebody is shown of a message they have just written or edited.
+//! The view of a message that is returned to its author after a post or edit.
 //!
-//! Once it is on disk nothing may fail any more: an error would say that nothing was written, and whoever believes it
-//! writes it again. So all that can fail is read before, and what cannot be read after is made of what was asked for.
+//! Nothing may fail once the message is on disk: an error would imply that nothing was written, and the client
+//! would write it again. So required reads happen before the write, and if a read fails afterwards, the result is
+//! built from the request.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -16,10 +17,10 @@ use super::Rooms;
 use crate::{answer::OrUnavailable as _, caller::Caller, room::NewPost};
 
 impl Rooms {
-    /// Sends a message; answers it, and whether it had been sent before.
+    /// Sends a message; returns it and whether it had already been sent.
     ///
     /// # Errors
-    /// The refusals of `send`: then it was not sent, or the same key finds it.
+    /// The refusals of `send`. The message was then either not sent, or a retry with the same key finds it.
     pub async fn post_and_show(
         &self,
         caller: Caller,
@@ -37,7 +38,7 @@ impl Rooms {
         Ok((as_sent(caller, room, asked, sent, rights), sent.repeat))
     }
 
-    /// Changes the text of one's message, and answers it as it stands then.
+    /// Edits the text of the caller's message and returns the updated message.
     ///
     /// # Errors
     /// The refusals of `edit`; `not_found`, `unavailable` before anything is changed.
@@ -63,7 +64,7 @@ impl Rooms {
         })
     }
 
-    /// A message, for its author: who may write in a room need not be allowed to read what was said before.
+    /// Reads a message for its author, who may have permission to write in the room but not to read its history.
     async fn as_it_stands(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Message, Refusal> {
         let gone = || Refusal::not_found("message");
         let read = self.store().message(room, seq).await;

@@ -1,4 +1,4 @@
-//! What is no news: messages that were deleted before they were read, and imported ones.
+//! Messages that do not count as unread: those deleted before they were read, and imported ones.
 
 use std::time::Duration;
 

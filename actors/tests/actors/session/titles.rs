@@ -1,4 +1,4 @@
-//! The title of a thread that was taken from its message reads like the message, and follows it.
+//! A thread title derived from a message reads like the message and tracks changes to it.
 
 use std::sync::Arc;
 
@@ -9,9 +9,7 @@ use hubbub_protocol::{
     op::{Mode, Op},
     text::Mentions,
 };
-use hubbub_storage::{
-    AccountStore as _, CommunityStore as _, Effect, LogStore, NoCache, RoomStore as _, SecretStore as _,
-};
+use hubbub_storage::{Effect, LogStore, NoCache, RoomStore as _, SecretStore as _};
 use serde_json::Value;
 
 use crate::support::World;

@@ -1,4 +1,4 @@
-//! Has a running node make a backup as its schedule does, and follows its reports.
+//! Asks a running node to create a backup like a scheduled one, and follows its progress.
 
 use axum::{body::Body, http::Method};
 use futures_util::StreamExt;
@@ -13,7 +13,7 @@ use crate::{admin_link::AdminLink, commands::bar::Bar};
 /// The longest report: a path or an error takes a few kilobytes.
 const REPORT_BYTES_MAX: usize = 64 * 1024;
 
-/// Returns when the backup is made and `backup.command` has run.
+/// Returns once the backup is complete and `backup.command` has run.
 pub(super) async fn create(link: &AdminLink, passphrase: Option<&Passphrase>) -> Result<CreatedBackup, Failure> {
     let wanted = CreateBackup { passphrase: passphrase.map(|passphrase| passphrase.expose().to_owned()) };
     let body = serde_json::to_vec(&wanted).map_err(|error| Failure::Failed(error.to_string()))?;

@@ -2,9 +2,9 @@
 //!
 //! | folder | node | who writes the file |
 //! |---|---|---|
-//! | none named | running, with `[backup]` settings | the node, as its schedule does |
-//! | none named | any other | this command, by the `[backup]` of its own configuration |
-//! | named | any | this command, with the caller's rights; `[backup]` does not apply |
+//! | not given | running, with `[backup]` settings | the node, as for a scheduled backup |
+//! | not given | any other | this command, using `[backup]` from its own configuration |
+//! | given | any | this command, with the caller's permissions; `[backup]` does not apply |
 
 use std::path::{Path, PathBuf};
 
@@ -58,7 +58,7 @@ impl Create {
     }
 }
 
-/// Makes a backup as the schedule of a node with `config` would.
+/// Creates a backup like a scheduled one of a node with `config`.
 async fn as_configured(
     link: Option<AdminLink>,
     passphrase: Option<Passphrase>,
@@ -128,7 +128,7 @@ impl Source {
             }
             Self::Stopped(store) => {
                 let (made, sent) = tokio::join!(writing, store.send(to));
-                // A store that cannot be read is the reason why the writer got no end.
+                // Report the store's error first: a failed read is why the writer's input ended early.
                 let (store, made) = (sent?, made?);
                 let recorded = store.record(&made, kind, data_dir, config).await;
                 (made, recorded)

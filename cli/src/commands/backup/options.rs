@@ -6,7 +6,7 @@ use clap::Args;
 use hubbub::{backup::sealing::Passphrase, failure::Failure};
 use tokio::task::spawn_blocking;
 
-/// The variable with the passphrase.
+/// The environment variable that holds the passphrase.
 const VARIABLE: &str = "HUBBUB_BACKUP_PASSPHRASE";
 
 /// How a backup is sealed.

@@ -55,13 +55,14 @@ pub struct Restore {
 }
 
 async fn open_backup(file: &Path, sealing: &Sealing, config: &NodeConfig) -> Result<OpenBackup, Failure> {
-    // The configured file may be missing on a new machine; a sealed backup then says how to give a passphrase.
+    // The configured file may be missing on a new machine; the error for an encrypted backup then explains how to
+    // give a passphrase.
     let passphrase = sealing.passphrase()?.or_else(|| routine::passphrase(&config.backup).ok().flatten());
     let path = file.to_owned();
     on_thread(move || open(&path, passphrase.as_ref())).await
 }
 
-/// Fills `onto`, which keeps the number of its cluster only if that is `cluster`.
+/// Restores into `onto`, which keeps its cluster number only if it equals `cluster`.
 async fn fill(
     file: &Path,
     backup: OpenBackup,
@@ -120,7 +121,7 @@ fn report(
     Ok(())
 }
 
-/// Whether the store in `file` has neither accounts nor communities: a service has only been started over it.
+/// Whether the store in `file` has no accounts or communities, as when a service was started but never used.
 async fn is_unused(file: &Path) -> Result<bool, StoreError> {
     let info = SqliteStore::inspect(file).await?;
     if info.schema != info.schema_known {
@@ -136,7 +137,7 @@ async fn is_unused(file: &Path) -> Result<bool, StoreError> {
     is_unused
 }
 
-/// Refuses a place with a store that is in use, or with the journal of one, which would be taken for the new one's.
+/// Rejects a directory with a store in use, or with a leftover journal that would be mistaken for the new store's.
 async fn ensure_empty(data: &DataDir) -> Result<PathBuf, Failure> {
     let file = data.store();
     let journal = PathBuf::from(format!("{}-wal", file.display()));

@@ -1,7 +1,7 @@
-//! The folder in which `backup verify` tries a backup out.
+//! The folder in which `backup verify` does a trial restore.
 //!
-//! It holds the keys and password hashes of the installation, unsealed: nobody else can read it, and what a killed `verify`
-//! has left is removed by the next one.
+//! It holds the installation's keys and password hashes unencrypted, so nobody else can read it, and each `verify`
+//! removes anything left by one that was killed.
 
 use std::{
     fs::{self, File, Permissions},
@@ -23,7 +23,7 @@ pub(super) struct Scratch {
 }
 
 impl Scratch {
-    /// Makes one in `parent`.
+    /// Creates one in `parent`.
     pub(super) fn below(parent: &Path) -> io::Result<Self> {
         remove_abandoned(parent);
         let only_ours = Permissions::from_mode(0o700);
@@ -46,10 +46,10 @@ fn remove_abandoned(parent: &Path) {
     };
     for entry in fs::read_dir(parent).into_iter().flatten().flatten().filter(ours) {
         let path = entry.path();
-        // One that is empty may just have been made, and is not locked yet.
+        // An empty folder may have just been created and not locked yet.
         let is_filled = fs::read_dir(&path).is_ok_and(|mut files| files.next().is_some());
         if is_filled && File::open(&path).is_ok_and(|folder| folder.try_lock().is_ok()) {
-            // What cannot be removed only takes room, and stays as unreadable as it was.
+            // A folder that cannot be removed only wastes space, and stays unreadable to others.
             let _ = fs::remove_dir_all(&path);
         }
     }

@@ -1,4 +1,4 @@
-//! The store of a stopped node, read without its actors. One of an older release is left exactly as it is.
+//! The store of a stopped node, read without its actors. A store from an older release is left untouched.
 
 use std::{path::Path, str::FromStr};
 
@@ -42,7 +42,7 @@ enum Location {
     Database(Box<PostgresUrl>),
 }
 
-/// Whether the store has the schema of this release; refuses one without any.
+/// Whether the store has this release's schema; fails if it has no schema.
 fn is_current(info: &StoreInfo, place: &str) -> Result<bool, Failure> {
     if info.schema == 0 {
         return Err(Failure::NotFound(format!("there is nothing in {place} yet: start the node first")));
@@ -63,7 +63,7 @@ impl StoppedStore {
             }
             let data = DataDir::lock(data_dir)?;
             if Membership::load(&data)?.is_some() {
-                // The file is from before it was one: its backup would have nothing of what came later.
+                // The embedded store predates the node's membership, so its backup would miss everything since.
                 membership::needs_database(data_dir, &config.store, "be a member of a cluster")?;
             }
             location::check(data_dir, &config.store).await?;
@@ -88,7 +88,7 @@ impl StoppedStore {
 }
 
 impl Place {
-    /// Records the backup for the schedule and `doctor`, unless the store is of an older release.
+    /// Records the backup for the schedule and `doctor`, unless the store is from an older release.
     pub(super) async fn record(
         self,
         made: &FinishedBackup,
@@ -108,7 +108,7 @@ impl Place {
                 (Box::new(PostgresStore::open_without_upgrade(url, connections).await?), member)
             }
         };
-        // A node on its own is node 1.
+        // A standalone node is node 1.
         let last = made.record(member.map_or(NodeId(1), |member| member.node));
         let recorded = Backups::of(config, data_dir, SystemClock.now()).store_last(&*store, kind, last).await;
         store.close().await;

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use hubbub_client::rest::Rest;
 use hubbub_protocol::{ids::UserId, rest::User};
 
-/// Cached names; the cache is cleared beyond that.
+/// Maximum number of cached names; the cache is cleared when it is exceeded.
 const KNOWN_MAX: usize = 10_000;
 
 /// The cache.
@@ -13,7 +13,7 @@ const KNOWN_MAX: usize = 10_000;
 pub(super) struct Names(HashMap<UserId, String>);
 
 impl Names {
-    /// The name of `id`; the id itself where it cannot be had.
+    /// The name of `id`, or the id itself if the lookup fails.
     pub(super) async fn of(&mut self, rest: &Rest, id: UserId) -> String {
         if let Some(name) = self.0.get(&id) {
             return name.clone();

@@ -1,6 +1,6 @@
-//! What people wrote, as a terminal may show it.
+//! Makes user text safe to print on a terminal.
 
-/// How far the further lines of a text are set in, so that none looks like another message.
+/// Indent for continuation lines, so that none looks like another message.
 const INDENT: &str = "\n    ";
 
 /// `text` without anything that would move the cursor or change colours.

@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 
 use super::failures::failed;
 
-/// Most rooms that an ambiguous name is answered with.
+/// Maximum number of rooms listed for an ambiguous name.
 const CHOICES_MAX: usize = 10;
 
 /// A room, and the name of its community.
@@ -26,7 +26,7 @@ async fn all<T: DeserializeOwned>(rest: &Rest, path: &str) -> Result<Vec<T>, Fai
     }
 }
 
-/// The rooms of one's communities.
+/// The rooms in the user's communities.
 pub(super) async fn all_rooms(rest: &Rest) -> Result<Vec<KnownRoom>, Failure> {
     let mut rooms = Vec::new();
     for community in all::<rest::Community>(rest, "/v1/communities").await? {
@@ -36,7 +36,7 @@ pub(super) async fn all_rooms(rest: &Rest) -> Result<Vec<KnownRoom>, Failure> {
     Ok(rooms)
 }
 
-/// The room that `text` means.
+/// The room that `text` refers to.
 pub(super) async fn find(rest: &Rest, text: &str) -> Result<RoomId, Failure> {
     match text.parse() {
         Ok(id) => Ok(id),
@@ -44,7 +44,7 @@ pub(super) async fn find(rest: &Rest, text: &str) -> Result<RoomId, Failure> {
     }
 }
 
-/// The room with that name. An exact match precedes one with other capitals.
+/// The room with that name. An exact match wins over a case-insensitive one.
 fn choose(rooms: &[KnownRoom], text: &str) -> Result<RoomId, Failure> {
     let named = |is: &dyn Fn(&str) -> bool| -> Vec<&KnownRoom> {
         let full = |(community, room): &&KnownRoom| {

@@ -67,7 +67,7 @@ impl Search {
     }
 }
 
-/// The name of the time zone that this machine is set to, where it can be told.
+/// The name of this machine's time zone, if it can be determined.
 fn zone_of_this_machine() -> Option<String> {
     let named = std::env::var("TZ").ok().filter(|name| name.contains('/') && !name.starts_with(['/', ':']));
     named.or_else(|| {

@@ -8,10 +8,10 @@ use hubbub::{
 };
 use hubbub_protocol::ids::NodeId;
 
-/// Most names in a message.
+/// Maximum number of names listed in a message.
 const NAMED_MAX: usize = 20;
 
-/// A member, as somebody called it.
+/// A member, as the user referred to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct MemberName {
     /// Its number.
@@ -31,11 +31,11 @@ impl From<&MemberView> for MemberName {
     }
 }
 
-/// The member that `text` means: its name, else its number, which clients see as `n` and the number.
+/// Finds a member by name, or else by number, which clients see prefixed with `n`.
 ///
 /// # Errors
-/// [`Failure::Usage`] for a text that is the name of one and the number of another, [`Failure::NotFound`] for what is
-/// neither; both list the members.
+/// [`Failure::Usage`] if `text` is one member's name and another's number, [`Failure::NotFound`] if it is neither;
+/// both list the members.
 pub(super) fn member(view: &ClusterView, text: &str) -> Result<MemberName, Failure> {
     let text = text.trim();
     let same = |member: &&MemberView| member.name == text;
@@ -80,7 +80,7 @@ mod tests {
 
     use super::*;
 
-    /// The number of the node that `text` means among these; or the exit code and what is said.
+    /// The number of the node that `text` refers to among these, or the exit code and error message.
     fn found(names: [&str; 3], text: &str) -> Result<u64, (u8, String)> {
         let mut view = cluster_view();
         for (member, name) in view.members.iter_mut().zip(names) {

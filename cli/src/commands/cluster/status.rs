@@ -1,4 +1,4 @@
-//! `hubbub status`: the cluster as a member sees it, or a node that runs on its own.
+//! `hubbub status`: shows the cluster as a member sees it, or a standalone node.
 
 use std::path::Path;
 
@@ -30,7 +30,7 @@ struct Settings {
 }
 
 impl Status {
-    /// Asks the node, and prints its answer.
+    /// Queries the node and prints its status.
     ///
     /// # Errors
     /// The documented failures.
@@ -47,7 +47,7 @@ impl Status {
                 print_cluster(&view);
                 Ok(())
             }
-            // The answer of a node that is in no cluster.
+            // A standalone node responds with a conflict.
             Err(Failure::Conflict(_)) => print_single_node(&link, self.json).await,
             Err(failure) => Err(failure),
         }

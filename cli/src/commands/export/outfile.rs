@@ -1,18 +1,18 @@
 //! The output file of a command: what exists at its path decides how it is written.
 //!
-//! | what stands there | what happens |
+//! | at the path | what happens |
 //! |---|---|
-//! | nothing, or a file | it is replaced once the new one is whole, and keeps its mode and its owner |
-//! | a link | the same with what it names; the link stays |
+//! | nothing, or a file | it is replaced once the new one is complete, and keeps its mode and owner |
+//! | a link | the same for its target; the link stays |
 //! | a device or a pipe | it is written to |
-//! | `/dev/fd/3` and its kind | what the caller has open there, after what it holds |
+//! | `/dev/fd/3` and the like | the caller's open file is appended to |
 //! | `-`, `/dev/stdout` | standard output |
 //!
 //! # Failure
 //!
-//! A file that cannot be written fails before any data is read. A command that fails leaves the file as it was. Only
-//! where no file can be created beside it (a read-only folder, a file mounted alone or with a second name) the new
-//! content is copied over the old one, once it is complete.
+//! An unwritable file fails before any data is read. A failed command leaves the file unchanged. The new content is
+//! copied over the old, once complete, only if the file cannot be replaced by one created next to it (a read-only
+//! folder, a file that is mounted on its own or has a second hard link).
 
 use std::{
     fs::{self, File, Metadata, OpenOptions},
@@ -27,15 +27,15 @@ use rustix::fs::OFlags;
 use tempfile::NamedTempFile;
 use tokio::{io::AsyncWrite, time::Instant};
 
-/// How long a pipe may be without a reader: enough to start one.
+/// How long to wait for a pipe's reader: long enough to start one.
 const READER_WITHIN: Duration = Duration::from_secs(10);
-/// How often it is looked for.
+/// How often to check for the reader.
 const READER_PAUSE: Duration = Duration::from_millis(50);
-/// Most links that are followed to a missing file; as many as the system follows.
+/// Maximum number of links followed to a missing file; the same as the system's limit.
 const LINKS_MAX: usize = 40;
 /// The descriptor of standard output.
 const STDOUT: u32 = 1;
-/// Permissions of a new file, less those that the user's mask takes.
+/// Permissions of a new file, before the umask is applied.
 const NEW_MODE: u32 = 0o666;
 
 /// A file that is being written.
@@ -48,9 +48,9 @@ pub struct OutFile {
 #[derive(Debug)]
 enum WriteMode {
     Stdout,
-    /// Written to as it stands.
+    /// Written to directly.
     Direct(File),
-    /// Written beside and put in place.
+    /// Written next to the target, then moved into place.
     Replace(NamedTempFile, PathBuf),
     /// Written elsewhere and copied over.
     Overwrite(File, File),
@@ -82,7 +82,7 @@ impl OutFile {
                     return Err(Failure::Usage(format!("{} is a folder: name a file in it", path.display())));
                 }
                 Ok(existing) if existing.file_type().is_fifo() => WriteMode::Direct(pipe(path).await?),
-                // What the caller has written is kept.
+                // Keep what the caller has already written.
                 Ok(existing) if open.is_some() && existing.is_file() => {
                     WriteMode::Direct(OpenOptions::new().append(true).open(path).map_err(failed)?)
                 }
@@ -193,7 +193,7 @@ fn folder_of(file: &Path) -> &Path {
 /// A temporary file in the folder of `to`, removed unless it is moved into place.
 fn new_file_beside(to: &Path) -> io::Result<NamedTempFile> {
     let name = to.file_name().ok_or(io::ErrorKind::InvalidInput)?.to_string_lossy();
-    // A name has 255 bytes at most.
+    // File names are limited to 255 bytes.
     let name: String = name.chars().take(40).collect();
     let prefix = format!(".{name}.");
     let mode = fs::Permissions::from_mode(NEW_MODE);
@@ -220,7 +220,7 @@ fn replace(to: &Path, existing: &Metadata) -> io::Result<WriteMode> {
     }
 }
 
-/// Whether a file is mounted by itself, as containers do: it cannot be replaced then.
+/// Whether a file is mounted on its own, as in containers, and so cannot be replaced.
 fn is_mounted(file: &Path, existing: &Metadata) -> bool {
     fs::metadata(folder_of(file)).is_ok_and(|folder| folder.dev() != existing.dev())
 }

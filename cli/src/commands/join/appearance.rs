@@ -32,12 +32,12 @@ pub struct Appearance {
 }
 
 impl Appearance {
-    /// Whether somebody chose the node's name.
+    /// Whether the node's name was set explicitly.
     pub(super) fn is_named(&self, config: &ClusterSettings) -> bool {
         self.name.is_some() || !config.name.is_empty()
     }
 
-    /// Whether somebody chose where it listens, or where others reach it.
+    /// Whether its listen address or advertised address was set explicitly.
     pub(super) fn is_placed(&self, config: &ClusterSettings) -> bool {
         self.advertise.is_some() || !config.advertise.is_empty() || config.listen != PeerListen::Auto
     }
@@ -89,7 +89,7 @@ fn check_advertised(advertise: &str) -> Result<String, Failure> {
     )))
 }
 
-/// Detects where others reach this node: where it listens, or the address by which it reaches `others`.
+/// Detects the address to advertise: the listen address, or the local address used to reach `others`.
 async fn detect_address(listen: PeerListen, others: &[String]) -> Result<String, Failure> {
     if let PeerListen::At(address) = listen
         && !address.ip().is_unspecified()
@@ -118,7 +118,7 @@ async fn detect_address(listen: PeerListen, others: &[String]) -> Result<String,
     }
 }
 
-/// The detected address, at another port where a member has that one: it is free as long as that member does not run.
+/// The detected address, moved to another port if a member already has it: a stopped member's port only looks free.
 pub(super) fn apart_from(members: &[&str], detected: &str) -> String {
     let Ok(mut address) = detected.parse::<SocketAddr>() else { return detected.to_owned() };
     for _ in members {
@@ -129,7 +129,7 @@ pub(super) fn apart_from(members: &[&str], detected: &str) -> String {
     address.to_string()
 }
 
-/// A contradiction between where this node listens and where others reach it, with the remedy.
+/// Describes any conflict between this node's listen and advertised addresses, with the remedy.
 pub(super) fn address_conflict(config: &ClusterSettings, address: &str, seeds: &[String]) -> Option<String> {
     let abroad = seeds.iter().any(|seed| reachability(seed) == Reachability::Others);
     match (reachability(address), config.listen) {

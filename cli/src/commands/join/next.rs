@@ -17,11 +17,11 @@ use hubbub::{
 pub struct NodePaths<'a> {
     /// `--data-dir`.
     pub data_dir: &'a Path,
-    /// `--config`, or the variable in its place.
+    /// `--config`, or its environment variable.
     pub file: Option<&'a Path>,
 }
 
-/// Where `--data-dir` is when nobody names it.
+/// The default `--data-dir`.
 const USUAL: &str = "./hubbub-data";
 
 impl NodePaths<'_> {
@@ -37,8 +37,8 @@ impl NodePaths<'_> {
         line
     }
 
-    /// The command that runs this node, which others reach at `address`: it lets clients of other machines in if
-    /// nodes come from there, and avoids ports of other nodes on this machine.
+    /// The command that runs this node, which others reach at `address`. It accepts remote clients if it accepts
+    /// remote nodes, and avoids the ports of other nodes on this machine.
     pub(super) fn serve(&self, config: &NodeConfig, address: &str, free: impl Fn(SocketAddr) -> bool) -> String {
         let (set, mut ports) = (&config.listen, Ports::after(config, free));
         ports.pass_over(address);
@@ -70,7 +70,8 @@ impl<F: Fn(SocketAddr) -> bool> Ports<F> {
         Self { last: config.listen.public.port().max(config.listen.admin.port()), free }
     }
 
-    /// Leaves two ports to each node that joined on this machine before the one at `address`: it may not run yet.
+    /// Skips two ports for each node that joined on this machine before the one at `address`, since those may not
+    /// be running yet.
     fn pass_over(&mut self, address: &str) {
         let port = address.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
         if let (Reachability::ThisMachine, Some(port)) = (reachability(address), port) {
@@ -83,7 +84,7 @@ impl<F: Fn(SocketAddr) -> bool> Ports<F> {
         address.port() == 0 || (self.free)(address)
     }
 
-    /// The next free one, at the address of `like`.
+    /// The next free port on the IP address of `like`.
     fn next(&mut self, like: SocketAddr) -> SocketAddr {
         let found = (self.last.saturating_add(1)..=u16::MAX).find(|port| (self.free)((like.ip(), *port).into()));
         self.last = found.unwrap_or(self.last);
@@ -111,7 +112,7 @@ fn quoted(word: &str) -> String {
 pub(super) struct NewCluster<'a> {
     /// The founder.
     pub(super) paths: NodePaths<'a>,
-    /// How it is set.
+    /// Its configuration.
     pub(super) config: &'a NodeConfig,
     /// Where others reach it.
     pub(super) address: &'a str,

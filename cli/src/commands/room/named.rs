@@ -36,16 +36,16 @@ impl From<NamedRoom> for Room {
     }
 }
 
-/// The room that `text` means: an id that there is, else a name, with or without `#`.
+/// Finds a room by id if that id exists, or else by name, with or without `#`.
 ///
 /// # Errors
-/// As [`member`], and those of the link.
+/// As [`member`], plus any error from the link.
 pub(super) async fn room(link: &AdminLink, text: &str, community: Option<&str>) -> Result<Room, Failure> {
     let id: Option<RoomId> = if text.starts_with('#') { None } else { text.parse().ok() };
     if let Some(id) = id {
         match link.get::<Place>(&format!("/v1/admin/rooms/{id}/where")).await {
             Ok(_) => return Ok(Room { id, name: None }),
-            // An id may also be a name of thirteen letters.
+            // A thirteen-letter name can look like an id.
             Err(Failure::NotFound(_)) => {}
             Err(failure) => return Err(failure),
         }
@@ -53,7 +53,7 @@ pub(super) async fn room(link: &AdminLink, text: &str, community: Option<&str>) 
     let name = text.strip_prefix('#').unwrap_or(text);
     let found = rooms(link, name).await?;
     if found.is_empty() && community.is_none() {
-        // `Lab/general`, where each of the two names may have such a stroke as well.
+        // `Lab/general`, where either name may itself contain a slash.
         for (at, _) in name.match_indices('/') {
             let (community, name) = (&name[..at], name[at + 1..].trim_start_matches('#'));
             let mut found = rooms(link, name).await?;
@@ -66,7 +66,7 @@ pub(super) async fn room(link: &AdminLink, text: &str, community: Option<&str>) 
     one_of(name, found, community)
 }
 
-/// The rooms of that name, wherever they are.
+/// The rooms with that name, in any community.
 async fn rooms(link: &AdminLink, name: &str) -> Result<Vec<NamedRoom>, Failure> {
     let query = serde_urlencoded::to_string([("name", name)]).unwrap_or_default();
     Ok(link.get::<Page<NamedRoom>>(&format!("/v1/admin/rooms?{query}")).await?.items)

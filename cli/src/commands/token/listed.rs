@@ -1,4 +1,4 @@
-//! `hubbub token list`: tokens that let nodes join, and tokens of programs.
+//! `hubbub token list`: lists join tokens and program tokens.
 
 use clap::{Args, ValueEnum};
 use hubbub::{failure::Failure, http::admin_cluster::JoinTokenFacts, output};
@@ -53,7 +53,7 @@ impl List {
                     output::line(&join_table(&joining));
                     output::line("\nTokens of programs:");
                 }
-                // It is a member of no cluster.
+                // The node is not in a cluster.
                 Err(Failure::Conflict(_)) => {}
                 Err(failure) => return Err(failure),
             }

@@ -14,7 +14,7 @@ use super::{
     words,
 };
 
-/// Columns of nodes, and of rooms, that are told by words; the rest are numbers, which stand to the right.
+/// The text columns of the node and room tables; the rest are numbers, aligned right.
 const NODE_WORDS: [usize; 3] = [1, 2, 3];
 const ROOM_WORDS: [usize; 2] = [0, 1];
 const KEYS: &str = "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space look now";
@@ -22,7 +22,7 @@ const KEYS: &str = "q quit · c CPU  d deliveries  b bytes · ↑↓ move · spa
 const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
 const ALERT: Style = Style::new().fg(Color::Red);
 
-/// Draws it.
+/// Draws the view.
 pub(super) fn draw(frame: &mut Frame<'_>, view: &View) {
     let [top, middle, bottom] =
         Layout::vertical([Constraint::Length(1), Constraint::Min(0), Constraint::Length(1)]).areas(frame.area());
@@ -43,7 +43,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, view: &View) {
 fn body(frame: &mut Frame<'_>, area: Rect, view: &View, picture: &Picture) {
     let troubles = words::problems(picture);
     let lines = |count: usize| u16::try_from(count).unwrap_or(u16::MAX);
-    // Nodes have up to half of it; hot rooms have the rest.
+    // Nodes get up to half the height; hot rooms get the rest.
     let half = area.height / 2;
     let told = lines(troubles.len()).min(half / 2);
     let tall = lines(picture.nodes.len() + 1).min(half.saturating_sub(told)).max(1);
@@ -82,10 +82,10 @@ fn nodes_table(picture: &Picture, width: u16) -> Table<'static> {
     table(&words::NODE_HEADS, &cells, &NODE_WORDS, width, |row| style(&picture.nodes[row]))
 }
 
-/// Blanks between two columns.
+/// Spaces between columns.
 const SPACING: u16 = 2;
 
-/// How many columns there is place for; the others would be cut in the middle of a number.
+/// How many columns fit; the others would be cut off in the middle of a number.
 fn fitting(widths: &[u16], width: u16) -> usize {
     let ends = widths.iter().scan(0_u16, |end, wide| {
         let begin = if *end == 0 { 0 } else { end.saturating_add(SPACING) };
@@ -95,7 +95,7 @@ fn fitting(widths: &[u16], width: u16) -> usize {
     ends.take_while(|end| *end <= width).count()
 }
 
-/// A table whose columns are as wide as what is in them; the last ones are left out where there is no place.
+/// A table with columns sized to their content; trailing columns that do not fit are omitted.
 fn table(
     heads: &[&str],
     rows: &[Vec<String>],

@@ -1,5 +1,5 @@
-//! Computes rates from two samples: the difference of two counts by the time between them, both as the counting node
-//! reports them.
+//! Computes rates from two samples: the change in a counter divided by the elapsed time, both as reported by the
+//! counter's node.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +15,11 @@ use super::sample::Sample;
 /// The cluster as it is shown. Rates need two samples of a node that did not restart between them.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub(super) struct Picture {
-    /// The cluster's name; null for a node that is alone.
+    /// The cluster's name; null for a standalone node.
     pub(super) cluster: Option<String>,
-    /// The node that was asked.
+    /// The node that was queried.
     pub(super) asked: Option<NodeId>,
-    /// Who leads, if that is known.
+    /// The leader, if known.
     pub(super) leader: Option<NodeId>,
     /// What keeps the cluster from deciding anything, and which nodes would help.
     pub(super) waits_for: Option<String>,
@@ -27,7 +27,7 @@ pub(super) struct Picture {
     pub(super) shards: u64,
     /// How many of them are being handed over.
     pub(super) moving: u64,
-    /// What all nodes do together.
+    /// Total rates of all nodes.
     pub(super) rates: Option<Rates>,
     /// The nodes by number.
     pub(super) nodes: Vec<NodePicture>,
@@ -40,7 +40,7 @@ pub(super) struct Picture {
 pub(super) struct NodePicture {
     /// Its number.
     pub(super) node: NodeId,
-    /// Its name; null for a node that is alone.
+    /// Its name; null for a standalone node.
     pub(super) name: Option<String>,
     /// `up`, `draining` and the like.
     pub(super) state: String,
@@ -48,26 +48,26 @@ pub(super) struct NodePicture {
     pub(super) leads: bool,
     /// Whether it votes.
     pub(super) votes: bool,
-    /// Whether it stands by.
+    /// Whether it is a standby.
     pub(super) stands_by: bool,
-    /// Shards it orders, by the map.
+    /// Shards that the map assigns to it.
     pub(super) shards: u64,
     /// What is wrong with it.
     pub(super) trouble: Option<String>,
-    /// What it says of itself; null when it does not answer.
+    /// The status it reports; null if it does not respond.
     pub(super) standing: Option<NodeStatus>,
-    /// What it does.
+    /// Its rates.
     pub(super) rates: Option<Rates>,
 }
 
-/// What is done in a second.
+/// Activity per second.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize)]
 pub(super) struct Rates {
     /// Events committed.
     pub(super) events_per_s: f64,
     /// Events handed to connections.
     pub(super) deliveries_per_s: f64,
-    /// Milliseconds at work, of one core.
+    /// CPU time, in milliseconds of one core.
     pub(super) cpu_ms_per_s: f64,
 }
 

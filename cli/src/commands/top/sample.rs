@@ -1,4 +1,4 @@
-//! One look at the cluster, by way of one running node.
+//! One sample of the cluster, taken through one running node.
 
 use hubbub::{
     failure::Failure,
@@ -11,32 +11,32 @@ use hubbub::{
 
 use crate::admin_link::AdminLink;
 
-/// Rooms asked for: more than a terminal has lines, and what one page may hold.
+/// Rooms requested: the maximum page size, and more than a terminal has lines.
 const ROOMS: usize = 100;
 
-/// What was seen.
+/// One sample.
 #[derive(Debug, Clone)]
 pub(super) struct Sample {
-    /// How each node says that it is.
+    /// The status that each node reports.
     pub(super) nodes: Nodes,
-    /// The cluster; none of a node that is alone.
+    /// The cluster; none for a standalone node.
     pub(super) cluster: Option<ClusterView>,
     /// The rooms that cost most.
     pub(super) hot: HotRooms,
 }
 
 impl Sample {
-    /// Looks.
+    /// Takes a sample.
     ///
     /// # Errors
-    /// Those of the link.
+    /// Any error from the link.
     pub(super) async fn take(link: &AdminLink, by: HotBy) -> Result<Self, Failure> {
         let hot = format!("/v1/admin/rooms/hot?by={}&limit={ROOMS}", by.name());
         let (nodes, cluster, hot) =
             tokio::join!(link.get("/v1/admin/nodes"), link.get("/v1/admin/cluster"), link.get(&hot));
         let cluster = match cluster {
             Ok(cluster) => Some(cluster),
-            // It is not one of a cluster.
+            // The node is not in a cluster.
             Err(Failure::Conflict(_)) => None,
             Err(failure) => return Err(failure),
         };

@@ -26,7 +26,7 @@ use super::{
 };
 use crate::admin_link::AdminLink;
 
-/// Keys that wait during a redraw; more are dropped.
+/// Keys queued during a redraw; any more are dropped.
 const KEYS_WAITING_MAX: usize = 16;
 /// How often the key reader checks whether it should stop.
 const KEYS_EVERY: Duration = Duration::from_millis(100);
@@ -55,10 +55,10 @@ fn read_keys(keys: &mpsc::Sender<Event>) -> io::Result<()> {
     Ok(())
 }
 
-/// Shows the cluster until somebody has seen enough.
+/// Shows the cluster until the user quits.
 ///
 /// # Errors
-/// [`Failure::Failed`] for a terminal that cannot be used.
+/// [`Failure::Failed`] if the terminal cannot be used.
 pub(super) async fn show(link: &AdminLink, interval: Duration, by: HotBy) -> Result<(), Failure> {
     let mut interrupted = signal(SignalKind::interrupt()).map_err(failed)?;
     let mut terminated = signal(SignalKind::terminate()).map_err(failed)?;
@@ -69,7 +69,7 @@ pub(super) async fn show(link: &AdminLink, interval: Duration, by: HotBy) -> Res
     let mut view = View::new(by, hubbub::config::units::of_time(interval));
     let mut before: Option<Sample> = None;
     let mut next = Instant::now();
-    // Sampling runs beside the keys: a silent node must not block quitting.
+    // Sampling runs concurrently with key handling: an unresponsive node must not block quitting.
     let mut looking = pin!(Fuse::terminated());
     loop {
         terminal.draw(|frame| draw(frame, &view)).map_err(failed)?;
@@ -78,7 +78,7 @@ pub(super) async fn show(link: &AdminLink, interval: Duration, by: HotBy) -> Res
             _ = terminated.recv() => Step::Quit,
             key = keys.recv() => match key {
                 Some(Event::Key(key)) => view.key(key),
-                // The screen has another size.
+                // The terminal was resized.
                 Some(_) => Step::Draw,
                 None => Step::Quit,
             },

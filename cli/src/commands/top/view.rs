@@ -1,4 +1,4 @@
-//! The state of the screen, and what keys change.
+//! The state of the screen, and how keys change it.
 
 use hubbub::http::admin_hot::HotBy;
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
@@ -8,30 +8,30 @@ use super::picture::Picture;
 /// What to do after a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Step {
-    /// Nothing but drawing.
+    /// Only redraw.
     Draw,
-    /// Look at once: something else is wanted.
+    /// Sample immediately: the view needs different data.
     Sample,
-    /// End.
+    /// Quit.
     Quit,
 }
 
 /// The state of the screen.
 #[derive(Debug)]
 pub(super) struct View {
-    /// By what rooms are to be compared.
+    /// The metric that rooms are ranked by.
     pub(super) by: HotBy,
-    /// Which room is marked.
+    /// The selected room.
     pub(super) marked: usize,
-    /// What was seen last.
+    /// The latest picture.
     pub(super) picture: Option<Picture>,
-    /// Why the last look failed.
+    /// Why the last sample failed.
     pub(super) error: Option<String>,
-    /// How long it is between two looks, as somebody wrote it.
+    /// The sampling interval, as the user typed it.
     pub(super) interval: String,
 }
 
-/// Rooms that a key for a page goes on by.
+/// Rooms scrolled by Page Up and Page Down.
 const PAGE: usize = 10;
 
 impl View {
@@ -43,7 +43,7 @@ impl View {
         self.picture.as_ref().map_or(0, |picture| picture.hot.rooms.len())
     }
 
-    /// Takes a new picture, or why there is none.
+    /// Stores a new picture, or the error that prevented one.
     pub(super) fn update(&mut self, seen: Result<Picture, String>) {
         match seen {
             Ok(picture) => {
@@ -66,7 +66,7 @@ impl View {
         Step::Sample
     }
 
-    /// Does what a key asks for.
+    /// Handles a key press.
     pub(super) fn key(&mut self, key: KeyEvent) -> Step {
         if key.kind == KeyEventKind::Release {
             return Step::Draw;

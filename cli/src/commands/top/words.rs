@@ -7,20 +7,20 @@ use hubbub::{
 
 use super::picture::{NodePicture, Picture};
 
-/// Heads of the table of nodes; how its cells stand is for [`draw`](super::draw).
+/// Headers of the node table; [`draw`](super::draw) decides the alignment.
 pub(super) const NODE_HEADS: [&str; 12] = [
     "NODE", "NAME", "STATE", "PART", "SHARDS", "CONNS", "SESSIONS", "EVENTS/s", "DELIV/s", "WAITING", "CPU",
     "MEMORY",
 ];
-/// Heads of the table of hot rooms.
+/// Headers of the hot room table.
 pub(super) const ROOM_HEADS: [&str; 8] =
     ["ROOM", "NAME", "OWNER", "CPU", "DELIV/s", "BYTES/s", "EVENTS/s", "SHARE"];
-/// Longest name that is shown whole.
+/// Longest name shown without truncation.
 const NAME_CHARS_MAX: usize = 24;
-/// An uncertainty is shown from this part of the figure on.
+/// A figure is marked as approximate when its uncertainty exceeds this fraction of it.
 const UNSURE_SHOWN: f64 = 0.1;
 
-/// A number: whole from 10 on, with a letter for thousands from 10,000 on.
+/// Formats a number: no decimals from 10 up, and a suffix such as `k` from 10,000 up.
 pub(super) fn number(number: f64) -> String {
     let steps = [(1e10, 1e9, "G"), (1e7, 1e6, "M"), (1e4, 1e3, "k")];
     if let Some((_, worth, letter)) = steps.into_iter().find(|(from, ..)| number >= *from) {
@@ -38,7 +38,7 @@ pub(super) fn size(bytes: f64) -> String {
     }
 }
 
-/// Time at work, as a part of one core.
+/// CPU time as a share of one core.
 pub(super) fn cores(ms_per_s: f64) -> String {
     let percent = ms_per_s / 10.0;
     if percent == 0.0 || percent >= 10.0 { format!("{percent:.0} %") } else { format!("{percent:.1} %") }
@@ -120,7 +120,7 @@ pub(super) fn summary(picture: &Picture) -> String {
     parts.join(" · ")
 }
 
-/// What stands above the hot rooms.
+/// The heading above the hot rooms.
 pub(super) fn about(hot: &HotRooms) -> String {
     let by = match hot.by {
         HotBy::Cpu => format!("measured CPU (all rooms: {})", cores(hot.total.cpu_ms_per_s)),
@@ -145,7 +145,7 @@ pub(super) fn rooms(hot: &HotRooms) -> String {
     format!("{}\n{table}", about(hot))
 }
 
-/// The whole as text, for where no terminal is.
+/// The whole picture as text, for use without a terminal.
 pub(super) fn page(picture: &Picture) -> String {
     let nodes: Vec<_> = picture.nodes.iter().map(node).collect();
     let mut lines = vec![summary(picture)];

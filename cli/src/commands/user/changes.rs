@@ -1,4 +1,4 @@
-//! `hubbub user disable|enable|promote|demote|reset-password`: accounts that are there, changed.
+//! `hubbub user disable|enable|promote|demote|reset-password`: changes to existing accounts.
 
 use std::path::PathBuf;
 
@@ -49,7 +49,7 @@ pub struct Reset {
     pub password_file: Option<PathBuf>,
 }
 
-/// Posts `body` to what is done with an account, and says what became of it.
+/// Posts `body` to the account's `verb` endpoint and prints the result.
 async fn change(
     AccountName { name, json }: &AccountName,
     link: &AdminLink,
@@ -65,7 +65,7 @@ async fn change(
     Ok(())
 }
 
-/// Does what needs no more than the account's name.
+/// Posts a change that needs only the account's name.
 pub(super) async fn post_change(
     account: &AccountName,
     link: &AdminLink,
@@ -74,7 +74,7 @@ pub(super) async fn post_change(
     change(account, link, what, &serde_json::json!({})).await
 }
 
-/// Takes something from an account that somebody may have to have next.
+/// Disables or demotes an account, which may need a successor for what it owns.
 pub(super) async fn post_with_successor(
     options: WithSuccessor,
     link: &AdminLink,
@@ -92,7 +92,7 @@ pub(super) async fn post_with_successor(
     change(&account, link, what, &Leave { successor: Some(next.user.id.to_string()) }).await
 }
 
-/// Prints the one-time password alone, so that it can be piped, and beside it what to do with it.
+/// Prints only the one-time password to stdout, so that it can be piped; instructions go to stderr.
 pub(super) async fn reset_password(options: Reset, link: &AdminLink) -> Result<(), Failure> {
     let password = options.password_file.as_ref().map(read_password).transpose()?;
     let account = find(link, &options.account.name).await?;

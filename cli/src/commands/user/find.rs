@@ -5,10 +5,10 @@ use hubbub_protocol::rest::Page;
 
 use crate::admin_link::AdminLink;
 
-/// The account of that name, with or without `@`, or id.
+/// Finds an account by name (with or without `@`) or by id.
 ///
 /// # Errors
-/// [`Failure::NotFound`], and those of the link.
+/// [`Failure::NotFound`], or any error from the link.
 pub async fn find(link: &AdminLink, name: &str) -> Result<Account, Failure> {
     let name = name.trim();
     let query = serde_urlencoded::to_string([("name", name.strip_prefix('@').unwrap_or(name))]).unwrap_or_default();

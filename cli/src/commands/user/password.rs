@@ -8,10 +8,11 @@ use std::{
 use hubbub::failure::Failure;
 use hubbub_archive::textfile;
 
-/// Largest password file, in bytes: 256 characters of four bytes, a mark and the ends of some lines fit.
+/// Maximum size of a password file, in bytes: enough for 256 four-byte characters, a byte order mark and a few line
+/// endings.
 const PASSWORD_FILE_BYTES_MAX: u64 = 2_048;
 
-/// The password in a file, without the ends of its line.
+/// Reads a password from a file, without line endings.
 pub(super) fn read_password(path: &PathBuf) -> Result<String, Failure> {
     let unread = |error: io::Error| Failure::unread(path, &error);
     let mut bytes = Vec::new();
@@ -24,7 +25,7 @@ pub(super) fn read_password(path: &PathBuf) -> Result<String, Failure> {
     password(&bytes).map_err(|why| Failure::Failed(format!("{}: {why}", path.display())))
 }
 
-/// Blanks belong to a password; other lines do not, and are a mistake when there is something in them.
+/// Spaces are part of the password. Empty lines around it are ignored; a second non-empty line is an error.
 pub(super) fn password(file: &[u8]) -> Result<String, String> {
     let text = textfile::decode(file).map_err(|error| error.to_string())?;
     let line = text.trim_matches('\n');

@@ -1,10 +1,10 @@
-//! Members that were off for longer than their certificates live.
+//! Members that were offline until after their certificates expired.
 
 use hubbub_cluster::identity::validity;
 
 use super::*;
 
-/// Puts a certificate in place that ended yesterday, as one does on a node that was off for eight days.
+/// Installs a certificate that expired yesterday, as on a node that was offline for eight days.
 fn was_off(node: &TestNode, founder: &Member) {
     let member = member_of(node);
     let (cluster, ca) = founder.cluster.facts(|control| (control.cluster, control.ca.clone()));
@@ -70,7 +70,7 @@ async fn a_voter_that_was_off_too_long_signs_its_own_certificate() {
     again.close().await;
 }
 
-/// The certificate that stands in the directory of a node that runs.
+/// The certificate in a running node's directory.
 fn shown_by(node: &TestNode) -> rustls::pki_types::CertificateDer<'static> {
     membership::certificates(&node.data()).0.expect("a certificate")
 }

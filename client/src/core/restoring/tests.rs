@@ -1,4 +1,4 @@
-//! A client that comes back to a log which was cut and has grown again.
+//! A client that reconnects to a log that was truncated and has grown again.
 
 use hubbub_protocol::{
     event::{Event, EventBody},
@@ -34,8 +34,8 @@ fn away(seen: u64) -> Core {
     core
 }
 
-/// Comes back to a log of `head` events, those after `cut` written at `new_ts`. Returns where the log was told to have
-/// gone back to, after which seq the room is followed again, and how many pages were read.
+/// Reconnects to a log of `head` events, of which those after `cut` were written at `new_ts`. Returns the reported
+/// rewind point, the seq after which the room is followed again, and the number of pages read.
 fn come_back(core: &mut Core, cut: u64, head: u64, new_ts: i64) -> (Option<u64>, Option<u64>, usize) {
     core.disconnected();
     core.hello(Some(RESTORED_AT));

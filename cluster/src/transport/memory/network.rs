@@ -17,7 +17,7 @@ use crate::transport::links::Links;
 #[derive(Debug)]
 pub(super) struct Network {
     pub(super) state: Mutex<State>,
-    /// Counts what may let a link be made: joins, heals, links that ended.
+    /// Counts events that may allow a new link: joins, heals and closed links.
     pub(super) changes: watch::Sender<u64>,
 }
 

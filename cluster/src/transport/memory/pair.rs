@@ -21,7 +21,7 @@ use super::{
     network::{Network, Node, pair},
 };
 
-/// Datagrams in flight: as many of the largest as the buffer of a socket holds.
+/// Maximum datagrams in flight: as many full-size ones as fit in a socket's buffer.
 const DATAGRAMS_MAX: usize = DATAGRAM_BUFFER_BYTES / DATAGRAM_BYTES_MAX;
 
 #[derive(Debug)]
@@ -120,7 +120,7 @@ async fn carry(id: StreamId, mut queue: QueueReader, dispatcher: &Dispatcher, ne
 }
 
 impl Node {
-    /// Links to `peer` whenever that can be, until `forgotten`.
+    /// Keeps a link to `peer` whenever possible, until `forgotten` is cancelled.
     pub(super) async fn keep_linked(self: Arc<Self>, peer: NodeId, forgotten: CancellationToken) {
         let mut changes = self.network.changes.subscribe();
         loop {

@@ -1,4 +1,4 @@
-//! [`Transport`] for a node of the network in memory.
+//! [`Transport`] for a node of the in-memory network.
 
 use std::{collections::BTreeSet, net::SocketAddr, sync::Arc, time::Duration};
 
@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use super::network::Node;
 use crate::transport::{PeerStatus, Transport};
 
-/// A node's transport in memory. Dropping it ends the node, as a kill does.
+/// A node's in-memory transport. Dropping it is like killing the node.
 #[derive(Debug)]
 pub struct MemoryTransport(pub(super) Arc<Node>);
 

@@ -32,7 +32,7 @@ const REASON_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How often the same fault is logged: a node that is refused dials again twice a second.
 const LOGGED_EVERY: Duration = Duration::from_mins(1);
-/// Most faults that are remembered; beyond that all are news again.
+/// Maximum faults remembered; beyond that, all count as new again.
 const LOGGED_MAX: usize = 64;
 
 /// Faults that were logged, and when.
@@ -40,7 +40,7 @@ const LOGGED_MAX: usize = 64;
 struct LoggedFaults(Mutex<HashMap<String, Instant>>);
 
 impl LoggedFaults {
-    /// Whether `fault` is to be logged at `now`: it was not for a while.
+    /// Whether `fault` should be logged at `now`, because it has not been logged recently.
     fn is_due(&self, fault: &str, now: Instant) -> bool {
         let mut logged = self.0.lock();
         if logged.get(fault).is_some_and(|at| now.duration_since(*at) < LOGGED_EVERY) {
@@ -139,7 +139,7 @@ async fn exchange_hello(shared: &Shared, incoming: Incoming) -> Result<Accepted,
         }
         Err(refusal) => {
             hello::send(&mut sender, &Err::<Hello, HelloRefusal>(refusal.clone())).await?;
-            // Closing at once would overtake the reason.
+            // An immediate close could reach the peer before the reason does.
             drop(tokio::time::timeout(REASON_TIMEOUT, sender.stopped()).await);
             let kept = refusal == HelloRefusal::DuplicateLink;
             let code = if kept { CLOSE_DUPLICATE } else { CLOSE_NOT_WELCOME };

@@ -42,7 +42,7 @@ async fn keep(shared: &Arc<Shared>, peer: NodeId, purpose: Purpose, known: &Know
     let mut addresses = known.addresses.subscribe();
     loop {
         if peer < shared.me {
-            // Its connection would replace ours: wait for it.
+            // The peer's connection would replace ours, so wait for it.
             tokio::time::sleep(HIGHER_DIALS_AFTER).await;
         }
         // The sender lives as long as `shared`.
@@ -64,7 +64,7 @@ async fn keep(shared: &Arc<Shared>, peer: NodeId, purpose: Purpose, known: &Know
     }
 }
 
-/// Between half of `pause` and all of it, so that nodes that lost one peer together do not dial it together.
+/// Between half of `pause` and all of it, so that nodes that lost the same peer do not all redial at once.
 fn jittered(pause: Duration) -> Duration {
     pause.mul_f64(rand::rng().random_range(0.5..=1.0))
 }
@@ -102,7 +102,7 @@ async fn dial(
     if certified(shared, &connection) != Some(peer) {
         return Err(PeerFault::OtherNode { ours: false });
     }
-    // The peer is authenticated from here on, so it can be believed that this node was removed.
+    // The peer is authenticated from here on, so it can be trusted if it reports that this node was removed.
     exchange_hello(shared, peer, purpose, connection).await.inspect_err(|fault| {
         if fault.says_removed() {
             shared.removed.cancel();

@@ -1,4 +1,4 @@
-//! Why there is no link to a peer: one sentence for the operator, that names the remedy.
+//! Why there is no link to a peer: one sentence for the operator, including the remedy.
 
 use std::{io, net::SocketAddr};
 
@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 
 use super::super::dispatch::Violation;
 
-/// Codes of a close between nodes: the node stops; another link is kept; the peer broke the rules; no welcome.
+/// Close codes between nodes. The first four mean: the node is stopping; another link is kept; the peer violated
+/// the protocol; the peer is refused.
 pub(super) const CLOSE_LEAVING: u32 = 1;
 pub(super) const CLOSE_DUPLICATE: u32 = 2;
 pub(super) const CLOSE_VIOLATION: u32 = 3;
 pub(super) const CLOSE_NOT_WELCOME: u32 = 4;
+/// The link has ended for any other reason.
 pub(super) const CLOSE_OVER: u32 = 5;
 
 /// TLS alerts, RFC 8446 section 6.2; QUIC adds 0x100 (RFC 9001 section 4.8).
@@ -23,22 +25,22 @@ const ALERT_UNKNOWN_CA: u64 = 0x100 + 48;
 const ALERT_CERTIFICATE_REQUIRED: u64 = 0x100 + 116;
 const ALERT_NO_PROTOCOL: u64 = 0x100 + 120;
 
-/// Why the transport does not begin.
+/// Why the transport cannot start.
 #[derive(Debug, thiserror::Error)]
 pub enum TransportError {
-    /// The port is taken, or not ours to take.
+    /// The port is in use, or we may not bind it.
     #[error("cannot listen on {listen} (UDP): is another node running there?")]
     Listen {
-        /// Where it was to listen.
+        /// The listen address.
         listen: SocketAddr,
-        /// What the system said.
+        /// The operating system's error.
         #[source]
         source: io::Error,
     },
-    /// The certificate is of another cluster, or, on renewal, of another node.
+    /// The certificate belongs to another cluster or, on renewal, to another node.
     #[error("the certificate does not name this node of this cluster")]
     NotOurCertificate,
-    /// The key does not fit the certificate.
+    /// The key does not match the certificate.
     #[error("the key and the certificate cannot be used")]
     Tls(#[source] rustls::Error),
     /// The crypto provider lacks what QUIC needs.
@@ -58,40 +60,40 @@ pub enum PeerFault {
     /// One side's certificate comes from another authority.
     #[error("{} shows a certificate of another cluster", side(*.ours))]
     OtherCluster {
-        /// It is this node's, says the peer.
+        /// Whether the peer reported this about our certificate.
         ours: bool,
     },
     /// Another node answers at the address, or the certificate names none.
     #[error("{} shows a certificate for another name: is the address that of another node?", side(*.ours))]
     OtherNode {
-        /// It is this node's, says the peer.
+        /// Whether the peer reported this about our certificate.
         ours: bool,
     },
     /// Removed from the cluster.
     #[error("{} was removed from the cluster: join it anew, with an empty data directory", side(*.ours))]
     Revoked {
-        /// It is this node, says the peer.
+        /// Whether the peer reported this about our node.
         ours: bool,
     },
-    /// Out of date, or a clock is wrong.
+    /// A certificate has expired, or a clock is wrong.
     #[error("{} shows a certificate that is out of date: compare the clocks, then renew it", side(*.ours))]
     Expired {
-        /// It is this node's, says the peer.
+        /// Whether the peer reported this about our certificate.
         ours: bool,
     },
     /// No certificate at all.
     #[error("{} shows no certificate", side(*.ours))]
     NoCertificate {
-        /// It is this node, says the peer.
+        /// Whether the peer reported this about our node.
         ours: bool,
     },
-    /// It speaks something else.
+    /// The peer uses a different protocol.
     #[error("it does not speak the protocol of this version: finish the upgrade of both nodes")]
     OtherProtocol,
     /// It declined the hello.
     #[error(transparent)]
     NotWelcome(#[from] HelloRefusal),
-    /// It sent what no node sends.
+    /// The peer violated the protocol.
     #[error("{0}")]
     Violation(String),
     /// Anything else.
@@ -121,7 +123,7 @@ impl From<ConnectionError> for PeerFault {
         match error {
             ConnectionError::TimedOut => Self::Silent,
             ConnectionError::VersionMismatch => Self::OtherProtocol,
-            // What we found fault with is the peer's; what the peer closed for is ours.
+            // An error that we detected is the peer's fault; one that the peer closed with is ours.
             ConnectionError::TransportError(found) => {
                 alert(found.code.into(), false).unwrap_or_else(|| Self::Broken(found.to_string()))
             }
@@ -151,23 +153,23 @@ fn alert(code: u64, ours: bool) -> Option<PeerFault> {
 /// Why a node refuses the connection.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum HelloRefusal {
-    /// The hello names another cluster than the certificate.
+    /// The cluster in the hello does not match the certificate.
     #[error("the greeting names a cluster other than the certificate's")]
     Cluster,
-    /// The hello names another node than the certificate.
+    /// The node in the hello does not match the certificate.
     #[error("the greeting claims to be node {claimed}, and the certificate names node {certified}")]
     Node {
-        /// What it said.
+        /// The node in the hello.
         claimed: NodeId,
-        /// What it showed.
+        /// The node in the certificate.
         certified: NodeId,
     },
     /// No version in common.
     #[error("versions {} to {} meet {} to {}: finish the upgrade of the older node", theirs.0, theirs.1, ours.0, ours.1)]
     Versions {
-        /// The dialler's.
+        /// The dialler's versions.
         theirs: (u8, u8),
-        /// The dialled node's.
+        /// The dialled node's versions.
         ours: (u8, u8),
     },
     /// Another link between the two is kept.

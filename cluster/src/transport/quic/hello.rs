@@ -67,7 +67,7 @@ pub(super) async fn receive<T: serde::de::DeserializeOwned>(stream: &mut RecvStr
         .map_err(|error| PeerFault::Violation(format!("the greeting cannot be read: {error}")))
 }
 
-/// Reads bytes as a hello and as the answer to one; whether they are either.
+/// Whether `bytes` parse as a hello or as the answer to one.
 #[cfg(any(test, feature = "probe"))]
 pub(in crate::transport) fn probe(bytes: &[u8]) -> bool {
     let hello = codec::probe::<HELLO_BYTES_MAX, Hello>(HELLO_VERSION, bytes).is_some();

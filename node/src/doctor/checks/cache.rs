@@ -1,4 +1,4 @@
-//! Redis, of a node that is to use one: whether it answers, and how soon.
+//! Checks whether Redis responds, and how fast, on a node configured to use it.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use hubbub_storage::cache::ANSWER_WITHIN;
 
 use super::{super::facts::CacheFacts, Finding, wording::about};
 
-/// From here on answers are often too late to be used.
+/// Above this latency, responses often arrive too late to be used.
 const SLOW: Duration = Duration::from_millis(ANSWER_WITHIN.as_millis() as u64 / 2);
 
 pub(super) fn check(cache: &CacheFacts) -> Finding {

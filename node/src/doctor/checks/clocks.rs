@@ -6,14 +6,15 @@ use super::{
     wording::{name, named},
 };
 
-/// Clocks that are kept in step are a few milliseconds apart.
+/// Synchronised clocks are a few milliseconds apart.
 const ODD_MS: u64 = 250;
-/// From here on times of messages mislead, and tokens and certificates begin or end when they should not.
+/// Above this skew, message times are misleading, and tokens and certificates become valid or expire at the wrong
+/// time.
 const BAD_MS: u64 = 2_000;
 const REMEDY: &str = "let both machines keep their time by one source, such as chrony or systemd-timesyncd";
 
 impl ClockFacts {
-    /// By how much the clocks differ at least.
+    /// A lower bound on the clock skew.
     const fn apart_ms(self) -> u64 {
         self.ahead_ms.unsigned_abs().saturating_sub(self.unsure_ms)
     }
@@ -33,12 +34,12 @@ fn finding(check: &str, apart_ms: u64, found: String) -> Finding {
     }
 }
 
-/// The database's.
+/// Checks the database's clock.
 pub(super) fn of_store(clock: ClockFacts) -> Finding {
     finding("clock", clock.apart_ms(), format!("the database's clock is {}", clock.describe()))
 }
 
-/// Those of the members that answered.
+/// Checks the clocks of the members that responded.
 pub(super) fn of_members(cluster: &ClusterFacts) -> Finding {
     let apart = |member: &MemberFacts| member.clock.map_or(0, ClockFacts::apart_ms);
     let mut others: Vec<&MemberFacts> =

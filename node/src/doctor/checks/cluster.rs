@@ -12,7 +12,7 @@ use crate::membership::address::misplaced;
 
 pub(super) fn check(cluster: &ClusterFacts) -> Vec<Finding> {
     if cluster.removed {
-        // A removed node sees the others wrongly.
+        // A removed node has an inaccurate view of the others.
         return vec![removed(cluster.me)];
     }
     vec![
@@ -190,7 +190,7 @@ fn members(cluster: &ClusterFacts) -> Finding {
 }
 
 fn links(cluster: &ClusterFacts) -> Finding {
-    // Who has joined and was not started yet is told by `members`.
+    // The `members` check reports nodes that have joined but not yet started.
     let is_there = |member: &&MemberFacts| match member.state {
         MemberState::Joining => member.linked,
         MemberState::Up | MemberState::Draining => true,

@@ -10,17 +10,17 @@ use super::{
     wording::about,
 };
 
-/// A root that ends sooner should be planned for.
+/// A root that expires within this time needs a planned replacement.
 const ROOT_SHORT: Duration = Duration::from_hours(180 * 24);
-/// A root that ends sooner ends the cluster: its certificates end with it.
+/// A root that expires within this time threatens the cluster, whose certificates all expire with it.
 const ROOT_BAD: Duration = Duration::from_hours(30 * 24);
-/// A certificate that ends sooner takes the node out of its cluster within a day.
+/// A certificate that expires within this time takes the node out of its cluster within a day.
 const CERTIFICATE_BAD: Duration = Duration::from_hours(24);
-/// A certificate is renewed when a third of its life is left; a quarter of it means that renewals have failed for
-/// half a day.
+/// A certificate is renewed when a third of its lifetime is left. If only a quarter is left, renewals have been
+/// failing for half a day.
 const LATE_PART: u32 = 4;
 
-/// What becomes of a node whose certificate has ended.
+/// The remedy for a node whose certificate has expired.
 const ENDED: &str = "check this machine's clock; if it is right, start the node: one that may vote signs its own \
                      certificate again, and another is let in after `hubbub join` with a new token over the same \
                      --data-dir";
@@ -29,7 +29,7 @@ pub(super) fn check(identity: &IdentityFacts, now: Timestamp) -> Vec<Finding> {
     vec![certificate(identity.certificate, now), roots(&identity.roots, now)]
 }
 
-/// The time from `from` until `until`; none when that is over.
+/// The time from `from` to `until`; zero if `until` has passed.
 fn between(from: Timestamp, until: Timestamp) -> Duration {
     Duration::from_millis(until.ms_since(from))
 }
@@ -64,7 +64,7 @@ fn certificate(found: Option<ValidityFacts>, now: Timestamp) -> Finding {
     }
 }
 
-/// The root that lasts longest counts: a cluster that changes roots trusts two.
+/// Checks the root that expires last, because a cluster trusts two while it rotates roots.
 fn roots(roots: &[ValidityFacts], now: Timestamp) -> Finding {
     let Some(end) = roots.iter().map(|root| root.end).max() else {
         let remedy = "restore `cluster/roots.pem` from a backup or from another member, then restart the node";

@@ -1,4 +1,4 @@
-//! The machine: the data directory, its disk, open files, buffers of UDP.
+//! The machine: the data directory, its disk, open files and UDP buffers.
 
 use super::{
     super::facts::{DiskFacts, FileFacts, SocketFacts},
@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{config::values::Connections, net::FILES_FEW};
 
-/// Free space at which sends fail any moment: what the embedded store's journal takes.
+/// With this little free space, sends may fail at any moment: the embedded store's journal needs this much.
 const SPACE_GONE_BYTES: u64 = 4 << 20;
 
 pub(super) fn check(facts: &Facts) -> Vec<Finding> {
@@ -31,7 +31,7 @@ fn node(facts: &Facts) -> Finding {
         return Finding::ok("node", format!("the node of {} runs", facts.data_dir));
     }
     let found = format!("no node runs over {}: what only a running one knows was not looked at", facts.data_dir);
-    // A node that its cluster has removed, for one, is not to be started.
+    // Some nodes must not be started, such as one removed from its cluster.
     let remedy =
         if facts.data_fault.is_some() { "see `data`" } else { "start it with `hubbub serve`, then look again" };
     Finding::warning("node", found, remedy)

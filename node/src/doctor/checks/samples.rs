@@ -1,4 +1,4 @@
-//! Facts of nodes that are well, for tests to spoil.
+//! Facts of healthy nodes, for tests to introduce faults into.
 
 use std::time::Duration;
 
@@ -40,7 +40,7 @@ pub(super) fn alone() -> Facts {
     }
 }
 
-/// One of three voters, over a database with a standby.
+/// One of three voters, using a database with a standby.
 pub(super) fn member() -> Facts {
     let wide = 8 << 20;
     Facts {
@@ -77,7 +77,7 @@ pub(super) fn postgres() -> ReachedStore {
     ReachedStore { info, ahead: Some(ClockFacts { ahead_ms: -12, unsure_ms: 1 }), ..sqlite() }
 }
 
-/// A certificate that began and ends so many hours from now.
+/// A certificate valid from `begin` to `end`, in hours from now.
 pub(super) fn valid(begin: i64, end: i64) -> ValidityFacts {
     let at = |hours: i64| Timestamp(NOW.0 + hours * 3_600_000);
     ValidityFacts { begin: at(begin), end: at(end) }
@@ -118,7 +118,7 @@ pub(super) fn cluster() -> ClusterFacts {
     }
 }
 
-/// The one finding of `check`, which must be in `state`; what it says, remedy included.
+/// Asserts that `check` has exactly one finding, in `state`, and returns its text including the remedy.
 pub(super) fn only(findings: &[Finding], check: &str, state: State) -> String {
     let of_check: Vec<&Finding> = findings.iter().filter(|finding| finding.check == check).collect();
     let [finding] = of_check[..] else { panic!("{check}: {findings:#?}") };

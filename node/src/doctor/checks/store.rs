@@ -1,4 +1,4 @@
-//! The store: whether it answers and how soon, its clock, its schema, and what a crash may take.
+//! The store: availability, latency, clock, schema, and what a crash could lose.
 
 use std::time::Duration;
 
@@ -10,16 +10,16 @@ use super::{
     wording::about,
 };
 
-/// A read from a database in the same region takes one or two; from here on people notice.
+/// A read from a database in the same region takes 1 or 2 ms; above this, users notice.
 const READ_SLOW: Duration = Duration::from_millis(50);
-/// From here on pages of history fail, which wait for a few seconds.
+/// Above this, history requests fail, since they time out after a few seconds.
 const READ_BAD: Duration = Duration::from_secs(1);
-/// A commit takes 1 to 10 ms on a disk of today; from here on each message waits as long.
+/// A commit takes 1 to 10 ms on a modern disk; above this, every message is delayed by as much.
 const WRITE_SLOW: Duration = Duration::from_millis(100);
-/// From here on sends fail: a statement is given up after 5 s.
+/// Above this, sends fail: statements time out after 5 s.
 const WRITE_BAD: Duration = Duration::from_secs(2);
 
-/// `serving`: it was reached before.
+/// `serving` means that the store has been reached before.
 pub(super) fn check(store: &StoreFacts, serving: bool) -> Vec<Finding> {
     match store {
         StoreFacts::Absent => {

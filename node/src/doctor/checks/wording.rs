@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::doctor::facts::MemberFacts;
 
-/// A time in words, to its first figure or two.
+/// Formats a duration in words, to one or two significant figures.
 pub(super) fn about(time: Duration) -> String {
     let seconds = time.as_secs();
     match seconds {
@@ -26,10 +26,10 @@ pub(super) fn sized(bytes: u64) -> String {
     }
 }
 
-/// Most members that one finding names.
+/// Maximum number of members listed in one finding.
 const NAMED_MAX: usize = 5;
 
-/// Names members, each by `tell`.
+/// Lists members, formatting each with `tell`.
 pub(super) fn named<'a>(
     members: impl IntoIterator<Item = &'a MemberFacts>,
     describe: impl Fn(&MemberFacts) -> String,

@@ -1,4 +1,4 @@
-//! Backups over HTTP: the whole store as it is now, for who runs the node's machine, and how the backups stand.
+//! Backups over HTTP: a snapshot of the whole store for the operator of the node's machine, and the backup status.
 
 use std::{future::ready, io};
 
@@ -35,7 +35,7 @@ use crate::{
     state::App,
 };
 
-/// Most files that are listed.
+/// Maximum number of files listed.
 const FILES_MAX: usize = 100;
 
 #[inline]
@@ -47,7 +47,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(run))
 }
 
-/// How the backups of this installation stand.
+/// The backup status of this installation.
 #[utoipa::path(
     get, path = "/v1/admin/backups", tag = "admin",
     responses(
@@ -64,7 +64,7 @@ async fn standing(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupS
 #[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewBackup {
-    /// The moment that it holds.
+    /// The time of the snapshot.
     pub cut: Timestamp,
     /// Its file.
     pub file: String,
@@ -72,7 +72,8 @@ pub struct NewBackup {
     pub bytes: u64,
 }
 
-/// Notes that a backup is whole and on disk; over the node's own socket alone. It does not postpone the schedule.
+/// Records that a backup is complete and on disk. Available only over the node's own socket. It does not postpone
+/// the schedule.
 #[utoipa::path(
     post, path = "/v1/admin/backups", tag = "admin", request_body = NewBackup,
     responses(
@@ -93,18 +94,18 @@ async fn note(
     Ok(Json(app.backups.status(app.now())))
 }
 
-/// The backups that the node that answers can reach.
+/// The backups that the responding node can access.
 #[derive(Debug, Clone, Serialize, utoipa::ToSchema)]
 pub struct BackupFiles {
     /// The node.
     pub node: NodeId,
     /// The folder on its machine.
     pub folder: String,
-    /// The newest 100, the newest first.
+    /// The newest 100, newest first.
     pub items: Vec<Entry>,
 }
 
-/// What is in the folder of backups of the node that answers: `backup.folder`, or else `backups` in its data directory.
+/// Lists the responding node's backup folder: `backup.folder`, or else `backups` in its data directory.
 #[utoipa::path(
     get, path = "/v1/admin/backups/files", tag = "admin",
     responses(
@@ -115,7 +116,7 @@ pub struct BackupFiles {
 async fn files(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupFiles>> {
     let folder = app.backups.folder().to_owned();
     let shown = folder.display().to_string();
-    // Before the first one there is no folder.
+    // The folder does not exist before the first backup.
     let listed =
         spawn_blocking(move || if folder.exists() { folder::list(&folder, FILES_MAX) } else { Ok(Vec::new()) });
     let failed = |why: String| Refusal::new(ErrorCode::Internal, why);
@@ -124,8 +125,8 @@ async fn files(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupFile
     Ok(Json(BackupFiles { node: app.placement.this_node(), folder: shown, items }))
 }
 
-/// Has the node that answers make a backup into its own folder, sealed if `backup.passphrase_file` is set. Nothing of it
-/// is sent, and no older one is removed.
+/// Makes the responding node create a backup in its own folder, encrypted if `backup.passphrase_file` is set. The
+/// backup is not sent to the caller, and no older one is removed.
 #[utoipa::path(
     post, path = "/v1/admin/backups/run", tag = "admin",
     responses(
@@ -154,8 +155,8 @@ pub(super) fn require_socket(operator: Operator) -> Result<(), Refusal> {
     }
 }
 
-/// Gives a backup of the store as it is now. It holds keys and password hashes, so it is given over the node's own
-/// socket alone; `hubbub backup create` asks for it.
+/// Streams a backup of the current store. It contains keys and password hashes, so it is available only over the
+/// node's own socket. Used by `hubbub backup create`.
 #[utoipa::path(
     get, path = "/v1/admin/backup", tag = "admin",
     responses(

@@ -1,5 +1,5 @@
-//! `hubbub backup create` on a running node that has `[backup]` settings: the node makes the backup, so that folder,
-//! passphrase, command, user and environment are exactly those of the schedule.
+//! `hubbub backup create` on a running node that has `[backup]` settings. The node creates the backup itself, so
+//! the folder, passphrase, command, user and environment are the same as for a scheduled one.
 
 use std::{fmt, time::Duration};
 
@@ -24,7 +24,7 @@ use crate::{
     state::App,
 };
 
-/// How often progress is reported. A report that cannot be sent shows that the command has gone.
+/// How often progress is reported. A failure to send a report shows that the command has disconnected.
 const REPORT_EVERY: Duration = Duration::from_millis(200);
 
 #[inline]
@@ -32,11 +32,11 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(create_backup))
 }
 
-/// How a backup is to differ from a scheduled one.
+/// Overrides of the scheduled backup settings.
 #[derive(Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateBackup {
-    /// Seals it in place of `backup.passphrase_file`.
+    /// The passphrase to encrypt with, instead of `backup.passphrase_file`.
     #[serde(default)]
     pub passphrase: Option<String>,
 }
@@ -54,7 +54,7 @@ pub struct CreatedBackup {
     pub file: String,
     /// Its size.
     pub bytes: u64,
-    /// The moment that it holds.
+    /// The time of the snapshot.
     pub cut: Timestamp,
     /// Rows of all tables.
     pub rows: u64,
@@ -69,18 +69,18 @@ impl From<&FinishedBackup> for CreatedBackup {
     }
 }
 
-/// One line of the answer.
+/// One line of the response.
 #[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum BackupReport {
-    /// It is being made.
+    /// The backup is in progress.
     Progress {
-        /// Rows that are in it.
+        /// Rows written so far.
         rows: u64,
-        /// Rows that will be.
+        /// Total rows.
         rows_total: u64,
     },
-    /// It is made, and `backup.command` has run.
+    /// The backup is complete, and `backup.command` has run.
     Done(CreatedBackup),
     /// What has failed, and the remedy.
     Error(String),
@@ -92,8 +92,8 @@ fn line(report: &BackupReport) -> Bytes {
     line.into()
 }
 
-/// Has the node make a backup as its schedule does, and waits for it; over the node's own socket alone. Closing the
-/// connection abandons the backup.
+/// Makes the node create a backup like a scheduled one, and waits for it. Available only over the node's own
+/// socket. Closing the connection abandons the backup.
 #[utoipa::path(
     post, path = "/v1/admin/backups/create", tag = "admin", request_body = CreateBackup,
     responses(
@@ -128,7 +128,7 @@ async fn create_backup(
             },
             () = report_progress => return,
         };
-        // The command may have gone just now.
+        // The command may have just disconnected.
         let _ = reports.send(Ok(line(&last))).await;
     });
     Ok(stream(answer))

@@ -1,6 +1,6 @@
-//! What a replay asks about an archive's lines, and tells of those it sent.
+//! Routes with which a replay checks an archive's lines and records the ones it has sent.
 //!
-//! Bodies are lines of JSON, as archives are: a batch of them may be larger than other bodies.
+//! Bodies are JSON lines, like archives, and a batch may exceed the usual body limit.
 
 use std::sync::Arc;
 
@@ -28,7 +28,7 @@ use super::{
 };
 use crate::state::App;
 
-/// Largest body: a batch of 8 MiB of lines, the longest line, and what is said of them.
+/// Maximum body size: an 8 MiB batch of lines, plus the longest line, plus their metadata.
 const BODY_BYTES_MAX: usize = 32 * 1024 * 1024;
 
 #[inline]
@@ -44,8 +44,8 @@ async fn lines<T: DeserializeOwned>(body: Body) -> Result<Vec<T>, Refusal> {
     lines.collect::<Result<_, _>>().map_err(|error| wrong(&error))
 }
 
-/// Tells which lines of an archive are new here, and takes over what has happened to the messages of the others: for
-/// programs that bring an archive's messages in as clients.
+/// Reports which lines of an archive are new, and applies changes to the messages that are already stored. For
+/// programs that send an archive's messages as clients.
 #[utoipa::path(
     post, path = "/v1/admin/import/known", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its number"),
@@ -67,7 +67,7 @@ async fn known(
     Ok(Json(importer.check_lines(asked).await?))
 }
 
-/// Notes where the messages of an archive's lines went, so that they are known again.
+/// Records where the messages of an archive's lines were stored, so that they are recognised later.
 #[utoipa::path(
     post, path = "/v1/admin/import/sent", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its place"),

@@ -16,7 +16,7 @@ const LINES: &str = "application/x-ndjson";
 #[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ImportQuery {
-    /// Its name; made when there is none.
+    /// Its name. The community is created if it does not exist.
     pub community: String,
 }
 

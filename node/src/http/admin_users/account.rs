@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::state::App;
 
-/// The account that an operator names: by its id as we write it, else by its name in whatever case, else by its id in
-/// whatever case. So nobody hides behind a name that reads like somebody's id.
+/// Finds the account that an operator names: by canonical id first, then by name ignoring case, then by id ignoring
+/// case. This order stops anyone from hiding behind a name that looks like another user's id.
 ///
 /// # Errors
 /// `not_found`, `unavailable`.
@@ -42,13 +42,13 @@ pub struct Account {
     /// What everyone sees.
     #[serde(flatten)]
     pub user: rest::User,
-    /// Its mail address.
+    /// Its email address.
     pub email: Option<String>,
     /// Whether it owns this installation.
     pub owner: bool,
     /// Whether it may no longer sign in.
     pub disabled: bool,
-    /// Whether it stands for an author of an archive.
+    /// Whether it represents an author from an archive.
     pub imported: bool,
 }
 
@@ -64,5 +64,5 @@ impl From<&User> for Account {
     }
 }
 
-/// Longest text that is told back in a refusal, in characters.
+/// Maximum characters of input echoed in a refusal.
 const TOLD_BACK_MAX: usize = 64;

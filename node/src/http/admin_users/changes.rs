@@ -1,4 +1,4 @@
-//! What an operator changes of accounts that are there: who may sign in, who runs the installation, passwords.
+//! Operator changes to existing accounts: who may sign in, who runs the installation, and passwords.
 
 use axum::{Json, extract::State};
 use hubbub_actors::peers::Fact;
@@ -25,7 +25,7 @@ use crate::{
     state::App,
 };
 
-/// Communities handed over at once.
+/// Communities handed over per batch.
 const COMMUNITIES: usize = 100;
 
 #[inline]
@@ -42,7 +42,8 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Leave {
-    /// Who is next, by id or name: the owner of the account's communities, and of the installation if nobody else is.
+    /// The successor, by id or name. Takes over the account's communities, and the installation if it has no other
+    /// owner.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub successor: Option<String>,
 }
@@ -60,7 +61,7 @@ impl Leave {
 #[derive(Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ResetPassword {
-    /// The new password, at least 10 characters; one that is good once is made when absent.
+    /// The new password, at least 10 characters. When absent, a one-time password is generated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<String>,
 }
@@ -77,15 +78,15 @@ pub struct PasswordReset {
     /// The account.
     #[serde(flatten)]
     pub account: Account,
-    /// The password that is good once, unless one was given. It is told once.
+    /// The one-time password, unless a password was given. It is shown only once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub one_time_password: Option<String>,
-    /// Until when it is good.
+    /// When it expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub expires_at: Option<Timestamp>,
-    /// The page where its person chooses the next password, as a path of any node.
+    /// The path, on any node, of the page where the user chooses a new password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub path: Option<String>,
@@ -97,7 +98,7 @@ impl std::fmt::Debug for PasswordReset {
     }
 }
 
-/// Answers a changed account, once every node and its person's devices know of it.
+/// Notifies every node and the user's devices of a changed account, then returns it.
 async fn announce(app: &App, user: &User) -> Json<Account> {
     app.hub.changed(vec![Fact::User(user.id)]).await;
     let changed = Map::from_iter([("owner".to_owned(), user.owner.into())]);
@@ -111,7 +112,7 @@ async fn hand_over_communities(app: &App, from: UserId, to: UserId) -> Result<()
     loop {
         let theirs = app.store().owned_by(from, COMMUNITIES).await;
         let theirs = theirs.map_err(|error| hubbub_storage::refusal::store_refusal(&error))?;
-        // What was handed over and is theirs still would be so for ever.
+        // Stop if a community is still theirs after its handover, or this would loop forever.
         let Some(first) = theirs.first().filter(|first| Some(first.id) != last) else { return Ok(()) };
         last = Some(first.id);
         for community in &theirs {
@@ -120,8 +121,8 @@ async fn hand_over_communities(app: &App, from: UserId, to: UserId) -> Result<()
     }
 }
 
-/// Disables an account: it cannot sign in again, and its sessions end at once. A `successor`
-/// takes over its communities, and has to be named for the only owner of the installation.
+/// Disables an account: it can no longer sign in, and its sessions end at once. A `successor` takes over its
+/// communities, and is required if the account is the installation's only owner.
 #[utoipa::path(
     post, path = "/v1/admin/users/{id}/disable", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
@@ -148,7 +149,7 @@ async fn disable(
     Ok(announce(&app, &user).await)
 }
 
-/// Lets the person of a disabled account sign in again, with the password of before.
+/// Re-enables a disabled account, with its previous password.
 #[utoipa::path(
     post, path = "/v1/admin/users/{id}/enable", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
@@ -164,8 +165,8 @@ async fn enable(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String
     Ok(announce(&app, &user).await)
 }
 
-/// Makes an account an owner of the installation, who may do what operators do. What was imported while there was none
-/// belongs to the first.
+/// Makes an account an owner of the installation, with an operator's permissions. The first owner inherits anything
+/// imported while there was no owner.
 #[utoipa::path(
     post, path = "/v1/admin/users/{id}/promote", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
@@ -186,7 +187,7 @@ async fn promote(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<Strin
     Ok(announce(&app, &user).await)
 }
 
-/// Takes the installation from one of its owners; the only one names a `successor`.
+/// Revokes an account's ownership of the installation. Demoting the only owner requires a `successor`.
 #[utoipa::path(
     post, path = "/v1/admin/users/{id}/demote", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
@@ -209,8 +210,9 @@ async fn demote(
     Ok(announce(&app, &user).await)
 }
 
-/// Gives an account another password and ends its sessions, tokens of programs included. Without a password in the body
-/// one is made that is good once, within a day: with it, or by the page at `path`, its person chooses the next.
+/// Resets an account's password and ends its sessions, including programs' tokens. If the body has no password, a
+/// one-time password valid for a day is generated. The user then chooses a new password with it, or on the page at
+/// `path`.
 #[utoipa::path(
     post, path = "/v1/admin/users/{id}/reset-password", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")), request_body = ResetPassword,
@@ -232,7 +234,7 @@ async fn reset_password(
     let (user, once) = app.auth.reset_password(user.id, body.password.as_deref()).await?;
     Ok(Json(PasswordReset {
         account: (&user).into(),
-        // What follows the `#` stays in the browser and in no log.
+        // The URL fragment stays in the browser, so it never reaches a log.
         path: once.as_ref().map(|once| format!("/reset#{}:{}", user.name, once.password)),
         expires_at: once.as_ref().map(|once| once.expires_at),
         one_time_password: once.map(|once| once.password),

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::rooms::{Lab, id_of};
 use crate::{config::values::Registration, testing::World};
 
-/// The pages of the directory for a query, each as the names on it.
+/// The directory's pages for a query, each as a list of names.
 async fn pages(world: &World, by: &Value, query: &str) -> Vec<Vec<String>> {
     let (mut pages, mut cursor) = (Vec::new(), String::new());
     loop {

@@ -7,7 +7,7 @@ use axum::{
     http::{Request, StatusCode},
 };
 use hubbub_protocol::{error::ErrorCode, ids::RoomId, room::RoomKind, time::Timestamp};
-use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, RoomStore as _, facts::Room};
+use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, facts::Room};
 use serde_json::{Value, json};
 use tower::ServiceExt;
 
@@ -279,7 +279,7 @@ async fn an_account_disabled_while_it_changes_itself_stays_disabled() {
     let id = ada["user"]["id"].as_str().expect("an id").parse().expect("an id");
     let body = json!({"password": "another long one", "current_password": PASSWORD});
     let change = world.request("PATCH", "/v1/users/@me").by(&ada);
-    // The change hashes passwords before it writes, so the other comes between.
+    // The update hashes passwords before it writes, so the account is disabled in between.
     let (_, disabled) = tokio::join!(change.json(&body), world.app.auth.disable(id, None));
     disabled.expect("the store works");
     let user = world.store.user(id).await.expect("the store works").expect("ada");

@@ -1,4 +1,4 @@
-//! Who runs the installation, whose a community is, and who is next.
+//! Ownership of the installation and of communities, and succession.
 
 use axum::{
     body::Body,
@@ -38,7 +38,7 @@ async fn an_account_is_named_by_its_name_in_any_case_or_by_its_id() {
     }
     let nobody = act(&world, &root, "eve", "disable", json!({})).await;
     assert_eq!((nobody.code(), message(&nobody)), ("not_found", "there is no account `eve`"));
-    // Somebody who is called like another's id is not taken for them.
+    // A user whose name matches another user's id is not mistaken for that user.
     let mimic = world.register(&id.to_ascii_lowercase()).await;
     let found = world.request("GET", &format!("/v1/admin/users/{id}")).by(&root).send().await;
     assert_eq!(found.text("id"), id);
@@ -47,7 +47,7 @@ async fn an_account_is_named_by_its_name_in_any_case_or_by_its_id() {
     assert_eq!(found.text("id"), id_of(&mimic));
 }
 
-/// The link stands in the log, and whoever had read that could make themselves an owner for ever.
+/// The link is printed in the log, so anyone who had read it could otherwise become an owner at any time.
 #[tokio::test]
 async fn the_set_up_link_is_good_for_nothing_once_somebody_was_made_the_owner() {
     let world = World::new().await;
@@ -157,7 +157,7 @@ async fn an_operator_hands_any_community_to_anyone_who_can_sign_in() {
     assert_eq!(give("bob").await.code(), "conflict");
 }
 
-/// Nobody ran the installation yet, so that an account nobody signs in to stood for its owner.
+/// The installation had no owner yet, so an account that nobody can sign in to served as a placeholder.
 #[tokio::test]
 async fn what_was_imported_before_anybody_was_there_belongs_to_the_first_who_runs_the_installation() {
     let whose = async |world: &World| {
@@ -181,7 +181,7 @@ async fn what_was_imported_before_anybody_was_there_belongs_to_the_first_who_run
     assert_eq!(promoted.expect("a response").status(), StatusCode::OK);
     assert_eq!(whose(&world).await, ada.id.to_string());
 
-    // Whether with a password or, for `hubbub token`, without one.
+    // With a password or, for `hubbub token`, without one.
     for first in [account("ada"), NewAccount { password: None, ..account("ada") }] {
         let world = World::new().await;
         community::find_or_make(&world.app.hub, "Archive").await.expect("a community");
@@ -190,7 +190,8 @@ async fn what_was_imported_before_anybody_was_there_belongs_to_the_first_who_run
     }
 }
 
-/// Who registers at the node's own machine imported it; a proxy there brings anybody.
+/// A user who registers from the node's machine is assumed to have run the import, unless the request came through
+/// a proxy.
 #[tokio::test]
 async fn what_was_imported_first_belongs_to_the_first_who_registers_at_the_node_s_machine() {
     for (forwarded_for, belongs) in [(None, true), (Some("192.0.2.7"), false)] {
@@ -206,7 +207,7 @@ async fn what_was_imported_first_belongs_to_the_first_who_registers_at_the_node_
     }
 }
 
-/// Who set an installation up after an import saw none of what was imported.
+/// Regression: an owner who set up the installation after an import saw none of the imported data.
 #[tokio::test]
 async fn the_first_owner_has_what_was_imported_before() {
     let world = World::new().await;

@@ -1,4 +1,4 @@
-//! Pages of a list join up while entries come and go: one property, for every list there is.
+//! Pagination stays consistent while entries are added and removed: one property, tested on every list.
 
 use std::collections::BTreeSet;
 
@@ -10,12 +10,12 @@ use serde_json::{Value, json};
 use super::rooms::id_of;
 use crate::{auth::sessions::Device, config::values::Registration, testing::World};
 
-/// Entries that there may be at a time, and people to make them.
+/// The most entries at a time, and the number of users who create them.
 const ENTRIES: usize = 9;
-/// Runs of each list, each with other pages and other news.
+/// Runs per list, each with different pages and different changes.
 const RUNS: u64 = 6;
 
-/// A list, and what its entries are told apart by.
+/// A paginated list, and the key that identifies its entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PagedList {
     Communities,
@@ -53,33 +53,33 @@ const ALL: [(PagedList, &str, &str); 15] = [
     (PagedList::Directory, "/v1/directory", "id"),
 ];
 
-/// Lists of what never comes or goes while a node runs.
+/// Lists whose entries are never added or removed while a node runs.
 const STANDING: [&str; 1] = ["/v1/admin/shards"];
-/// Its pages hold what was shown before; the tests of `hubbub-search` read them while messages come and go.
+/// Search is covered by the tests of `hubbub-search`, which read its pages while messages are added and removed.
 const SEARCH: &str = "/v1/search";
 
-/// Everyone who takes part, in one world.
+/// All users of the test, in one world.
 struct People {
     world: World,
-    /// Owns the communities and makes what somebody has to make.
+    /// Owns the communities and creates whatever needs a creator.
     ada: Value,
     /// Owns the installation.
     owner: Value,
     people: Vec<Value>,
 }
 
-/// A list with a community around it.
+/// A list and the community it belongs to.
 struct ListUnderTest<'a> {
     cast: &'a People,
     listed: PagedList,
-    /// Of the list, and of the community.
+    /// The paths of the list and of the community.
     path: String,
     community: String,
     /// Messages to pin, to edit and to react to.
     messages: Vec<Value>,
 }
 
-/// Somebody signed in, who never chose a password: hashing one takes longer than all the rest.
+/// A signed-in user without a password: hashing one takes longer than the rest of the test.
 async fn person(world: &World, name: &str, owner: bool) -> Value {
     let app = &world.app;
     let user = User { owner, ..User::new(UserId::from_raw(app.hub.next_id()), name, app.hub.now()) };
@@ -139,7 +139,7 @@ impl<'a> ListUnderTest<'a> {
         answer.body
     }
 
-    /// Makes the entry of this number, and tells what it is told apart by.
+    /// Creates the entry with this number and returns its key.
     async fn add(&self, at: usize) -> Value {
         let (ada, person) = (&self.cast.ada, &self.cast.people[at]);
         let id = json!(id_of(person));
@@ -199,7 +199,7 @@ impl<'a> ListUnderTest<'a> {
         }
     }
 
-    /// Takes an entry away, if entries of this list ever go.
+    /// Removes an entry, if this list supports removal.
     async fn remove(&self, at: usize, key: &Value) -> bool {
         let (ada, key) = (&self.cast.ada, key.as_str().map_or_else(|| key.to_string(), str::to_owned));
         let (path, by) = match self.listed {
@@ -230,10 +230,10 @@ impl<'a> ListUnderTest<'a> {
     }
 }
 
-/// Reads a list to its end, while entries come and go between its pages.
+/// Reads a list to its end, adding and removing entries between pages.
 async fn read_while_it_changes(stage: &ListUnderTest<'_>, field: &str, dice: &mut StdRng) {
-    // What each number has made, if it is there. Nothing that has gone comes back: where entries stand by when they came,
-    // it would be another one.
+    // The current entry for each number, if any. A removed entry is never added again: in a list ordered by
+    // creation time it would be a different entry.
     let mut there: Vec<Option<Value>> = vec![None; ENTRIES];
     let mut fresh = ENTRIES - 2;
     for (at, entry) in there.iter_mut().enumerate().take(fresh) {
@@ -280,7 +280,7 @@ async fn pages_join_up_while_entries_come_and_go() {
     }
 }
 
-/// A new list has to stand up to the same.
+/// Every new list must pass the same test.
 #[test]
 fn every_list_that_is_read_by_pages_is_among_them() {
     let api = serde_json::to_value(super::openapi()).expect("plain data");

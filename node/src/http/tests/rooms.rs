@@ -1,4 +1,4 @@
-//! Rooms, the members of those that have their own, conversations.
+//! Rooms, per-room membership, and conversations.
 
 use axum::http::StatusCode;
 use hubbub_protocol::permissions::Permissions;
@@ -9,7 +9,7 @@ use crate::{
     testing::{Answer, World},
 };
 
-/// A public community of ada's that bob has joined.
+/// A public community that ada owns and bob has joined.
 pub(super) struct Lab {
     pub(super) world: World,
     pub(super) ada: Value,
@@ -18,7 +18,7 @@ pub(super) struct Lab {
     pub(super) general: String,
 }
 
-/// The user's id of who signed in.
+/// The id of the signed-in user.
 pub(super) fn id_of(signed_in: &Value) -> &str {
     signed_in["user"]["id"].as_str().expect("an id")
 }

@@ -91,7 +91,7 @@ async fn registration_can_be_closed_or_ask_for_an_invite() {
     }
 }
 
-/// Makes a community and an invite into it; gives the community's id and the code.
+/// Creates a community and an invite to it. Returns the community's id and the invite code.
 async fn invite(world: &World, owner: &Value, max_uses: u32) -> (String, String) {
     let club = world.request("POST", "/v1/communities").by(owner).json(&json!({"name": "club"})).await;
     let id = club.text("id").to_owned();

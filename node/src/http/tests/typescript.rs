@@ -1,4 +1,4 @@
-//! The web client's types are written from the node's own, so that the two cannot drift apart.
+//! The web client's types are generated from the node's, so that the two cannot drift apart.
 
 use std::{collections::BTreeSet, fmt::Write as _, fs, path::Path};
 
@@ -13,10 +13,10 @@ use utoipa::OpenApi;
 use crate::http::openapi;
 
 const FILE: &str = "web/packages/sdk/src/gen/server.ts";
-/// Set, it has the test write the file.
+/// When this variable is set, the test rewrites the file.
 const RENEW: &str = "HUBBUB_RENEW";
 
-/// What the WebSocket says, beside what it shares with REST.
+/// The WebSocket's types, other than those it shares with REST.
 #[derive(OpenApi)]
 #[openapi(components(schemas(EventBody, Push, Resumed, RoomState, Sent, Subscribed)))]
 struct Socket;
@@ -65,7 +65,7 @@ fn events(bodies: &Value) -> String {
     let bodies = bodies["oneOf"].as_array().expect("an enum");
     assert_eq!(bodies.len(), EventKind::ALL.len(), "each kind has its fields");
     for (kind, body) in EventKind::ALL.iter().zip(bodies) {
-        // As in a request, what is not told is left out.
+        // As in a request, fields without a value are omitted.
         let data = Writer { asked: true }.written(body, "    ");
         let _ = writeln!(file, "{}    {:?}: {data};", doc(body, "    "), kind.as_str());
     }
@@ -104,8 +104,8 @@ fn doc(schema: &Value, indent: &str) -> String {
 
 /// Writes schemas as types.
 struct Writer {
-    /// Whether it is the body of a request: what may be `null` there is left out instead. An answer has all its fields,
-    /// those without a value as `null`.
+    /// Whether this is a request body, where nullable fields are omitted instead. A response has all its fields,
+    /// with `null` for those without a value.
     asked: bool,
 }
 
@@ -151,7 +151,7 @@ impl Writer {
             return format!("Record<string, {values}>");
         };
         let required = schema["required"].as_array().map_or(&[][..], Vec::as_slice);
-        // A type without one has a default for all: it reads what older nodes tell.
+        // A type with no required field has a default for each, so that it can read what older nodes send.
         let all = !self.asked && required.is_empty();
         let inner = format!("{indent}    ");
         let mut lines = "{\n".to_owned();

@@ -8,7 +8,7 @@ use hubbub_archive::{
 
 use super::*;
 
-/// What stands in `text` between each `begin` and the next `end`.
+/// The parts of `text` between each `begin` and the next `end`.
 fn between<'a>(text: &'a str, begin: &str, end: &str) -> Vec<&'a str> {
     text.split(begin).skip(1).filter_map(|rest| Some(rest.split_once(end)?.0)).collect()
 }

@@ -1,4 +1,4 @@
-//! Callers that give up, servers that restart, connections that die half way.
+//! Cancelled callers, server restarts, and connections that die mid-request.
 
 use std::{
     future::Future,
@@ -21,7 +21,7 @@ use crate::{
     postgres::{PostgresConfig, PostgresStore, PostgresUrl},
 };
 
-/// Polls `work` at most `times`, with a moment in between, then gives it up at once.
+/// Polls `work` at most `times` times, pausing briefly in between, then cancels it.
 async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
     let mut work = pin!(work);
     for poll in 0..times {
@@ -55,7 +55,7 @@ async fn what_is_said_of_an_append_given_up_stays_true() {
     assert!(committed > 0, "some of the appends had gone far enough");
 }
 
-/// Appends until told to stop, over restarts: every message once, none that was acknowledged is lost.
+/// Appends across restarts until told to stop: every message is stored once, and no acknowledged one is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_store_rides_out_restarts_and_crashes_of_its_server() {
     let server = Arc::new(Server::start());
@@ -104,7 +104,7 @@ async fn a_store_rides_out_restarts_and_crashes_of_its_server() {
     }
     stops.await.expect("the server was stopped twice");
     assert!(acknowledged > 0);
-    // Idle connections died as well; who reads does not notice.
+    // Idle connections died too, but readers do not notice.
     let page = store.messages(ROOM, Window::Newest, 10).await.expect("a read");
     assert_eq!(page.messages.last().map(|message| message.seq), Some(Seq(acknowledged)));
     store.secret_or("after", b"all").await.expect("a write");
@@ -124,7 +124,7 @@ async fn a_server_that_turns_read_only_is_said_to_be_and_serves_again_after() {
         admin.execute(sqlx::raw_sql(sqlx::AssertSqlSafe(sql))).await.expect("obeys");
     };
     run(set("on"), &mut admin).await;
-    // New sessions alone have the new setting.
+    // Only new sessions pick up the new setting.
     let end = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
                WHERE datname = current_database() AND pid <> pg_backend_pid()";
     run(end.to_owned(), &mut admin).await;

@@ -1,4 +1,5 @@
-//! Servers and databases that do not fit: one sentence each, with the remedy and without a password.
+//! Unsuitable servers and databases: each produces a one-sentence error that gives the remedy and contains no
+//! password.
 
 use hubbub_protocol::{
     event::{Event, EventBody, MessageContent},
@@ -171,7 +172,7 @@ async fn words_of_what_was_deleted_under_the_release_before_are_taken_out() {
     assert_eq!(store.room(room).await.expect("a read").expect("a room").name, THREAD_NAME);
 }
 
-/// A rolling upgrade: the first new node changes the tables under those that still run.
+/// A rolling upgrade: the first new node alters the tables while old nodes are still running.
 #[tokio::test]
 async fn nodes_of_the_release_before_go_on_writing_sessions() {
     const WRITE: &str = "INSERT INTO session (id, user_id, device, refresh_hash, previous_hash, previous_at, \

@@ -1,9 +1,8 @@
-//! How PostgreSQL means to carry out our statements: each of those that run per message, page or sign-in
-//! goes by an index, with a condition on it, and looks at one partition of the log.
+//! PostgreSQL's query plans for our statements: every statement that runs per message, page or sign-in must use an
+//! index with an index condition, and touch only one partition of the log.
 //!
-//! Tables are filled first, since a small one is read whole because that is cheaper. Reading whole is
-//! forbidden besides: a plan that does it all the same has no index to go by, and a scan of an index
-//! without a condition is one in disguise.
+//! Tables are filled first, because a full scan is the cheapest plan for a small one. Full scans are also disabled,
+//! so a plan that still has one lacks a usable index. An index scan without a condition is a full scan in disguise.
 
 use hubbub_protocol::ids::NodeId;
 use serde_json::Value;
@@ -16,22 +15,23 @@ use crate::{
     sql::testing::{ADA, ROOM, Statements, run_all},
 };
 
-/// The statements that may read a whole table: a count for operators, and what is to be emptied as a store opens.
+/// The statements that may scan a whole table: a count for operators, and the list of events to empty when a store
+/// opens.
 const MAY: [&str; 2] = [
     "SELECT count(*) FROM user_account WHERE NOT imported",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
 ];
-/// The statements that look at every partition: the feed of a shard, for what follows all of its rooms, and the heads
-/// and newest messages of many rooms, of which each run looks at one.
+/// The statements that touch every partition: a shard's feed, for consumers that follow all of its rooms, and the
+/// heads and newest messages of many rooms, where each iteration touches only one.
 const EVERY_PARTITION: [&str; 3] = [
     "WHERE shard_id = $1 AND shard_seq > $2",
     "WHERE room_id = wanted.value ORDER BY seq DESC",
     "WITH newest AS MATERIALIZED",
 ];
-/// Rows of our own tables that are no table's: what a connection asks at its beginning.
+/// Marks statements that do not query our data, such as those a connection runs at startup.
 const NOT_OURS: [&str; 5] = ["set_config", "pg_", "current_setting", "schema_version", "to_regclass"];
 
-/// Enough rows in every table, and in every partition of the log, to make an index worth its while.
+/// Enough rows in every table and every log partition to make an index worthwhile.
 const FILL: &str = "
     INSERT INTO user_account SELECT g, 'u' || g, 'U' || g, NULL, NULL, false, false, g % 2 = 0, g
         FROM generate_series(1000, 9000) g;
@@ -83,12 +83,12 @@ async fn plan(connection: &mut PgConnection, statement: &str) -> Value {
     let explain = format!("EXPLAIN (FORMAT JSON) EXECUTE asked{values}");
     let rows = connection.fetch_all(sqlx::raw_sql(AssertSqlSafe(explain))).await.expect("a plan");
     connection.execute("DEALLOCATE asked").await.expect("it was prepared");
-    // Its type is JSON's, which this build of the driver does not read as such.
+    // The column has type JSON, which this build of the driver cannot decode.
     let text: String = rows.first().expect("a row").get_unchecked(0);
     serde_json::from_str::<Value>(&text).expect("JSON")[0]["Plan"].clone()
 }
 
-/// What a plan does that it should not, and the partitions it looks at.
+/// Collects a plan's violations and the partitions it touches.
 fn look(node: &Value, bad: &mut Vec<String>, partitions: &mut Vec<String>) {
     let text = |key: &str| node[key].as_str().unwrap_or_default().to_owned();
     let kind = text("Node Type");
@@ -116,7 +116,7 @@ fn look(node: &Value, bad: &mut Vec<String>, partitions: &mut Vec<String>) {
 async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_partition() {
     let statements = Statements::listen();
     let database = Database::fresh().await;
-    // The options of the URL tell of statements; those of a store that is opened the usual way do not.
+    // The URL's options log statements; those of a normally opened store do not.
     let options = database.url.options().clone();
     let store = PostgresStore::open_with(&database.url, PostgresConfig::default(), options);
     let store = store.await.expect("a fresh store opens");

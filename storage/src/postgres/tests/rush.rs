@@ -1,4 +1,4 @@
-//! Many at once: pages are shared, connections are bounded, and the counts say so.
+//! Many concurrent requests: pages are shared, connections are bounded, and the counters reflect this.
 
 use hubbub_protocol::ids::CommunityId;
 use tokio::task::JoinSet;
@@ -75,8 +75,8 @@ async fn who_gives_up_waiting_leaves_nothing_behind() {
 async fn connections_are_bounded_and_counted() {
     let (store, _database) = ours(PostgresConfig { lanes: 2, readers: 3, writers: 1 }).await;
     let mut asking = JoinSet::new();
-    // On a busy machine a short answer is there before anybody else is heard, and one connection serves all. So three take
-    // their time.
+    // On a busy machine a fast query can finish before the next one starts, so one connection would serve them all.
+    // Three slow queries prevent that.
     for _ in 0..3 {
         let store = store.clone();
         asking.spawn(async move {

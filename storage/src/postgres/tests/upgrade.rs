@@ -1,4 +1,4 @@
-//! Upgrades of a database that others use meanwhile.
+//! Upgrades of a database that is in use.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The way to the server: connections that are cut, and such as die without a word.
+//! The network path to the server: connections that are cut, and connections that die silently.
 
 use std::time::{Duration, Instant};
 
@@ -16,10 +16,10 @@ use crate::{
     postgres::{PostgresConfig, PostgresStore, testing::Database},
 };
 
-/// What befalls the connections that lead through a cable; those that are made later are well.
+/// What happens to the connections open through a cable; later connections are unaffected.
 #[derive(Debug, Clone, Copy)]
 enum Fate {
-    /// Clients see their end, and the server sees nothing.
+    /// Clients see the connection close; the server sees nothing.
     Cut,
     /// Neither end sees anything, and nothing gets through.
     Forgotten,
@@ -63,8 +63,8 @@ async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
     panic!("never {wanted}: {sql}");
 }
 
-/// The statement is on the server, waiting for a lock, when its connection is cut: nobody could tell
-/// whether it will still be carried out, so it is ended before anything is said.
+/// The statement is waiting for a lock on the server when its connection is cut. It might still execute, so it is
+/// terminated before any outcome is reported.
 #[tokio::test]
 async fn an_append_whose_connection_was_cut_does_not_land_after_it_was_resolved() {
     let database = Database::fresh().await;
@@ -86,7 +86,7 @@ async fn an_append_whose_connection_was_cut_does_not_land_after_it_was_resolved(
         let (store, batch) = (store.clone(), batch.clone());
         tokio::spawn(async move { store.resolve(&batch).await })
     };
-    // The one that asks waits in its place: the append itself is gone.
+    // Only the resolving query is waiting now: the append itself is gone.
     until(
         &mut watch,
         "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%FOR SHARE%' AND wait_event_type = 'Lock'",
@@ -103,7 +103,7 @@ async fn an_append_whose_connection_was_cut_does_not_land_after_it_was_resolved(
     assert_eq!(store.append(&batch).await.expect("the store appends"), [AppendOutcome::Committed]);
 }
 
-/// Opens as many connections as readers may have, and one that writes and one that appends.
+/// Opens the maximum number of reader connections, plus one for writes and one for appends.
 async fn opens_all(store: &PostgresStore) {
     let readers = PostgresConfig::default().readers;
     while store.readers.status().open < readers {
@@ -113,7 +113,8 @@ async fn opens_all(store: &PostgresStore) {
     assert_eq!(store.append(&messages(0, 1)).await.expect("the store appends"), [AppendOutcome::Committed]);
 }
 
-/// A firewall forgets what was quiet for long. Each such connection once cost twelve seconds, one after the other.
+/// A firewall drops connections that stay idle for long. Each of them used to cost twelve seconds, one after
+/// another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dead_connections_are_all_dropped_with_the_first_and_what_was_asked_is_answered() {
     let database = Database::fresh().await;
@@ -128,7 +129,7 @@ async fn dead_connections_are_all_dropped_with_the_first_and_what_was_asked_is_a
     assert_eq!(store.append(&messages(1, 1)).await.expect("the store appends"), [AppendOutcome::Committed]);
     let appended = begun.elapsed();
     assert!(wrote < Duration::from_secs(5), "{wrote:?}");
-    // Each pool that asks its own connections waits a second for one.
+    // Each pool that pings its own connections waits a second for a response.
     assert!(
         appended - wrote < Duration::from_millis(1_900),
         "each found out for itself: {wrote:?}, {read:?}, {appended:?}"
@@ -136,7 +137,7 @@ async fn dead_connections_are_all_dropped_with_the_first_and_what_was_asked_is_a
     assert_eq!(store.readers.status().open, 1, "dead ones are still kept");
 }
 
-/// One that has just answered is not asked whether it is there; then it shows by the answer that does not come.
+/// A connection that has just responded is not pinged, so its death only shows when a response fails to arrive.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_was_asked_of_a_connection_that_has_just_died_is_answered_all_the_same() {
     let database = Database::fresh().await;
@@ -144,7 +145,7 @@ async fn what_was_asked_of_a_connection_that_has_just_died_is_answered_all_the_s
     opens_all(&store).await;
     fate.send(Fate::Forgotten).expect("the cable is there");
     let (begun, batch) = (Instant::now(), messages(1, 1));
-    // On a slow machine it was idle for long enough to be asked.
+    // On a slow machine it may have been idle long enough to be pinged.
     if store.append(&batch).await.is_err() {
         let said = store.resolve(&batch).await.expect("a read")[0];
         assert_eq!(said, AppendOutcome::Conflict { head: ShardSeq(1) }, "it never arrived");
@@ -154,7 +155,7 @@ async fn what_was_asked_of_a_connection_that_has_just_died_is_answered_all_the_s
     assert!(begun.elapsed() < Duration::from_secs(5), "{:?}", begun.elapsed());
 }
 
-/// A statement that takes its time is no dead connection.
+/// A slow statement must not be mistaken for a dead connection.
 #[tokio::test]
 async fn a_server_that_is_at_work_is_waited_for() {
     let database = Database::fresh().await;

@@ -1,7 +1,7 @@
 //! Splits a migration into the indexes that it creates and everything else.
 //!
-//! Released migrations cannot be edited, and a plain `CREATE INDEX` blocks writes until it ends. So an upgrade takes
-//! these statements out and builds the indexes concurrently. Each must stand on a line of its own.
+//! Released migrations cannot be edited, and a plain `CREATE INDEX` blocks writes until it finishes. An upgrade
+//! therefore extracts these statements and builds the indexes concurrently. Each must be on its own line.
 
 /// A migration, split.
 #[derive(Debug)]

@@ -1,4 +1,4 @@
-//! Deleted text in the file: gone from it, and never told by one that the release before wrote.
+//! Deleted text is erased from the file, and is never served from a file written by the previous release.
 
 use hubbub_protocol::{
     event::{Event, EventBody},

@@ -1,4 +1,4 @@
-//! Callers that give up, work that panics, disks that are full.
+//! Cancelled callers, panicking work, and full disks.
 
 use std::{future::Future, pin::pin, task::Poll};
 
@@ -14,10 +14,10 @@ use crate::{
     sqlite::{AsyncWork, WorkError},
 };
 
-/// Events of an append that goes to the database in one call, and of one that does not.
+/// Event counts for an append that takes one database call, and for one that takes more.
 const SIZES: [u64; 2] = [1, 50];
 
-/// Polls `work` at most `times`, with a turn for other tasks in between, then gives it up at once.
+/// Polls `work` at most `times` times, yielding to other tasks in between, then cancels it.
 async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
     let mut work = pin!(work);
     for poll in 0..times {
@@ -30,8 +30,8 @@ async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
     }
 }
 
-/// On one thread, so that what was spawned runs only when this test waits: the order that lets a
-/// question overtake what it asks about.
+/// Single-threaded, so that spawned tasks run only while this test waits. In that order, resolving an append could
+/// overtake the append itself.
 #[tokio::test]
 async fn what_is_said_of_an_append_given_up_stays_true() {
     let (store, _folder) = ours(&[]).await;
@@ -41,7 +41,7 @@ async fn what_is_said_of_an_append_given_up_stays_true() {
         let batch = messages(committed, size);
         give_up_after(turn / 2 % 12, store.append(&batch)).await;
         let said = store.resolve(&batch).await.expect("a read")[0];
-        // Another write is through only after everything that was on its way.
+        // Another write completes only after everything that was in flight.
         store.secret_or("after", b"all").await.expect("a write");
         let now = head(&store).await;
         match said {

@@ -1,4 +1,4 @@
-//! Files that are new, old, or not for us.
+//! Files that are new, old, or unusable.
 
 use std::{
     fs::{self, Permissions},
@@ -107,7 +107,7 @@ async fn a_file_that_cannot_be_made_is_named_with_the_remedy() {
     }
 }
 
-/// The columns of a session as the release before wrote them.
+/// A session's columns as the previous release wrote them.
 const OLD_SESSION: &str = "INSERT INTO session (id, user_id, device, refresh_hash, previous_hash, previous_at, \
                            created_at, used_at, expires_at, ended_at) VALUES (7, 101, 'api', x'01', NULL, NULL, 1, 2, 3, NULL)";
 
@@ -140,7 +140,7 @@ async fn nobody_else_reads_the_file_wherever_it_is() {
     let store = SqliteStore::open(&file).await.expect("a new file opens");
     assert_eq!(modes(), [0o600; 3]);
     drop(store);
-    // As releases before left it.
+    // Earlier releases left the file like this.
     open_to_all(&file);
     let _store = SqliteStore::open(&file).await.expect("it opens again");
     assert_eq!(modes()[0], 0o750, "what its group may do is left as it is");

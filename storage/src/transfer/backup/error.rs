@@ -4,24 +4,24 @@ use std::io;
 
 use crate::transfer::outcome::TransferError;
 
-/// What is wrong with a backup: words that follow the name of the file.
+/// What is wrong with a backup. Each message is worded to follow the file name.
 #[derive(Debug, thiserror::Error)]
 pub enum Flaw {
-    /// Something else.
+    /// The file is not a backup.
     #[error(
         "is no backup of Hubbub, or its beginning is damaged: `hubbub backup list` shows the backups of a folder"
     )]
     NoBackup,
-    /// Of a later release.
+    /// Created by a later release.
     #[error("was made by a newer version of Hubbub{0}: install that one, and restore with it")]
     Newer(String),
     /// The end is missing.
     #[error("is cut short: copy it again from where it was made, or take another backup")]
     CutShort,
-    /// The last part of a sealed one does not open: nobody can tell what became of it.
+    /// The last part of an encrypted backup fails to decrypt; truncation and damage cannot be told apart.
     #[error("is cut short or damaged: copy it again from where it was made, or take another backup")]
     CutShortOrDamaged,
-    /// Some bytes are not what they were.
+    /// Some bytes are corrupt.
     #[error("is damaged ({0}): copy it again from where it was made, or take another backup")]
     Damaged(&'static str),
     /// The system cannot read it.
@@ -29,7 +29,8 @@ pub enum Flaw {
     Unread(#[source] io::Error),
 }
 
-/// The cause of an `UnexpectedEof` that may as well be a change: the last part of a sealed backup does not open.
+/// The cause of an `UnexpectedEof` that could also be corruption: the last part of an encrypted backup fails to
+/// decrypt.
 #[derive(Debug, thiserror::Error)]
 #[error("the last sealed part is cut or was changed")]
 pub struct UnfitEnd;
@@ -53,7 +54,7 @@ pub enum RestoreError {
     /// The backup is at fault.
     #[error(transparent)]
     Backup(#[from] Flaw),
-    /// The store is.
+    /// The store is at fault.
     #[error(transparent)]
     Store(#[from] TransferError),
 }

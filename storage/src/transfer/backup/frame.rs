@@ -1,28 +1,28 @@
-//! The frames of a backup: written whole, and found again in bytes that come in pieces of any size.
+//! Backup frames: written whole, and parsed from bytes that arrive in chunks of any size.
 
 use super::{error::Flaw, header::Header};
 
-/// How every backup of this format begins.
+/// The first bytes of every backup in this format.
 pub const MARK: &[u8; 16] = b"hubbub backup 1\n";
-/// How every backup begins, whatever its format.
+/// The first bytes of a backup in any format.
 const ANY_MARK: &[u8] = b"hubbub backup ";
 /// Kind and length.
 const HEAD_BYTES: usize = 5;
-/// Largest content of a frame: a batch of rows has 1 MiB and the longest row.
+/// Maximum content size of a frame. A batch of rows is at most 1 MiB plus the longest row.
 pub const CONTENT_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// Bytes of the last frame.
+/// Size of the last frame.
 pub const END_BYTES: usize = HEAD_BYTES + 8;
 
 /// What a frame holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// What the backup says of itself.
+    /// The backup's metadata.
     Header,
     /// Rows of a table.
     Rows,
-    /// What the rows of a table come to.
+    /// Digests of a table's rows.
     Digests,
-    /// How many rows there were.
+    /// The total row count.
     End,
 }
 
@@ -50,10 +50,10 @@ impl Frame {
         [&[kind], length.as_slice(), content].concat()
     }
 
-    /// The header that this frame is.
+    /// Parses this frame as a header.
     ///
     /// # Errors
-    /// [`Flaw::Damaged`] for another frame, [`Flaw::Newer`] for a header of a later release.
+    /// [`Flaw::Damaged`] for any other kind of frame, [`Flaw::Newer`] for a header from a later release.
     pub fn header(&self) -> Result<Header, Flaw> {
         #[derive(serde::Deserialize)]
         struct Version {
@@ -72,7 +72,7 @@ impl Frame {
         }
     }
 
-    /// How many rows of a store it holds.
+    /// The number of store rows in this frame.
     #[must_use]
     pub fn rows(&self) -> u64 {
         let count = self.content.get(2..6).and_then(|bytes| bytes.try_into().ok()).map(u32::from_le_bytes);
@@ -80,7 +80,7 @@ impl Frame {
     }
 }
 
-/// Finds the frames of a backup.
+/// Splits a backup into frames.
 #[derive(Debug, Default)]
 pub struct Splitter {
     bytes: Vec<u8>,
@@ -91,16 +91,16 @@ pub struct Splitter {
 }
 
 impl Splitter {
-    /// Takes the next bytes.
+    /// Adds the next chunk of bytes.
     pub fn push(&mut self, bytes: &[u8]) {
         self.bytes.drain(..std::mem::take(&mut self.at));
         self.bytes.extend_from_slice(bytes);
     }
 
-    /// The next frame, once all of it has come.
+    /// The next frame, once it has arrived in full.
     ///
     /// # Errors
-    /// [`Flaw`], from then on for ever.
+    /// [`Flaw`]; all later calls fail too.
     pub fn next_frame(&mut self) -> Result<Option<Frame>, Flaw> {
         if !self.begun {
             let come = self.bytes.len().min(MARK.len());
@@ -129,10 +129,10 @@ impl Splitter {
         Ok(Some(frame))
     }
 
-    /// Whether nothing is missing, now that no more bytes come.
+    /// Checks at the end of the input that the backup is complete.
     ///
     /// # Errors
-    /// [`Flaw::CutShort`], or [`Flaw::NoBackup`] for a file that is shorter than the mark.
+    /// [`Flaw::CutShort`], or [`Flaw::NoBackup`] for an empty file.
     pub const fn end(&self) -> Result<(), Flaw> {
         match (self.begun, self.ended) {
             (true, true) => Ok(()),

@@ -5,17 +5,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::{postgres, sqlite, transfer::shape::Shape};
 
-/// The schemas that stores have; a release changes both together.
+/// The schema versions of the two stores; a release changes both together.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schemas {
-    /// That of the embedded store.
+    /// The embedded store's version.
     pub sqlite: usize,
-    /// That of PostgreSQL.
+    /// The PostgreSQL store's version.
     pub postgres: usize,
 }
 
 impl Schemas {
-    /// Those of this release.
+    /// This release's versions.
     pub const KNOWN: Self = Self { sqlite: sqlite::SCHEMA_VERSION, postgres: postgres::SCHEMA_VERSION };
 
     /// Whether this release knows them.
@@ -24,24 +24,24 @@ impl Schemas {
     }
 }
 
-/// What a backup says of itself.
+/// A backup's metadata.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Header {
-    /// Version of Hubbub that made it.
+    /// The Hubbub version that created it.
     pub hubbub: String,
-    /// The moment that it holds.
+    /// When the snapshot was taken.
     pub cut: Timestamp,
-    /// Store that it was made of: `sqlite` or `postgres`.
+    /// The source store: `sqlite` or `postgres`.
     pub store: String,
-    /// Rows of all tables.
+    /// Total rows in all tables.
     pub rows: u64,
-    /// Messages and other events among them.
+    /// How many of those rows are messages or other events.
     pub events: u64,
-    /// `store.shard_bits` of the node; a store keeps what it began with.
+    /// The node's `store.shard_bits`; a store keeps the value it was created with.
     pub shard_bits: u8,
-    /// How the node was set, as a configuration file without passwords.
+    /// The node's settings, as a configuration file without passwords.
     pub settings: String,
-    /// The schemas of that release.
+    /// That release's schema versions.
     pub schema: Schemas,
     /// The tables.
     pub(super) tables: Vec<Shape>,

@@ -11,9 +11,9 @@ use super::{
 };
 use crate::transfer::{cell::Cell, digest::Digests, packed::unpack, shape::Shape};
 
-/// Bytes read at once.
+/// Bytes per read.
 const READ_BYTES: usize = 256 * 1024;
-/// Table and number of rows, before the rows.
+/// Size of the table index and row count that precede the rows.
 const PREFIX_BYTES: usize = 6;
 
 /// A part of a backup, with the number of its table.
@@ -58,7 +58,7 @@ fn parts(backup: &mut impl Read, mut give: impl FnMut(Part) -> bool) -> Result<(
                 (Kind::End, Some(_)) if frame.content == rows.to_le_bytes() => Part::End,
                 _ => return Err(Flaw::Damaged("a part is not where it belongs")),
             };
-            // The end is given when it is known that nothing follows it.
+            // The end is sent only once it is certain that nothing follows it.
             if !matches!(part, Part::End) && !give(part) {
                 return Ok(());
             }

@@ -1,7 +1,7 @@
-//! Fills an empty store from a backup, whole or not at all.
+//! Fills an empty store from a backup, completely or not at all.
 //!
-//! The tables are made as the release that made the backup had them, and brought up to date afterwards as at any start.
-//! Before anything is in place, all rows are read back and compared with the digests in the backup.
+//! The tables are created with the schema of the release that made the backup, and upgraded afterwards as on any
+//! start. Before anything is committed, all rows are read back and compared with the digests in the backup.
 
 use std::{
     ffi::OsString,
@@ -33,13 +33,13 @@ use crate::{
 
 /// Parts that are read ahead.
 const PARTS_AHEAD: usize = 2;
-/// Follows the name of a file that is not whole yet.
+/// The suffix of a file that is still incomplete.
 const PART: &str = ".restoring";
 
 /// Where a backup is restored to.
 #[derive(Debug, Clone, Copy)]
 pub enum RestoreTarget<'a> {
-    /// An embedded store, in a file that nobody else makes. One that is there is replaced.
+    /// An embedded store, in a file that nothing else is creating. An existing file is replaced.
     File(&'a Path),
     /// An empty database.
     Database(&'a PostgresUrl),
@@ -48,13 +48,13 @@ pub enum RestoreTarget<'a> {
 /// What was restored.
 #[derive(Debug)]
 pub struct RestoreSummary {
-    /// What the backup says of itself.
+    /// The backup's metadata.
     pub header: Header,
-    /// What it held, each row compared.
+    /// The backup's contents, with every row verified.
     pub moved: TransferSummary,
 }
 
-/// What a restore into `file` has left that was killed.
+/// The partial file left by a killed restore into `file`, if any.
 #[must_use]
 pub fn unfinished(file: &Path) -> Option<PathBuf> {
     Some(beside(file, PART)).filter(|part| part.exists())
@@ -110,8 +110,8 @@ impl RestoreJob<'_> {
         (self.progress)(Progress { done: self.done, total: self.header.rows.saturating_mul(2) });
     }
 
-    /// Reads on when the store does not take what is in the backup: a changed byte can name a column that there is not,
-    /// which only the sums at the end tell.
+    /// Keeps reading after the store rejects the backup's content: a corrupt byte can name a column that does not
+    /// exist, and only the checksums at the end reveal the corruption.
     async fn look_for_flaw(&mut self, error: &sqlx::Error) -> Result<(), Flaw> {
         if is_about_content(error) {
             while let Some(part) = self.parts.recv().await {
@@ -121,7 +121,7 @@ impl RestoreJob<'_> {
         Ok(())
     }
 
-    /// Writes all rows in the transaction that has begun on `connection`, and reads them back.
+    /// Writes all rows in the open transaction on `connection`, and reads them back.
     async fn fill(
         &mut self,
         connection: &mut StoreConnection,
@@ -161,25 +161,25 @@ impl RestoreJob<'_> {
     }
 }
 
-/// Whether a store refuses what it was told, and not for want of room or rights.
+/// Whether the store rejected the content itself, rather than lacking space or permissions.
 fn is_about_content(error: &sqlx::Error) -> bool {
     let Some(code) = error.as_database_error().and_then(sqlx::error::DatabaseError::code) else { return false };
     match code.parse::<u32>() {
-        // SQLite has numbers: of an unknown name, a broken rule, another type.
+        // SQLite's numeric codes for an unknown name, a constraint violation and a type mismatch.
         Ok(number) if code.len() < 5 => matches!(number & 0xff, 1 | 19 | 20),
-        // PostgreSQL has classes of five characters, for the same.
+        // The equivalent classes of PostgreSQL's five-character codes.
         _ => ["22", "23", "42"].iter().any(|class| code.starts_with(class)),
     }
 }
 
-/// `file` with the ending `end`.
+/// `file` with the suffix `end`.
 fn beside(file: &Path, end: &str) -> PathBuf {
     let mut name = OsString::from(file);
     name.push(end);
     name.into()
 }
 
-/// Takes away what a restore that was killed, or has failed, left there.
+/// Removes the leftovers of a killed or failed restore.
 fn clear(part: &Path) {
     for end in ["", "-wal", "-shm", "-journal"] {
         // A missing file is fine; one that cannot be removed fails later, when it is in the way.
@@ -187,7 +187,7 @@ fn clear(part: &Path) {
     }
 }
 
-/// A store that has not its name yet. Unless it gets that, it goes, also when nobody waits for it any more.
+/// A store file under its temporary name. It is deleted unless it gets renamed, even if the caller is cancelled.
 struct PartFile(PathBuf);
 
 impl Drop for PartFile {
@@ -210,7 +210,7 @@ async fn into_part(part: &Path, file: &Path, job: &mut RestoreJob<'_>) -> Result
     connection.run("BEGIN").await.map_err(failed)?;
     let moved = job.fill(&mut connection, failed).await?;
     connection.close().await.map_err(failed)?;
-    // Brings the tables up to date, and the file into the form in which it is used.
+    // Upgrades the tables and converts the file to its normal operating mode.
     SqliteStore::open(part).await.map_err(open)?.close().await;
     in_place(part, file).map_err(|error| {
         let file = file.display();
@@ -221,7 +221,7 @@ async fn into_part(part: &Path, file: &Path, job: &mut RestoreJob<'_>) -> Result
     Ok(moved)
 }
 
-/// Gives the whole store its name, on disk.
+/// Durably renames the completed store to its final name.
 fn in_place(part: &Path, file: &Path) -> io::Result<()> {
     File::open(part)?.sync_all()?;
     fs::rename(part, file)?;
@@ -246,7 +246,7 @@ async fn into_database(url: &PostgresUrl, job: &mut RestoreJob<'_>) -> Result<Tr
         }
     };
     let moved = job.fill(&mut connection, outcome::target).await?;
-    // Without statistics the first pages would be planned blindly.
+    // Without statistics the first page queries would be planned blindly.
     connection.run("ANALYZE").await.map_err(outcome::target)?;
     connection.close().await.map_err(outcome::target)?;
     PostgresStore::open(url, PostgresConfig::default()).await.map_err(open)?.close().await;

@@ -44,7 +44,7 @@ impl BackupSource for PostgresStore {
     }
 }
 
-/// What errors call a snapshot.
+/// How error messages refer to a snapshot.
 const SNAPSHOT: &str = "the store as it is now";
 
 fn read_failed(error: sqlx::Error) -> StoreError {

@@ -1,4 +1,4 @@
-//! That a backup holds one moment, comes back to the row in either store, and is refused when it is not whole.
+//! A backup is a consistent snapshot, restores row for row into either store, and is refused if it is not intact.
 
 use std::fs;
 
@@ -50,7 +50,7 @@ fn frames(backup: &[u8]) -> Vec<Frame> {
     frames.collect()
 }
 
-/// What the tables come to, but that of which the next start makes use.
+/// The digests of all tables except `to_empty`, which the next start consumes.
 fn digests(backup: &[u8]) -> Vec<Vec<u8>> {
     let to_empty = crate::transfer::shape::shapes().iter().position(|shape| shape.name == "to_empty");
     let digests = frames(backup).into_iter().filter(|frame| frame.kind == Kind::Digests).map(|frame| frame.content);
@@ -135,7 +135,7 @@ async fn a_backup_that_is_not_whole_or_not_ours_is_refused_and_leaves_nothing() 
     assert!(matches!(refused(b"hubbub backup 2\nand so on", &folder).await, Flaw::Newer(_)));
 }
 
-/// The backup with another header, and without the table of the number `without`.
+/// The backup with a modified header, and without the table at index `without`.
 fn changed(backup: &[u8], without: Option<usize>, change: impl Fn(&mut serde_json::Value)) -> Vec<u8> {
     let mut bytes = MARK.to_vec();
     for Frame { kind, mut content } in frames(backup) {
@@ -182,7 +182,7 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
     assert!(again.secret("key").await.expect("a read").is_some());
 }
 
-/// Sums that do not fit, as gzip finds them behind the last byte.
+/// A checksum mismatch, which gzip reports after the last byte.
 struct WrongSums;
 
 impl std::io::Read for WrongSums {

@@ -19,9 +19,9 @@ use crate::{
     },
 };
 
-/// How many migrations the embedded store had before the first of PostgreSQL. Since then they come in pairs.
+/// How many migrations the embedded store had before PostgreSQL's first. Since then they come in pairs.
 const SQLITE_AHEAD: usize = 2;
-/// A large table takes its time; the wait for whoever takes the rows has a limit of its own.
+/// Reading a large table takes time; waiting for the consumer of the rows has a separate limit.
 const NO_TIMEOUT: &str = "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = '5min'";
 
 const SQLITE_COLUMNS: &str = "SELECT t.name || '.' || c.name FROM sqlite_schema t, pragma_table_info(t.name) c \
@@ -47,14 +47,14 @@ impl Snapshot {
         })
     }
 
-    /// The same of the database at `url`.
+    /// The same for the database at `url`.
     ///
     /// # Errors
     /// As [`Snapshot::of_file`].
     pub fn of_database<'a>(url: &'a PostgresUrl) -> BoxFuture<'a, Result<Self, StoreError>> {
         // Boxed so that it is compiled, and optimised, in this crate.
         Box::pin(async move {
-            // Names the remedy for a server that is away or refuses us.
+            // Reports the remedy if the server is unreachable or refuses the connection.
             PostgresStore::inspect(url).await?;
             let read = async {
                 let mut connection = StoreConnection::Postgres(PgConnection::connect_with(url.options()).await?);
@@ -89,7 +89,7 @@ impl Snapshot {
         Ok(snapshot)
     }
 
-    /// Refuses a newer schema: the backup would lack what this release does not know.
+    /// Refuses a newer schema: the backup would omit data that this release does not know about.
     fn if_known(self, place: &str) -> Result<Self, StoreError> {
         if self.schema.are_known() {
             return Ok(self);

@@ -25,10 +25,10 @@ use crate::{
 /// How long a part waits for the receiver. A snapshot is not held open for a stalled one: the journal of the embedded
 /// store grows until it is closed.
 const TAKEN_WITHIN: Duration = Duration::from_secs(60);
-/// Digests in one frame.
+/// Digests per frame.
 const DIGESTS_AT_ONCE: usize = 10_000;
 
-/// What the backup says of the node, which the store does not know.
+/// Details about the node that the backup records and the store does not know.
 #[derive(Debug, Clone)]
 pub struct BackupInfo {
     /// The version of Hubbub.
@@ -37,11 +37,11 @@ pub struct BackupInfo {
     pub now: Timestamp,
     /// `store.shard_bits`.
     pub shard_bits: u8,
-    /// How the node is set, as a configuration file without passwords.
+    /// The node's settings, as a configuration file without passwords.
     pub settings: String,
 }
 
-/// Why a backup ends before its end.
+/// Why a backup stopped early.
 #[derive(Debug, thiserror::Error)]
 pub enum UnfinishedBackup {
     /// The store cannot be read.
@@ -68,14 +68,14 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
-    /// Holds the moment of the first read. The connection is the snapshot's own.
+    /// Pins the snapshot with a first read. The connection is dedicated to the snapshot.
     pub(crate) async fn begin(mut connection: StoreConnection) -> Result<Self, sqlx::Error> {
         let begin = match connection {
             StoreConnection::Sqlite(_) => "BEGIN",
             StoreConnection::Postgres(_) => "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY",
         };
         connection.run(begin).await?;
-        // Both take the moment of the first read, not of the beginning.
+        // Both databases take the snapshot at the first read, not when the transaction begins.
         let tables = shapes();
         for shape in tables.iter().take(1) {
             connection.count(shape).await?;
@@ -83,10 +83,10 @@ impl Snapshot {
         Ok(Self { connection, schema: Schemas::KNOWN, tables })
     }
 
-    /// Gives all of it to `to`, frame by frame.
+    /// Sends the whole backup to `to`, frame by frame.
     ///
     /// # Errors
-    /// [`UnfinishedBackup`]: what was given has no end, and so is no backup.
+    /// [`UnfinishedBackup`]: the output has no end frame, so it is not a valid backup.
     pub fn write<'a>(
         mut self,
         about: BackupInfo,
@@ -113,7 +113,7 @@ impl Snapshot {
                 give_digests(number, &digests, to).await?;
             }
             give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
-            // Nothing was changed: however the connection ends, there is nothing to lose.
+            // Nothing was written, so an error while closing is harmless.
             let _ = self.connection.close().await;
             Ok(header)
         })
@@ -139,7 +139,7 @@ impl Snapshot {
             if batch.len() >= BATCH_ROWS || bytes >= BATCH_BYTES || (last && !batch.is_empty()) {
                 let (shape, rows) = (shared.clone(), std::mem::take(&mut batch));
                 bytes = 0;
-                // Hashing takes milliseconds, for which no actor should wait.
+                // Hashing takes milliseconds, which is too long to block an actor.
                 let packed = tokio::task::spawn_blocking(move || {
                     rows.iter().for_each(|row| digests.add(&shape, row));
                     (frame(Kind::Rows, number, &rows), digests)
@@ -157,7 +157,7 @@ impl Snapshot {
 
 async fn give_digests(number: usize, digests: &Digests, to: &mpsc::Sender<Bytes>) -> Result<(), UnfinishedBackup> {
     let rows: Vec<Vec<Cell>> = digests.as_rows();
-    // An empty table has a frame, too, which says so.
+    // An empty table also gets a frame, which records that it is empty.
     for some in rows.chunks(DIGESTS_AT_ONCE).chain(rows.is_empty().then_some(rows.as_slice())) {
         give(to, frame(Kind::Digests, number, some)).await?;
     }

@@ -20,7 +20,7 @@ pub(super) enum Change {
     Begin,
     /// The move at this epoch ends.
     Finish(u8),
-    /// The move is taken back.
+    /// The move is cancelled.
     Cancel,
 }
 
@@ -42,7 +42,7 @@ pub(super) fn founded() -> Control {
     control
 }
 
-/// Where the shard is after `change`; as before where the rules refuse it.
+/// The shard's placement after `change`; unchanged if the rules refuse it.
 pub(super) fn changed(founded: &Control, place: Placed, change: Change) -> Placed {
     let mut control = founded.clone();
     let other = NODES[usize::from(1 - place.owner)];
@@ -81,7 +81,7 @@ fn member(number: u8) -> NewMember {
     }
 }
 
-/// Where the shard is: its owner (0 or 1), its epoch, and whether it is on its way to the other.
+/// The shard's placement: its owner (0 or 1), its epoch, and whether it is moving to the other node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Placed {
     /// The owner.

@@ -1,15 +1,15 @@
-//! The steps of [`super::Handoff`]: when each may come, and what it does.
+//! The steps of [`super::Handoff`]: when each is enabled, and what it does.
 
 use super::{
     Ask, CANCELS, EPOCHS, Handoff, KEYS, OTHER, Owner, State, Statement, Step,
     map::{Change, Placed, changed},
 };
 
-/// The edge's place among the views.
+/// The edge's index in the views.
 const EDGE: usize = 2;
 
 impl Handoff {
-    /// Puts every step that may come next into `steps`.
+    /// Adds every enabled step to `steps`.
     pub(super) fn possible(&self, state: &State, steps: &mut Vec<Step>) {
         if state.place.moving {
             steps.extend((state.cancels < CANCELS).then_some(Step::Cancel));
@@ -29,7 +29,7 @@ impl Handoff {
                         (lets_go && !(self.design.waits && sent.is_some())).then_some(Step::Release { node }),
                     );
                 }
-                // An owner of an older epoch has given the shard up when the map says so.
+                // An owner from an older epoch has already given up the shard on seeing the new map.
                 None if view.owner == node => steps.push(Step::Activate { node }),
                 None => {}
             }
@@ -49,7 +49,7 @@ impl Handoff {
         }
     }
 
-    /// Carries `step` out.
+    /// Applies `step`.
     pub(super) fn carry_out(&self, state: &mut State, step: Step) {
         match step {
             Step::Begin => self.change(state, Change::Begin),
@@ -82,15 +82,15 @@ impl Handoff {
 
     fn change(&self, state: &mut State, change: Change) {
         state.place = changed(&self.control, state.place, change);
-        // What names an older epoch changes nothing any more.
+        // Releases from older epochs no longer have any effect.
         state.released.retain(|epoch| *epoch >= state.place.epoch);
     }
 
-    /// The next batch, or the one under way again, to the owner the edge believes in.
+    /// Sends the next batch, or resends the one in flight, to the node that the edge considers the owner.
     fn ask(&self, state: &mut State, last: u8) {
         let first = match state.batch {
             Some((first, _)) if self.design.one_batch => first,
-            // Without the rule the next goes while the one before is under way.
+            // Without the rule, the next batch is sent while the previous one is in flight.
             Some((_, before)) => before + 1,
             None => answered(state) + 1,
         };
@@ -98,7 +98,7 @@ impl Handoff {
         state.asks.insert(Ask { node: state.views[EDGE].owner, first, last });
     }
 
-    /// All or nothing. The log's primary key refuses a number that is there.
+    /// All or nothing. The log's primary key rejects a duplicate seq.
     fn execute(&self, state: &mut State, statement: Statement, heard: bool) {
         let Statement { node, epoch, key, seq } = statement;
         let next = u8::try_from(state.log.len() + 1).unwrap_or(u8::MAX);
@@ -108,7 +108,7 @@ impl Handoff {
             state.unfenced |= !at_fence;
             state.log.push((key, node));
         }
-        // What was refused, and what goes for a number that is taken, will be refused for ever.
+        // A refused statement, or one for a seq that is already taken, can never succeed.
         state.statements.retain(|other| *other != statement && usize::from(other.seq) > state.log.len());
         let owner = &mut state.owners[usize::from(node)];
         let asked = owner
@@ -126,7 +126,7 @@ fn is_placed(view: Placed, node: u8, epoch: u8) -> bool {
     view.owner == node && view.epoch == epoch
 }
 
-/// Keys that are answered, from the first on.
+/// The number of consecutive keys acknowledged, starting with the first.
 fn answered(state: &State) -> u8 {
     let count = state.acked.iter().take(usize::from(KEYS)).take_while(|seq| **seq > 0).count();
     u8::try_from(count).unwrap_or(KEYS)
@@ -156,7 +156,8 @@ fn activate(state: &mut State, node: u8) {
     state.owners[usize::from(node)] = Some(Owner { epoch, head, keys, sent: None });
 }
 
-/// An owner that admits takes the batch's next message; what is stored already is a repeat.
+/// An owner that is accepting messages takes the next one in the batch; a key that is already stored is a
+/// duplicate.
 fn take(state: &mut State, ask: Ask) {
     let view = state.views[usize::from(ask.node)];
     let Some(owner) = &mut state.owners[usize::from(ask.node)] else { return };

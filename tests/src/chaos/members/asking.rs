@@ -1,4 +1,5 @@
-//! What the rig asks of a cluster in order to aim, to wait and to measure: the owner of a room, the leader, CPU.
+//! The cluster queries that the rig uses to pick targets, wait and measure: a room's owner, the leader, and CPU
+//! time.
 
 use std::{process::Stdio, time::Duration};
 
@@ -9,13 +10,14 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::{ASKED_EVERY, COMMAND_WITHIN, Members, field, number};
 
-/// How long the cluster may take until three vote: 10 s of good health, 10 s of rest, and a busy machine.
+/// How long the cluster may take to have three voters: 10 s of good health, 10 s of rest, and a margin for a busy
+/// machine.
 const ESTABLISHED_WITHIN: Duration = Duration::from_secs(90);
 /// The default of `store.shard_bits`.
 const SHARD_BITS: u8 = 6;
 
 impl Members {
-    /// The node that orders `room`, by what the store's fence says; none while the database is away.
+    /// The node that orders `room`, according to the store's fence; `None` while the database is unavailable.
     pub async fn owner(&self, room: RoomId) -> Option<usize> {
         let shard = ShardBits::new(SHARD_BITS).shard_of(room);
         let sql = format!("SELECT owner FROM shard_fence WHERE shard_id = {shard}");
@@ -26,7 +28,7 @@ impl Members {
         self.numbers.iter().position(|known| *known == number)
     }
 
-    /// What the first node that is well says of the cluster.
+    /// The cluster status as reported by the first healthy node.
     async fn status(&self) -> Option<Value> {
         for node in 0..self.len() {
             if self.is_ready(node).await
@@ -38,18 +40,18 @@ impl Members {
         None
     }
 
-    /// The node that leads.
+    /// The current leader.
     pub async fn leader(&self) -> Option<usize> {
         let status = self.status().await?;
         let leader = field(&status, "leader").and_then(number)?;
         self.numbers.iter().position(|known| *known == leader)
     }
 
-    /// Waits until enough nodes vote that the loss of any is ridden out, and no shard is on its way: some 20 s after
-    /// the last of three nodes has started.
+    /// Waits until there are enough voters to survive losing any node, and no shard is moving. This takes about 20
+    /// s after the last of three nodes has started.
     ///
     /// # Errors
-    /// When that is not so in time.
+    /// If that does not happen in time.
     pub async fn established(&self) -> anyhow::Result<()> {
         let wanted = if self.len() < 3 { 1 } else { 3 };
         let until = Instant::now() + ESTABLISHED_WITHIN;
@@ -73,7 +75,7 @@ impl Members {
             let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.pid(node)?)).ok()?;
             let fields: Vec<&str> = stat.rsplit_once(") ")?.1.split(' ').collect();
             let ticks: u32 = fields.get(11)?.parse::<u32>().ok()? + fields.get(12)?.parse::<u32>().ok()?;
-            // Linux counts a hundred of them in a second for every program.
+            // Linux reports 100 ticks per second to every program.
             Some(f64::from(ticks) / 100.0)
         };
         read().unwrap_or(0.0)

@@ -46,7 +46,10 @@ fn segments(path: &str, separator: &str) -> Path {
 fn imports(modules: &Modules) -> Graph {
     let of = |(module, source): (&Path, &Source)| {
         let defining = source.uses.iter().filter_map(|path| defined_in(modules, absolute(modules, module, path)?));
-        (source.file.clone(), defining.map(|other| other.file.clone()).filter(|file| *file != source.file).collect())
+        (
+            source.file.clone(),
+            defining.map(|other| other.file.clone()).filter(|file| *file != source.file).collect(),
+        )
     };
     modules.iter().map(of).collect()
 }
@@ -68,7 +71,9 @@ fn defined_in(modules: &Modules, mut path: Path) -> Option<&Source> {
     for _ in 0..REEXPORTS_MAX {
         let depth = (0..=path.len()).rev().find(|depth| modules.contains_key(&path[..*depth]))?;
         let source = &modules[&path[..depth]];
-        let Some(imported) = path.get(depth).and_then(|name| source.in_scope.get(name)) else { return Some(source) };
+        let Some(imported) = path.get(depth).and_then(|name| source.in_scope.get(name)) else {
+            return Some(source);
+        };
         match absolute(modules, &path[..depth], imported) {
             Some(origin) if origin != path[..=depth] => path = [&origin, &path[depth + 1..]].concat(),
             // A function with the name of a module, or an import from another crate.

@@ -120,6 +120,22 @@ export type AskedUserActor = {
     state: "here";
 };
 
+/** A file that is attached to a message. */
+export type Attachment = {
+    /** The height of an image or video, in pixels. */
+    height?: number;
+    /** The file. */
+    id: FileId;
+    /** The name that its sender gave it. It is for display, and never a path. */
+    name: string;
+    /** Its size in bytes. */
+    size: number;
+    /** Its media type, such as `image/png`. */
+    type: string;
+    /** The width of an image or video, in pixels. */
+    width?: number;
+};
+
 /** How many messages of a person match. */
 export type AuthorCount = {
     /** How many. */
@@ -238,6 +254,8 @@ export type Community = {
     name: string;
     /** Its owner. */
     owner: UserId;
+    /** The caller's rights in it. Absent where there is no caller, and in the directory of open communities. */
+    permissions?: string;
     /** Whether anyone may join. */
     public: boolean;
 };
@@ -421,6 +439,9 @@ export type FailingRoom = {
     /** Its shard. */
     shard: number;
 };
+
+/** An opaque id: 13 characters of Crockford base32. */
+export type FileId = string;
 
 /** Which format shall be used. */
 export type Finalize = {
@@ -719,8 +740,8 @@ export type Message = {
     deleted: boolean;
     /** When it was last edited. */
     edited_at: Timestamp | null;
-    /** Ids of its files. */
-    files: string[];
+    /** Its files. */
+    files: Attachment[];
     /** Where it came from, for a message of an archive. */
     imported?: Imported;
     /** The author's key. */
@@ -747,8 +768,8 @@ export type Message = {
 
 /** The content of `message.created`. */
 export type MessageContent = {
-    /** Ids of its files. */
-    files: string[];
+    /** Its files. */
+    files: Attachment[];
     /** Where it came from, for a message of an archive. */
     imported?: Imported;
     /** Whom it mentions. */
@@ -839,6 +860,9 @@ export type Nodes = {
     /** Those that were asked and did not answer within 1.5 s. A member that is down is not asked. */
     silent: NodeId[];
 };
+
+/** Which messages of a room notify a user. */
+export type NotificationLevel = "all" | "mentions" | "none";
 
 /** Why a user is notified. */
 export type NotifyReason = "mention" | "reply" | "dm" | "keyword";
@@ -978,6 +1002,10 @@ export type Push = {
     room: RoomId;
     seq: Seq;
 } | {
+    ev: "notification_level";
+    level: NotificationLevel | null;
+    room: RoomId;
+} | {
     ev: "gap";
     from: Seq;
     room: RoomId;
@@ -1116,6 +1144,8 @@ export type Room = {
     name: string;
     /** For a thread, the message it grew out of. */
     parent: Parent | null;
+    /** The caller's rights in it. Absent if the caller has just lost access to it. */
+    permissions?: string;
     /** Its place in the list, from 0. */
     position: number;
     /** Whether only its own members see it. */
@@ -1149,6 +1179,14 @@ export type RoomId = string;
 
 /** What a room is for. */
 export type RoomKind = "text" | "announcement" | "forum" | "thread" | "dm" | "group" | "community";
+
+/** The level that the caller has chosen for a room. */
+export type RoomNotificationLevel = {
+    /** Its level. */
+    level: NotificationLevel;
+    /** The room. */
+    room: RoomId;
+};
 
 /** A room in the answer to `identify`. */
 export type RoomState = {
@@ -1311,6 +1349,12 @@ export type SessionId = string;
 export type SetLogLevel = {
     /** Levels by module, such as `info,hubbub_actors=debug`; absent are those that the node started with. */
     filter?: string | undefined;
+};
+
+/** `PUT /v1/rooms/{r}/notification-level`. */
+export type SetNotificationLevel = {
+    /** The new level. */
+    level: NotificationLevel;
 };
 
 /** What an operator may know of how a node runs: `GET /v1/admin/settings`. */
