@@ -1,4 +1,4 @@
-/** What a view reads from the server for itself. What was read stays on screen while it is read anew. */
+/** Loads a view's own data from the server. The last value stays on screen during a reload. */
 
 import { asRefusal, type Refusal } from "@hubbub/sdk";
 import { useCallback, useEffect, useRef, useState } from "react";
@@ -6,10 +6,10 @@ import { useCallback, useEffect, useRef, useState } from "react";
 export interface Loaded<T> {
     /** `undefined` until the first answer. */
     value: T | undefined;
-    /** Why the last try failed. */
+    /** Why the last attempt failed. */
     refusal: Refusal | null;
     reload: () => Promise<void>;
-    /** Shows a change at once that the server has taken. */
+    /** Applies a change that the server has accepted, without reloading. */
     change: (change: (value: T) => T) => void;
 }
 
@@ -19,7 +19,7 @@ interface State<T> {
     refusal: Refusal | null;
 }
 
-/** Reads with `load`, and again when `key` changes. With `everyMs` also by itself, as long as the page is looked at. */
+/** Calls `load`, and again when `key` changes. With `everyMs`, also polls while the page is visible. */
 export function useLoaded<T>(key: string, load: () => Promise<T>, everyMs = 0): Loaded<T> {
     const [state, setState] = useState<State<T>>({ key, value: undefined, refusal: null });
     const newest = useRef({ key, load, reads: 0 });
@@ -30,7 +30,7 @@ export function useLoaded<T>(key: string, load: () => Promise<T>, everyMs = 0): 
         const { current } = newest;
         const { key } = current;
         const read = ++current.reads;
-        // An answer that was overtaken by a later question is dropped.
+        // The answer to a superseded request is dropped.
         const isNewest = () => current.reads === read && current.key === key;
         try {
             const value = await current.load();
@@ -47,9 +47,10 @@ export function useLoaded<T>(key: string, load: () => Promise<T>, everyMs = 0): 
         void reload();
         if (!everyMs) return;
         let timer: ReturnType<typeof setTimeout>;
+        let isStopped = false;
         const again = async () => {
             if (document.visibilityState === "visible") await reload();
-            timer = setTimeout(again, everyMs);
+            if (!isStopped) timer = setTimeout(again, everyMs);
         };
         timer = setTimeout(again, everyMs);
         const seen = () => {
@@ -57,6 +58,7 @@ export function useLoaded<T>(key: string, load: () => Promise<T>, everyMs = 0): 
         };
         document.addEventListener("visibilitychange", seen);
         return () => {
+            isStopped = true;
             clearTimeout(timer);
             document.removeEventListener("visibilitychange", seen);
         };

@@ -1,4 +1,4 @@
-/** Short notes in a lower corner: at most three, each for six seconds, never the only place where a failure shows. */
+/** Short notes in a lower corner: at most three, each for six seconds. */
 
 import { useSyncExternalStore } from "react";
 import { createStore } from "@/lib/store.ts";

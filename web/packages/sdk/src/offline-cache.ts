@@ -1,11 +1,11 @@
 /**
- * What is found again after a reload: the account, its rooms, the last messages of those that were on screen, drafts, and
- * what was not sent. Each account's things have keys of their own, and signing out clears all. Other tabs are told of
- * drafts, and of what is no longer on its way.
+ * The data that survives a reload: the account, its rooms, the last messages of recently opened rooms, drafts and
+ * unsent messages. Keys are prefixed by account, and signing out clears everything. Other tabs are notified of
+ * drafts, and of messages that were sent or discarded.
  *
- * Invariant: whatever names a seq is stored with the server's last restore, and its seqs are not used after another.
+ * Invariant: seqs are stored with the time of the server's last restore, and are not used after a later restore.
  *
- * Failure: a storage that is missing, full or forbidden only means that nothing is kept.
+ * Failure: if the storage is missing, full or blocked, the client works but stores nothing.
  */
 
 import type { ChangeNews } from "./change.ts";
@@ -21,18 +21,18 @@ import type { Outgoing } from "./timeline.ts";
 import type { Timer, Timers } from "./timers.ts";
 import type { Community, Me, RoomId, Seq, User, UserId } from "./types.ts";
 
-/** Changed things are written together. */
+/** Changes within this time are written in one batch. */
 const SAVE_AFTER_MS = 1_000;
-/** Copies are compared with the server once a new connection has done its urgent work, and then now and again. */
+/** Cached rooms are compared with the server shortly after connecting, and then periodically. */
 const SWEEP_AFTER_MS = 2_000;
 const SWEEP_EVERY_MS = 600_000;
 const PEOPLE_KEPT = 1_000;
 
-/** What is written when it has changed. */
+/** The parts of the state that are written separately. */
 type Part = "directory" | "people" | `room/${RoomId}`;
 
 interface Stamped {
-    /** Missing in what earlier releases wrote. */
+    /** Missing in data from earlier releases. */
     restoredAt?: string | undefined;
 }
 
@@ -47,12 +47,12 @@ interface KeptMarker extends Stamped {
 
 interface KeptOutgoing extends Stamped {
     room: RoomId;
-    /** Without `refusal`, which is no plain value. */
+    /** Without `refusal`, which cannot be serialised. */
     row: Outgoing;
     why: ErrorBody | null;
 }
 
-/** What tabs tell each other: a room's draft, the key of a message that was sent or discarded, or news of a change. */
+/** A message between tabs: a room's draft, the key of a sent or discarded message, or a change's status. */
 type News = { owner: UserId } & (({ room: RoomId } & ({ draft: string } | { gone: string })) | { change: ChangeNews });
 
 export interface OfflineCacheOptions extends KeptRoomsOptions {
@@ -64,7 +64,7 @@ export interface OfflineCacheOptions extends KeptRoomsOptions {
 }
 
 export class OfflineCache implements AccountStorage {
-    /** Settled once everything but timelines was read. */
+    /** Resolves once everything except timelines has been read. */
     readonly loaded: Promise<void>;
     onChangeNews: ((news: ChangeNews) => void) | undefined;
     private readonly state: State;
@@ -73,13 +73,15 @@ export class OfflineCache implements AccountStorage {
     private readonly storage: Storage;
     private readonly tell: ((news: News) => void) | undefined;
     private owner: UserId | null = null;
-    /** The person was signed out by the server, and may come back. */
+    /** The server signed the person out; their unsent data is kept in case they sign in again. */
     private isLeft = false;
+    /** Drafts are not written until the stored ones have been read, since that would overwrite them. */
+    private isLoading = true;
     private readonly changed = new Set<Part>();
     private readonly drafts = new Set<RoomId>();
-    /** Drafts as all tabs know them. */
+    /** The drafts as last shared between tabs. */
     private readonly shared = new Map<RoomId, string>();
-    /** Read markers in the storage, which the server had not confirmed. */
+    /** Stored read markers that the server has not confirmed. */
     private readonly markers = new Map<RoomId, Seq>();
     private timer: Timer | null = null;
     private sweepTimer: Timer | null = null;
@@ -91,7 +93,12 @@ export class OfflineCache implements AccountStorage {
         this.rooms = new KeptRooms(this, options);
         this.storage = storage === "browser" ? browserStorage() : storage;
         this.tell = this.storage.join?.((news) => this.hear(news as News));
-        this.loaded = this.load().catch(() => {});
+        this.loaded = this.load()
+            .catch(() => {})
+            .then(() => {
+                this.isLoading = false;
+                if (this.drafts.size) this.saveSoon();
+            });
         for (const cell of [state.rooms, state.communities, state.me]) cell.subscribe(() => this.touch("directory"));
     }
 
@@ -124,10 +131,7 @@ export class OfflineCache implements AccountStorage {
             this.markers.set(room, seq);
             if (state.accepts(restoredAt)) this.options.markers.add(room, seq);
         }
-        for (const [room, text] of drafts) {
-            this.shared.set(room, String(text));
-            if (!this.state.drafts.get(room)) this.state.drafts.set(room, String(text));
-        }
+        for (const [room, text] of drafts) this.restoreDraft(room, String(text));
         const unsent = (outgoing.map(([, kept]) => kept) as KeptOutgoing[]).sort((a, b) =>
             a.row.at < b.row.at ? -1 : 1,
         );
@@ -137,7 +141,15 @@ export class OfflineCache implements AccountStorage {
         }
     }
 
-    /** The server has said who this is. What another account has left is cleared. */
+    /** Text that was typed in the meantime goes after the stored draft, so that neither is lost. */
+    private restoreDraft(room: RoomId, stored: string): void {
+        const typed = this.state.drafts.get(room) ?? "";
+        this.shared.set(room, stored);
+        if (!typed) this.state.drafts.set(room, stored);
+        else if (this.drafts.has(room) && !typed.startsWith(stored)) this.state.drafts.set(room, `${stored}\n${typed}`);
+    }
+
+    /** Called once the server has identified the account. Clears any other account's data. */
     async own(me: Me | User): Promise<void> {
         this.owner = me.id;
         const before = (await this.storage.get("account").catch(() => undefined)) as Me | undefined;
@@ -147,7 +159,7 @@ export class OfflineCache implements AccountStorage {
         if (this.owner === me.id) this.touch("directory");
     }
 
-    /** Shows the messages that a room had at the last visit, unless newer ones are there. */
+    /** Shows a room's cached messages, unless newer ones have loaded. */
     async restore(room: RoomId): Promise<void> {
         await this.loaded;
         if (this.owner !== null) await this.rooms.restore(room);
@@ -166,7 +178,7 @@ export class OfflineCache implements AccountStorage {
         this.sweepTimer = timer;
     }
 
-    /** The server was restored from a backup: removes the copies, and has the new state written. */
+    /** After the server was restored from a backup: drops the cached data and schedules a write of the new state. */
     restored(): void {
         void this.dropCopies();
         this.touch("directory");
@@ -199,7 +211,7 @@ export class OfflineCache implements AccountStorage {
         this.saveSoon();
     }
 
-    /** Tells other tabs. */
+    /** Notifies other tabs of a change. */
     share(change: ChangeNews): void {
         if (this.owner !== null) this.tell?.({ owner: this.owner, change });
     }
@@ -209,16 +221,10 @@ export class OfflineCache implements AccountStorage {
         this.timers.clear(this.timer);
         this.timer = null;
         if (this.owner === null) return;
-        // Written every time: nothing else is found without it, and the browser may have cleared the storage.
+        // Written every time: it is needed to find the other keys, and the browser may have cleared the storage.
         const me = this.state.me.get();
         if (me) void this.set("account", me);
-        for (const room of this.drafts) {
-            const draft = this.state.drafts.get(room) ?? "";
-            void this.write(`draft/${room}`, draft || undefined);
-            this.shared.set(room, draft);
-            this.tell?.({ owner: this.owner, room, draft });
-        }
-        this.drafts.clear();
+        if (!this.isLoading && !this.isLeft) this.saveDrafts(this.owner);
         this.saveMarkers();
         for (const what of this.changed) {
             if (what === "directory") this.saveDirectory();
@@ -226,6 +232,16 @@ export class OfflineCache implements AccountStorage {
             else this.rooms.save(what.slice("room/".length));
         }
         this.changed.clear();
+    }
+
+    private saveDrafts(owner: UserId): void {
+        for (const room of this.drafts) {
+            const draft = this.state.drafts.get(room) ?? "";
+            void this.write(`draft/${room}`, draft || undefined);
+            this.shared.set(room, draft);
+            this.tell?.({ owner, room, draft });
+        }
+        this.drafts.clear();
     }
 
     private saveDirectory(): void {
@@ -269,7 +285,7 @@ export class OfflineCache implements AccountStorage {
         if (isKnown) this.state.drafts.set(room, news.draft);
     }
 
-    /** Forgets what was kept, here and in the storage; with `keepUnsent` all but what only this person has written. */
+    /** Clears the cache, in memory and in the storage. `keepUnsent` keeps the data that the server does not have. */
     async forget(keepUnsent = false): Promise<void> {
         this.stop();
         const dropped = keepUnsent ? this.dropCopies() : this.storage.clear().catch(() => {});
@@ -288,7 +304,7 @@ export class OfflineCache implements AccountStorage {
         await Promise.all([...named, ...rooms]);
     }
 
-    /** Ends the sweeping; what has changed is still written. */
+    /** Stops comparing with the server. Pending changes are still written. */
     pause(): void {
         this.timers.clear(this.sweepTimer);
         this.sweepTimer = null;
@@ -305,20 +321,20 @@ export class OfflineCache implements AccountStorage {
         return this.storage.get(this.key(name));
     }
 
-    /** What is stored below `prefix`, by the rest of its name. */
+    /** The entries whose names start with `prefix`, with the prefix removed. */
     async list(prefix: string): Promise<[string, unknown][]> {
         const begin = this.key(prefix);
         const entries = await this.storage.entries(begin).catch(() => []);
         return entries.map(([key, value]) => [key.slice(begin.length), value]);
     }
 
-    /** Says whether it is stored; `undefined` removes. */
+    /** Stores a value, or removes it if it is `undefined`. Returns whether that succeeded. */
     async write(name: string, value: unknown): Promise<boolean> {
         if (this.owner === null) return false;
         const key = this.key(name);
         if (await this.set(key, value)) return true;
         if (value === undefined || !/^(draft|outgoing|change)\//.test(name)) {
-            // An older copy may hold words that were taken back.
+            // Remove the older copy, which may contain text that was edited or deleted since.
             await this.set(key, undefined);
             return false;
         }
@@ -331,7 +347,7 @@ export class OfflineCache implements AccountStorage {
         return `${this.owner}/${name}`;
     }
 
-    /** Where the storage is full or forbidden, a value lasts as long as the page. */
+    /** Returns false if the storage is full or blocked. */
     private set(key: string, value: unknown): Promise<boolean> {
         return this.storage.set(key, value).then(
             () => true,
@@ -340,7 +356,7 @@ export class OfflineCache implements AccountStorage {
     }
 }
 
-/** An unsent message as it goes on after a reload: it may have been sent before. */
+/** Restores an unsent message after a reload. It counts as a retry, since it may have reached the server. */
 function rowOf({ row, why, restoredAt }: KeptOutgoing, known: State): Outgoing {
     const state = row.state === "refused" ? "refused" : "waiting";
     const replyTo = known.accepts(restoredAt) ? row.replyTo : null;

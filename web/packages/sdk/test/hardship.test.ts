@@ -1,4 +1,4 @@
-/** Servers, storages and clocks that are not as they should be. */
+/** Faulty servers, storages and clocks. */
 
 import { expect, test, vi } from "vitest";
 import { Client, type ClientOptions, memoryStorage } from "../src/index.ts";
@@ -65,12 +65,12 @@ test("a browser that forbids locks renews the session without them", async () =>
     expect(await client.api.token()).toBe("T");
 });
 
-/** Two tabs: clients with one storage, before a server that answers `send` as a test wants. */
+/** Tabs: clients that share one storage. The server leaves it to the test to answer `send`. */
 function tabs() {
     const storage = memoryStorage();
     const timers = new MovedTimers();
     const sent: Frame[] = [];
-    const open = async (options: Partial<ClientOptions> = {}) => {
+    const open = async (options: Partial<ClientOptions> = {}, { waitsForStorage = true } = {}) => {
         const sockets: FakeSocket[] = [];
         const client = new Client({
             url: "http://node",
@@ -94,7 +94,7 @@ function tabs() {
         });
         client.api.useToken("T");
         await vi.dynamicImportSettled();
-        await client.loaded;
+        if (waitsForStorage) await client.loaded;
         client.start();
         const socket = () => sockets.at(-1) as FakeSocket;
         const come = async () => {
@@ -108,7 +108,7 @@ function tabs() {
     return { open, timers, sent, storage };
 }
 
-test("a draft follows to other tabs, and what was written there stays", async () => {
+test("a draft reaches other tabs without overwriting their own changes", async () => {
     const { open, timers } = tabs();
     const [one, other] = [await open(), await open()];
     one.client.drafts.set("r", "half a thou");
@@ -119,6 +119,28 @@ test("a draft follows to other tabs, and what was written there stays", async ()
     one.client.save();
     await settled();
     expect(other.client.drafts.of("r").get()).toBe("something else");
+});
+
+test("text typed before a slow storage has restored the draft is appended to it", async () => {
+    const { open, timers, storage } = tabs();
+    const before = await open();
+    before.client.drafts.set("r", "from yesterday");
+    await timers.pass(1_500);
+    before.client.stop();
+
+    let release = () => {};
+    const released = new Promise<void>((resolve) => {
+        release = resolve;
+    });
+    const get = (key: string) => released.then(() => storage.get(key));
+    const { client } = await open({ storage: { ...storage, get } }, { waitsForStorage: false });
+    client.drafts.set("r", "and today");
+    await timers.pass(1_500);
+    release();
+    await client.loaded;
+    expect(client.drafts.of("r").get()).toBe("from yesterday\nand today");
+    await timers.pass(1_500);
+    expect(await storage.get("me/draft/r")).toBe("from yesterday\nand today");
 });
 
 test("a message that was discarded in one tab is not sent by another", async () => {
@@ -138,7 +160,7 @@ test("a message that was discarded in one tab is not sent by another", async () 
     expect([other.unsent(), sent.length - before]).toEqual([[], 0]);
 });
 
-test("who is signed out by the server finds drafts again, and nobody else does", async () => {
+test("drafts survive a sign-out by the server, but not one by the person", async () => {
     const { open, storage } = tabs();
     const { client, socket, come } = await open();
     client.drafts.set("r", "long and good");
@@ -159,7 +181,7 @@ test("who is signed out by the server finds drafts again, and nobody else does",
     expect(await storage.entries("")).toEqual([]);
 });
 
-test("a full storage keeps what only this person has", async () => {
+test("a full storage drops cached rooms to keep a draft", async () => {
     const storage = memoryStorage();
     const { set } = storage;
     const isFull = async () => (await storage.entries("me/room/")).length > 0;
@@ -179,7 +201,7 @@ test("a full storage keeps what only this person has", async () => {
     client.stop();
 });
 
-test("a message over which the line breaks again and again lets the others go", async () => {
+test("a message that keeps breaking the connection does not block later ones", async () => {
     const { open, sent } = tabs();
     const { client, socket, come, unsent } = await open();
     client.send("r", "DROP TABLE");

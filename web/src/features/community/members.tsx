@@ -5,6 +5,7 @@ import { shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
+import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -62,7 +63,7 @@ export function Members({ id, rights }: SectionProps) {
                 {!value && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
             </Panel>
             {value?.next && (
-                <Button className={css.more ?? ""} onClick={() => void more()}>
+                <Button className={css.more ?? ""} onClick={() => attempt(more())}>
                     {text("forms.more")}
                 </Button>
             )}

@@ -1,6 +1,6 @@
 /** Actions on a message, and which of them the person's rights in its room allow. */
 
-import { asRefusal, can, type Message, permissionsIn, type RoomId, type Seq } from "@hubbub/sdk";
+import { can, type Message, permissionsIn, type RoomId, type Seq } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { focusComposer } from "@/lib/focus-writing.ts";
@@ -9,9 +9,8 @@ import { routes } from "@/lib/routes.ts";
 import { openStandIn } from "@/lib/stand-in.ts";
 import { createStore } from "@/lib/store.ts";
 import { text } from "@/lib/text/core.ts";
-import { why } from "@/lib/why.ts";
 import { awaitThreadField } from "@/parts/composer/thread-field.ts";
-import { toast } from "@/ui/toasts.tsx";
+import { attempt } from "@/ui/attempt.ts";
 
 export interface Allowed {
     react: boolean;
@@ -49,11 +48,6 @@ export type Tool =
 
 export const openedTool = createStore<Tool | null>(null);
 client.on("restored", () => openedTool.set(null));
-
-/** Shows a refusal as a toast, for actions that have no place for an error. */
-export function attempt(action: Promise<unknown>): void {
-    action.catch((error) => toast(why(asRefusal(error))));
-}
 
 /** `list` is the room or thread where the action was chosen. A thread's root message is answered in the thread. */
 export function answer(room: RoomId, seq: Seq, list: RoomId): void {

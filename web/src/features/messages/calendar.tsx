@@ -51,7 +51,7 @@ export function Calendar({ shown, onPick }: { shown: Date; onPick: (day: Date) =
     };
     const onKeyDown = (event: KeyboardEvent) => {
         const step = STEPS[readingKey(event.key)];
-        if (step) go(plus(chosen, document.dir === "rtl" && Math.abs(step) === 1 ? -step : step));
+        if (step) go(plus(chosen, step));
         else if (event.key === "PageUp") go(plusMonths(chosen, -1));
         else if (event.key === "PageDown") go(plusMonths(chosen, 1));
         else return;

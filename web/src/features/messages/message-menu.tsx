@@ -19,11 +19,12 @@ import { startEditing } from "@/lib/editing.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { Floating } from "@/ui/floating.tsx";
 import menu from "@/ui/menu.module.css";
 import { readingKey } from "@/ui/reading-key.ts";
 import { toast } from "@/ui/toasts.tsx";
-import { allowedOn, answer, attempt, openedTool, openThread, parentOf, react } from "./actions.ts";
+import { allowedOn, answer, openedTool, openThread, parentOf, react } from "./actions.ts";
 import css from "./message-menu.module.css";
 
 interface Item {

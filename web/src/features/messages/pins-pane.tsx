@@ -7,10 +7,11 @@ import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Pane } from "@/ui/pane.tsx";
 import { Empty, Failed, Loading } from "@/ui/states.tsx";
-import { allowedOn, attempt } from "./actions.ts";
+import { allowedOn } from "./actions.ts";
 import { Excerpt } from "./excerpt.tsx";
 import css from "./pins-pane.module.css";
 

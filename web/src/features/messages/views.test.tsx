@@ -39,7 +39,7 @@ describe("MessageList", () => {
         expect(showsName(await rowOf("third"), "Omar")).toBe(true);
     });
 
-    test("the line New is above the first unread message, which repeats the author's name", async () => {
+    test("the New line is above the first unread message, which repeats the author's name", async () => {
         node.log.say("seen", "yuki");
         node.log.say("unseen", "yuki");
         node.read = 1;
@@ -106,6 +106,16 @@ describe("Calendar", () => {
         press("PageUp");
         expect(focusedDay()).toBe("Wednesday, April 1, 2026");
         expect(screen.getByText("April 2026")).toBeTruthy();
+    });
+
+    test("in a right-to-left layout, the left arrow moves to the next day", async () => {
+        await showCalendar();
+        document.dir = "rtl";
+        onTestFinished(() => {
+            document.dir = "ltr";
+        });
+        press("ArrowLeft");
+        expect(focusedDay()).toBe("Thursday, May 14, 2026");
     });
 
     test("days after today cannot be reached", async () => {

@@ -5,6 +5,7 @@ import { client, useMe } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -65,14 +66,14 @@ export function Accounts() {
                         key={account.id}
                         account={account}
                         ask={(what) => ask({ what, account })}
-                        onEnable={() => void enableAccount(client.api, account.id).then(changed)}
+                        onEnable={() => attempt(enableAccount(client.api, account.id).then(changed))}
                     />
                 ))}
                 {value && !accounts.length && <Row title="" hint={text("accounts.none")} />}
                 {!value && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
             </Panel>
             {value?.next && !query && (
-                <Button className={css.more ?? ""} onClick={() => void more()}>
+                <Button className={css.more ?? ""} onClick={() => attempt(more())}>
                     {text("forms.more")}
                 </Button>
             )}

@@ -1,7 +1,8 @@
 import type { Account, BackupFile, BackupStanding, ClusterView, MemberView } from "@hubbub/sdk";
-import { fireEvent, screen, waitFor } from "@testing-library/preact";
+import { fireEvent, render, screen, waitFor } from "@testing-library/preact";
 import { describe, expect, test, vi } from "vitest";
 import { click, node, page, refusal, show, type, user } from "@/testing/views.ts";
+import { Toasts } from "@/ui/toasts.tsx";
 import { Accounts } from "./accounts.tsx";
 import { Backups } from "./backups.tsx";
 import { NodeTable } from "./node-table.tsx";
@@ -61,6 +62,24 @@ describe("Accounts", () => {
         await click("button", "Actions for Yuki");
         await click("menuitem", "Enable");
         await waitFor(() => expect(screen.queryByText("Disabled")).toBeNull());
+    });
+
+    test("a refusal to list more accounts is shown", async () => {
+        await showAccounts();
+        render(<Toasts />);
+        node.on(`GET ${USERS}`, () => refusal(403, "forbidden", "only owners may list accounts"));
+        await click("button", "Show more");
+        await screen.findByText("Only owners may list accounts.");
+    });
+
+    test("a refusal to enable an account is shown", async () => {
+        node.on(`GET ${USERS}`, () => page([{ ...account("Yuki"), disabled: true }]));
+        node.on(`POST ${USERS}/yuki/enable`, () => refusal(403, "forbidden", "only owners may enable accounts"));
+        await show(<Accounts />);
+        render(<Toasts />);
+        await click("button", "Actions for Yuki");
+        await click("menuitem", "Enable");
+        await screen.findByText("Only owners may enable accounts.");
     });
 
     test("a new account needs a free name, and ends with a link for choosing the password", async () => {

@@ -22,7 +22,7 @@ const COPIED_MS = 2_000;
 /** Shows an invite link at once; its expiry and number of uses can be changed. */
 export default function InviteDialog({ community: id, onClose }: { community: CommunityId; onClose: () => void }) {
     const name = useCommunities().get(id)?.name ?? "";
-    const { invite, refusal, make, retry } = useInvite(id);
+    const { invite, refusal, make } = useInvite(id);
     const [end, setEnd] = useState(String(7 * DAY));
     const [uses, setUses] = useState("");
     const [isCopied, setCopied] = useState(false);
@@ -32,6 +32,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
         setCopied(true);
         setTimeout(() => setCopied(false), COPIED_MS);
     };
+    const makeAsChosen = () => void make(Number(end), Number(uses));
     const left = invite?.max_uses ? invite.max_uses - invite.uses : null;
     const when = useAging(() => (invite?.expires_at ? agoOf(invite.expires_at) : ""));
     const hint = when ? text("dialogs.expiresIn", { when }) : invite && text("dialogs.neverEnds");
@@ -39,7 +40,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
         <Dialog title={text("dialogs.invite", { name })} onClose={onClose}>
             <p className={css.note}>{text("dialogs.inviteNote")}</p>
             {refusal ? (
-                <Failed refusal={refusal} onRetry={retry} />
+                <Failed refusal={refusal} onRetry={makeAsChosen} />
             ) : (
                 <div className={css.link}>
                     <Field
@@ -96,7 +97,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
                         </option>
                     ))}
                 </Select>
-                <Button onClick={() => void make(Number(end), Number(uses))}>{text("dialogs.newLink")}</Button>
+                <Button onClick={makeAsChosen}>{text("dialogs.newLink")}</Button>
             </div>
         </Dialog>
     );
@@ -135,5 +136,5 @@ function useInvite(community: CommunityId) {
         else await make();
     }, [community, me, make]);
     useEffect(() => void begin(), [begin]);
-    return { invite, refusal, make, retry: () => void make() };
+    return { invite, refusal, make };
 }

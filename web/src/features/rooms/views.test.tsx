@@ -59,6 +59,21 @@ describe("InviteDialog", () => {
         await click("button", "Try again");
         await linkIs("late");
     });
+
+    test("another try keeps the chosen limits", async () => {
+        node.on(`GET ${INVITES}`, () => page([invite("first")]));
+        node.on(`POST ${INVITES}`, () => refusal(403, "forbidden", "you may not invite people"));
+        await showDialog();
+        await linkIs("first");
+        fireEvent.change(screen.getByLabelText("Ends after"), { target: { value: "3600" } });
+        fireEvent.change(screen.getByLabelText("Can be used"), { target: { value: "1" } });
+        await click("button", "New link");
+        await screen.findByRole("alert");
+        const created = node.on(`POST ${INVITES}`, () => invite("second"));
+        await click("button", "Try again");
+        await linkIs("second");
+        expect(created.map(({ body }) => body)).toEqual([{ expires_in_s: 3_600, max_uses: 1 }]);
+    });
 });
 
 describe("QuickSwitcher", () => {
