@@ -73,7 +73,7 @@ const shrinkFirst: Plugin = {
 const compileAhead: Plugin = {
     name: "compile-ahead",
     generateBundle: {
-        // What Vite puts at the start of a file comes after this line.
+        // Runs last, so that the hint precedes the code that Vite prepends.
         order: "post",
         handler(_, bundle) {
             for (const part of Object.values(bundle)) {
@@ -115,7 +115,7 @@ export default defineConfig(({ command, mode }) => ({
             { find: /^react-dom\/client$/, replacement: "preact/compat/client" },
             { find: /^react\/jsx-(dev-)?runtime$/, replacement: "preact/jsx-runtime" },
             { find: /^\.\.\/createLucideIcon\.mjs$/, replacement: path("./src/ui/icon.ts") },
-            // It is there for React 17.
+            // Only React 17 needs this shim.
             { find: /^use-sync-external-store\/shim\/index\.js$/, replacement: "preact/compat" },
             { find: "\0vite/preload-helper.js", replacement: path("./src/lib/load-part.ts") },
             { find: /^@\//, replacement: path("./src/") },

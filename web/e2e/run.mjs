@@ -24,6 +24,7 @@ const SHORT = [
     "offline",
     "sync",
     "typing",
+    "early-typing",
     "thread-typing",
     "thread-mentions",
     "switcher",
@@ -31,7 +32,7 @@ const SHORT = [
     "open-communities",
     "accessible",
 ];
-/** What every browser must be able to do. */
+/** The journeys that run in every browser. */
 const MAIN = ["talking", "threads", "links"];
 
 const folder = fileURLToPath(new URL("journeys/", import.meta.url));
@@ -55,7 +56,7 @@ try {
         const { default: journey } = await import(`./journeys/${name}.mjs`);
         const start = performance.now();
         const visited = [];
-        /** The people of a node; a journey may have one of its own. */
+        /** Returns the browser sessions for a node, since a journey may start its own node. */
         const visit = (place) => {
             visited.push(browser.peopleOf(place));
             return visited.at(-1);
@@ -74,7 +75,7 @@ try {
             }
         }
         for (const people of visited) await people.leave();
-        // A journey that failed may have left it dead.
+        // A failed journey may have left the node stopped.
         if (!node.isUp()) await node.restart();
     }
 } finally {

@@ -12,17 +12,18 @@ import { fileURLToPath } from "node:url";
 const CHUNKS = {
     /** Also holds the shared form controls and the English texts (`src/lib/text/en.ts`), which all later views import. */
     "sign-in": ["features/sign-in/sign-in.tsx"],
-    /** What a room shows a moment after its messages (`src/lib/soon.ts`). */
+    /** The parts of a room that load right after its messages (`src/lib/soon.ts`). */
     soon: [
         "app/afterwards.ts",
         "app/banners.tsx",
         "app/later.tsx",
         "app/side-pane.tsx",
         "features/messages/later.ts",
+        "features/messages/list-overlays.tsx",
         "features/messages/start-thread.ts",
         "features/people/my-card.tsx",
         "features/rooms/menus.ts",
-        "parts/composer/open-composer.tsx",
+        "parts/composer/composer-tools.tsx",
         "parts/markdown/code-tools.tsx",
         "ui/tooltips.tsx",
         "../packages/sdk/src/notices.ts",

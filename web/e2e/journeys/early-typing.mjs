@@ -44,7 +44,7 @@ async function compose(page, text) {
     await session.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length });
 }
 
-/** Run by the `typing` journey, which is part of the short suite. */
+/** Run by the `typing` journey. */
 export const sameField = (journey) =>
     withoutToolsYet(journey, async ({ page, keys, room, loadTools, sent }) => {
         const field = await composer(page).elementHandle();

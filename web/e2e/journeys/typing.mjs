@@ -1,4 +1,4 @@
-/** What is sent is what was typed, however fast the keys and however slow the server. */
+/** Messages are sent exactly as typed, even with fast typing and a slow server. */
 
 import assert from "node:assert/strict";
 import { until } from "../node.mjs";
@@ -12,7 +12,7 @@ export default async function typing(journey) {
     for (const step of [sameField, names, namesInRichText, editing]) await step(journey);
 }
 
-/** Yuki's page in a room where only Ana has written, so that nobody else is known there. */
+/** Yuki's page in a room where only Ana has written, so the client knows no other member. */
 const withPage = (journey, writing, play) =>
     inOwnRoom(journey, "slipway", async (room) => {
         await room.say("ana", "Who has the crane?");
@@ -77,7 +77,7 @@ export const editing = (journey) =>
         await keys.type("First\n");
         await room.has("First");
 
-        // Arrow-up means the message that is still on its way, and the editor has not been loaded.
+        // Arrow-up edits a message that is still being sent, before the editor has loaded.
         const editorComes = await holdBack(page, "**/assets/message-editor-*.js");
         socket.hold();
         await keys.type("Second\n");
@@ -90,7 +90,7 @@ export const editing = (journey) =>
         await room.has("Fourth");
         assert.deepEqual((await room.texts()).slice(1), ["First", `Second for ${mention("priya")}`, "Third", "Fourth"]);
 
-        // What is typed while an edit is being saved is the next message.
+        // Text typed while an edit is being saved becomes the next message.
         await keys.press("ArrowUp");
         await hasCaret(page, "article");
         socket.hold();
@@ -103,7 +103,7 @@ export const editing = (journey) =>
         await article(page, "Fourth").getByText("(edited)").waitFor();
         await toolbar.waitFor({ state: "detached" });
 
-        // After a menu that was closed by Escape, "t" and "r" are letters.
+        // After Escape closes a menu, "t" and "r" are typed as text instead of acting as shortcuts.
         await article(page, "crane").click({ button: "right" });
         await page.getByRole("menu").waitFor();
         await keys.press("Escape");

@@ -7,7 +7,7 @@ export default function KeyboardHelp({ onClose }: { onClose: () => void }) {
     return (
         <Dialog title={text("help.title")} onClose={onClose}>
             {SHORTCUTS.map(({ title, keys }) => (
-                // biome-ignore lint/a11y/noNoninteractiveTabindex: without a stop inside, the keyboard could not scroll
+                // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard needs a tab stop here to scroll
                 <section key={title} className={css.group} aria-label={text(title)} tabIndex={0}>
                     <h3>{text(title)}</h3>
                     <dl>

@@ -43,7 +43,7 @@ function onPush(push: Push): void {
     void tell(push.room, isUnread ? push.head : push.seq, "news");
 }
 
-/** Messages already notified of: a mention in a room with the level `all` is reported twice. */
+/** Prevents duplicates: a mention in a room with the level `all` is reported twice. */
 const told = new Set<string>();
 /** Old entries can be dropped, since the two reports of a message arrive moments apart. */
 const TOLD_MAX = 500;

@@ -139,7 +139,7 @@ function useThreadBesideItsRoom(room: RoomId, entry: RoomEntry | undefined, seq:
     }, [isKnown, parent, room, seq]);
 }
 
-/** However a thread was opened, its field gets the caret. Rendered first, so that it acts before the room's composer. */
+/** Focuses the field of any thread that opens. Rendered first, so that it runs before the room's composer. */
 function ThreadTakesCaret({ thread }: { thread: RoomId }) {
     useLayoutEffect(() => {
         // It may have been opened only to be read, so a phone's keyboard stays down.

@@ -29,13 +29,13 @@ function keep(event: KeyboardEvent): void {
     stopListening();
 }
 
-/** Keeps the first of these shortcuts until shortcuts.ts has loaded. */
+/** Buffers the first of these shortcuts until shortcuts.ts has loaded. */
 export function keepOpeningKey(): () => void {
     addEventListener("keydown", keep);
     return stopListening;
 }
 
-/** Returns the kept shortcut. From now on the caller listens for them. */
+/** Returns the buffered shortcut and stops listening, since the caller takes over. */
 export function takeOpeningKey(): KeyboardEvent | null {
     stopListening();
     const key = early;

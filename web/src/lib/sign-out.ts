@@ -14,7 +14,7 @@ import { load, save } from "./storage.ts";
 const PATIENCE_MS = 4_000;
 
 export async function signOut(): Promise<void> {
-    // First, since it makes room for the mark in a storage that is full.
+    // Cleared first, so that a full storage has room for the sign-out flag.
     forgetLook();
     save("recent-searches", null);
     save(LEVELS_COPY, null);
@@ -22,7 +22,7 @@ export async function signOut(): Promise<void> {
     const patience = new Promise<false>((resolve) => setTimeout(resolve, PATIENCE_MS, false));
     if (await Promise.race([client.signOut(), patience])) {
         save("session", { signedIn: false });
-        // What was shown to one person is not kept for the next.
+        // A full page load leaves none of this person's data in memory.
         location.assign(routes.signIn);
     } else {
         // Without the server, a new page cannot be loaded.

@@ -13,7 +13,7 @@ interface FormOptions {
     /** Validates the values before they are sent. Empty required fields are detected without it. */
     check?: (values: Values) => Mistakes;
     run: (values: Values) => Promise<unknown>;
-    /** Words a refusal for this form. Returns nothing to use the default wording. */
+    /** Turns a refusal into this form's errors. Returns nothing to use the default wording. */
     explain?: (refusal: Refusal, values: Values) => Mistakes | undefined;
 }
 

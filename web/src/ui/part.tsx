@@ -5,7 +5,7 @@ import { Empty, Loading } from "./states.tsx";
 
 interface PartProps {
     children: ReactNode;
-    /** Shown while the part loads and if it fails. For parts that the page can do without. */
+    /** Shown while the part loads and if it fails. For optional parts of the page. */
     instead?: ReactNode;
     onFail?: () => void;
 }

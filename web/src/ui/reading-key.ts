@@ -1,4 +1,4 @@
 const OPPOSITE: Record<string, string> = { ArrowLeft: "ArrowRight", ArrowRight: "ArrowLeft" };
 
-/** The key as it would be pressed where one reads from left to right: there the right arrow leads on. */
+/** Swaps the left and right arrows in a right-to-left layout, so that "ArrowRight" always means forward. */
 export const readingKey = (key: string): string => (document.dir === "rtl" ? (OPPOSITE[key] ?? key) : key);

@@ -1,11 +1,11 @@
 /**
- * The REST side: one signed-in person, their access token, and `call`.
+ * The REST client: one signed-in person, their access token, and `call`.
  *
  * In a browser the refresh token is an `HttpOnly` cookie that no script can read; elsewhere it is kept in `refreshToken`.
  *
  * Invariants
- *  - at most one refresh runs at a time, over all tabs where the browser has locks;
- *  - a token is given out only when it lives for at least `TOKEN_LEFT_MS_MIN` more.
+ *  - at most one refresh runs at a time, across all tabs if the browser supports locks;
+ *  - a token is returned only if it stays valid for at least `TOKEN_LEFT_MS_MIN`.
  */
 
 import { patiently } from "./backoff.ts";
@@ -16,19 +16,19 @@ import type { InvitePreview, Page, SignedIn } from "./types.ts";
 
 /** The error codes for a refresh token that is no longer valid. */
 const OVER = ["unauthorized", "forbidden", "bad_request"];
-/** Requests that may be carried out twice. */
+/** Requests that are safe to repeat. */
 const REPEATABLE = ["GET", "PUT", "DELETE"];
-/** An access token this near its end is renewed first: longer than any request may take. */
+/** A token that expires within this time is renewed first. No request takes longer. */
 const TOKEN_LEFT_MS_MIN = 30_000;
 const ANSWER_MS_MAX = 30_000;
 /** A tab that takes longer than this to renew the session has been suspended. */
 const TURN_MS_MAX = 35_000;
 
 export interface ApiOptions {
-    /** Where the node is, such as `https://chat.example.org`; the page's own origin without it. */
+    /** The node's address, such as `https://chat.example.org`. Defaults to the page's origin. */
     url?: string;
     fetch?: typeof fetch;
-    /** Whether the refresh token is a cookie. In a browser that takes none, the session ends with the page. */
+    /** Whether the refresh token is a cookie. If the browser blocks cookies, the session ends with the page. */
     cookies?: boolean;
     locks?: LockManager | undefined;
     now?: () => number;
@@ -50,7 +50,7 @@ export class Api {
     private accessToken: string | null = null;
     private expiresAt = 0;
     private refreshing: Promise<void> | null = null;
-    /** Without cookies: what `refresh` sends next. Keep it to stay signed in after a restart. */
+    /** The refresh token, when cookies are not used. Store it to stay signed in after a restart. */
     refreshToken: string | null = null;
 
     constructor(options: ApiOptions = {}) {
@@ -105,14 +105,14 @@ export class Api {
         return this.request("GET", `/v1/invites/${encodeURIComponent(code)}`);
     }
 
-    /** A usable access token; `renew` asks for a new one although the old one looks good. */
+    /** A usable access token; `renew` forces a new one even if the old one has not expired. */
     async token(renew = false): Promise<string> {
         if (renew || !this.accessToken || this.expiresAt - this.now() < TOKEN_LEFT_MS_MIN) await this.refresh();
         if (!this.accessToken) throw Refusal.signedOut();
         return this.accessToken;
     }
 
-    /** Milliseconds until the access token ends; 0 when there is none. */
+    /** Milliseconds until the access token expires; 0 when there is none. */
     tokenLeftMs(): number {
         return Math.max(0, this.expiresAt - this.now());
     }
@@ -180,7 +180,7 @@ export class Api {
             try {
                 this.keep(await this.request<SignedIn>("POST", "/v1/auth/refresh", body));
             } catch (refusal) {
-                // Only believe a Hubbub server: a captive portal may answer 403 as well.
+                // Trust only a Hubbub server's refusal: a captive portal may answer 403 as well.
                 const isOver = refusal instanceof Refusal && OVER.includes(refusal.code);
                 if (!isOver) throw refusal;
                 this.forget();
@@ -193,14 +193,14 @@ export class Api {
         return this.refreshing;
     }
 
-    /** One tab after the other, because they share the cookie. */
+    /** Tabs take turns, because they share the cookie. */
     private async inTurn(refresh: () => Promise<void>): Promise<void> {
         if (!this.cookies || !this.locks) return refresh();
         try {
             await this.locks.request("hubbub.refresh", { signal: AbortSignal.timeout(TURN_MS_MAX) }, refresh);
         } catch (error) {
             if (error instanceof Refusal) throw error;
-            // Locks are forbidden wherever storage is, and a suspended tab is not waited for.
+            // Go ahead without the lock if the browser blocks locks, or a suspended tab holds it.
             await refresh();
         }
     }
@@ -217,7 +217,7 @@ export class Api {
             method,
             keepalive,
             headers: { ...(this.cookies ? { "x-csrf": "1" } : {}), ...headers },
-            // Safari has `any` since 17.4.
+            // Safari supports `any` only from 17.4.
             signal: signal ? (AbortSignal.any?.([signal, timeout]) ?? signal) : timeout,
         };
         const sent = init.headers as Record<string, string>;
@@ -237,13 +237,13 @@ export class Api {
         }
         const answer = parse(text);
         if (!response.ok) throw Refusal.of(answer, response);
-        // A GET must have a body in its answer.
+        // The answer to a GET must have a body.
         if (answer === undefined || (answer === null && method === "GET")) throw Refusal.nonsense();
         return answer as T;
     }
 }
 
-/** Where cookies are forbidden, the server has to give the refresh token to the page. */
+/** If cookies are blocked, the server must return the refresh token in its answer. */
 function takesCookies(): boolean {
     const put = (age: number) => {
         // biome-ignore lint/suspicious/noDocumentCookie: not every browser has the cookieStore

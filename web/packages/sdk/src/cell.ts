@@ -10,7 +10,7 @@ export interface Readable<T> {
     subscribe(changed: () => void): () => void;
 }
 
-/** Settles as soon as the value passes `test`. */
+/** Resolves as soon as the value passes `test`. */
 export function until<T>(value: Readable<T>, test: (value: T) => boolean): Promise<void> {
     return new Promise((resolve) => {
         const check = () => {
@@ -74,7 +74,7 @@ export class Cell<T> implements Readable<T> {
     }
 }
 
-/** Cells by key, made when they are first asked for. */
+/** Cells by key, created on first use. */
 export class Cells<K, T> {
     private readonly cells = new Map<K, Cell<T>>();
 

@@ -1,6 +1,6 @@
 /**
- * One try to send a change. Changes have no key as messages have, so a repeat first looks in the room's log for the
- * earlier try: sending it blindly would edit twice, or undo what somebody did since.
+ * One attempt to send a change. Unlike messages, changes have no idempotency key, so a retry first searches the room's
+ * log for the earlier attempt. Resending blindly could apply an edit twice, or undo someone's later change.
  */
 
 import type { Api } from "./api.ts";
@@ -11,7 +11,7 @@ import type { State } from "./state.ts";
 import type { Message, Page, RoomEvent, Seq } from "./types.ts";
 
 const LOG_PAGE = 100;
-/** An earlier try is committed within seconds, so its event is among the first 1,000 after it, or nowhere. */
+/** An attempt commits within seconds, so its event, if there is one, is among the next 1,000. */
 const LOG_PAGES_MAX = 10;
 
 export class ChangeSender {
@@ -21,7 +21,7 @@ export class ChangeSender {
         private readonly connection: () => Connection | null,
     ) {}
 
-    /** Gives the seq of the change's event, or 0 if it changed nothing. `tried` is called just before the request. */
+    /** Returns the seq of the change's event, or 0 if it changed nothing. `tried` is called just before the request. */
     async send(queued: QueuedChange, tried: () => void): Promise<Seq> {
         const { op, ...fields } = queued.change;
         const { restoredAt } = this.state;
@@ -32,7 +32,7 @@ export class ChangeSender {
             if (seq) return seq;
         }
         const connection = this.connection();
-        // The checks above hold only for the store that they asked.
+        // A restore in the meantime invalidates the checks above.
         if (!connection || restoredAt !== this.state.restoredAt) throw Refusal.disconnected();
         tried();
         try {

@@ -5,7 +5,7 @@ import type { ErrorBody, Refusal } from "./refusal.ts";
 import type { Timeline, TimelineMessage } from "./timeline.ts";
 import type { RoomEvent, RoomId, Seq, Timestamp, UserId } from "./types.ts";
 
-/** The request, as the protocol has it. */
+/** The request as it is sent. */
 export type Change = { room: RoomId; seq: Seq } & (
     | { op: "react" | "unreact"; emoji: string }
     | { op: "pin" | "unpin" }
@@ -27,7 +27,7 @@ export interface QueuedChange {
     /** When its message was sent. After a restore, this tells the message from another with the same seq. */
     readonly ts: Timestamp | undefined;
     readonly restoredAt: string | undefined;
-    /** Set by the first try: if that arrived, its event comes after this seq. */
+    /** Set by the first attempt. If that reached the server, its event comes after this seq. */
     triedAfter?: Seq;
 }
 
@@ -45,17 +45,17 @@ const EVENTS = {
 
 const emojiOf = (about: object) => ("emoji" in about ? withoutSelectors(String(about.emoji)) : "");
 
-/** Of changes with the same subject only the last one counts. */
+/** A change supersedes earlier ones with the same subject. */
 export const subjectOf = (change: Change): string =>
     [change.room, change.seq, change.op.replace(/^un/, ""), emojiOf(change)].join(" ");
 
-/** Whether `event` is what the server makes of this change by `me`. */
+/** Whether `event` is the result of this change by `me`. */
 export function isEventOf(change: Change, { type, by, data }: RoomEvent, me: UserId | undefined): boolean {
     const isAbout = "target" in data && data.target === change.seq;
     return isAbout && by === me && type === EVENTS[change.op] && emojiOf(data) === emojiOf(change);
 }
 
-/** `line` as it will look once reactions and pins have arrived. What the server has confirmed stays in `confirmed`. */
+/** `line` with pending reactions and pins applied. The server's version stays in `confirmed`. */
 export function withChanges(line: Timeline, changes: readonly QueuedChange[]): Timeline {
     if (!changes.length) return line;
     const messages = line.messages.map((message) => changes.reduce(preview, message));

@@ -1,12 +1,12 @@
 /**
- * Reactions, pins, edits and deletions on their way: stored, shared with other tabs, and sent one at a time.
+ * Pending reactions, pins, edits and deletions: stored, shared with other tabs, and sent one at a time.
  *
  * Invariants
- *  - a change arrives once, or its refusal reaches its caller or, without one, `state.refusedChanges`;
- *  - previews are laid over a timeline and never become part of it, so no cache takes them for confirmed;
- *  - tabs send in turn where the browser has locks, and only what the storage still holds.
+ *  - a change is applied once or refused; a refusal goes to the caller, or to `state.refusedChanges` if there is none;
+ *  - previews are laid over a timeline and never become part of it, so they are never cached as confirmed;
+ *  - tabs take turns if the browser supports locks, and send only changes that are still stored.
  *
- * Failure: what may pass is tried `TRIES_MAX` times while there is a connection; without one, changes wait.
+ * Failure: on temporary errors a change is tried up to `TRIES_MAX` times; while disconnected, changes wait.
  */
 
 import type { Api } from "./api.ts";
@@ -26,7 +26,7 @@ import type { RoomId, Seq } from "./types.ts";
 
 /** Far more than a person makes while offline. Further changes are refused as `busy`. */
 const QUEUE_MAX = 200;
-/** With growing waits in between, about a minute. */
+/** With backoff, these attempts take about a minute. */
 const TRIES_MAX = 8;
 /** A tab that holds the lock longer than a request can take has been suspended. */
 const TURN_MS_MAX = 20_000;
@@ -37,7 +37,7 @@ const REFUSED_MAX = 20;
 interface Entry {
     readonly queued: QueuedChange;
     readonly caller?: { resolve(answer: object): void; reject(refusal: Refusal): void };
-    /** Whether the storage has it. */
+    /** Whether it has been stored. */
     isStored: Promise<boolean>;
     /** Whether other tabs may know of it, and may have sent it. */
     isShared: boolean;
@@ -78,7 +78,7 @@ export class Changes {
         });
     }
 
-    /** Settled when the server has answered. */
+    /** Settles when the server answers. */
     add(change: Change): Promise<object> {
         const { state, timelines, connection, clock } = this.options;
         return new Promise((resolve, reject) => {
@@ -183,7 +183,7 @@ export class Changes {
         return 0;
     }
 
-    /** Whether no other tab has sent it. Also adopts another tab's record of an attempt. */
+    /** False if another tab has already sent it. Also picks up an attempt that another tab recorded. */
     private async isStillDue(entry: Entry): Promise<boolean> {
         const read = async () => ((await entry.isStored) ? (await this.cache)?.read(`change/${entry.queued.id}`) : {});
         const stored = await this.soon(read(), {});
@@ -204,14 +204,14 @@ export class Changes {
         entry.isStored = this.store(queued.id, queued);
     }
 
-    /** Ends a change here, in the storage and in other tabs. `seq` is that of its event. */
+    /** Removes a finished change from this tab, the storage and other tabs. `seq` is that of its event. */
     private async finish(entry: Entry, refusal?: Refusal, seq = 0): Promise<void> {
         if (!this.settle(entry, refusal, seq)) return;
         await this.soon(this.store(entry.queued.id, undefined), false);
         void this.cache.then((cache) => cache?.share({ over: entry.queued.id, why: refusal?.body() }));
     }
 
-    /** Ends a change here; false if it had ended already. */
+    /** Finishes a change in this tab. Returns false if it was already finished. */
     private settle(entry: Entry, refusal?: Refusal, seq = 0): boolean {
         if (!this.queue.includes(entry)) return false;
         const { queued, caller } = entry;
@@ -250,7 +250,7 @@ export class Changes {
     private async inTurn(send: () => Promise<number>): Promise<number> {
         const { locks } = this.options.api;
         if (!locks || !this.hasStorage) return send();
-        // Locks are forbidden wherever storage is, and a suspended tab is not waited for.
+        // Go ahead without the lock if the browser blocks locks, or a suspended tab holds it.
         return locks.request("hubbub.changes", { signal: AbortSignal.timeout(TURN_MS_MAX) }, send).catch(send);
     }
 

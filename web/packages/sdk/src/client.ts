@@ -1,4 +1,4 @@
-/** One signed-in person: the connection on one side, `state` on the other. No DOM. */
+/** The client of one signed-in person: keeps `state` up to date from the connection. No DOM. */
 
 import { Api } from "./api.ts";
 import { until } from "./cell.ts";
@@ -43,7 +43,7 @@ export class Client extends Emitter<ClientEvents> {
     readonly directory: Directory;
     readonly timelines: Timelines;
     private connection: Connection | null = null;
-    /** What was written and not sent, by room; kept across restarts. */
+    /** Drafts by room, kept across restarts. */
     readonly drafts: Drafts;
     private readonly clock: Clock;
     /** Loaded on demand, so that it does not delay the first paint. */
@@ -120,7 +120,7 @@ export class Client extends Emitter<ClientEvents> {
         return answer;
     }
 
-    /** Connects, and stays connected until `stop`. Needs a session: after signing in, or one that is still there. */
+    /** Connects, and stays connected until `stop`. Needs a session, either new or from an earlier visit. */
     start(): void {
         if (this.connection) return;
         const { device, makeSocket, timers } = this.options;
@@ -151,7 +151,7 @@ export class Client extends Emitter<ClientEvents> {
         });
     }
 
-    /** Disconnects. What is in memory stays, and `start` goes on from there. */
+    /** Disconnects. The state stays in memory, and `start` resumes from it. */
     stop(): void {
         this.connection?.close();
         this.connection = null;
@@ -199,17 +199,17 @@ export class Client extends Emitter<ClientEvents> {
         this.keep((cache) => cache.save());
     }
 
-    /** Settled once the client is connected and knows its rooms. */
+    /** Resolves once the client is connected and knows its rooms. */
     ready(): Promise<void> {
         return until(this.state.connection, ({ phase }) => phase === "ready");
     }
 
-    /** Settled once drafts and unsent messages of the last visit are back. */
+    /** Resolves once the last visit's drafts and unsent messages are restored. */
     get loaded(): Promise<void> {
         return this.cache.then((cache) => cache?.loaded);
     }
 
-    /** The server's time in milliseconds, whatever this computer's clock says. */
+    /** The server's time in milliseconds, independent of the local clock. */
     serverNow(): number {
         return this.clock.now();
     }
@@ -248,11 +248,11 @@ export class Client extends Emitter<ClientEvents> {
         this.threads.close();
         this.comeBack();
         const entered = this.openRooms().map((room) => this.timelines.enter(room));
-        // What is on screen comes first.
+        // Open rooms come first.
         void Promise.all([...entered, this.options.restAfter]).then(() => this.readRest());
     }
 
-    /** Forgets all that was read before the server was restored from a backup. The new session fills it again. */
+    /** Discards the state from before the server was restored from a backup. The new session reloads it. */
     private restored(): void {
         this.state.restoredAt = this.restoredAt;
         this.markers.unconfirmed.clear();
@@ -270,7 +270,7 @@ export class Client extends Emitter<ClientEvents> {
         void this.api.call<Me>("GET", "/v1/users/@me").then(
             (me) => this.state.me.set(me),
             () => {
-                // The name is known already; what is missing is read after the next connection.
+                // The name is already known; the rest is read after the next connection.
             },
         );
     }
@@ -322,7 +322,7 @@ export class Client extends Emitter<ClientEvents> {
         void this.cache.then((cache) => cache && use(cache));
     }
 
-    // ── What the person does ─────────────────────────────────────────────────────────────────────
+    // ── Actions ──────────────────────────────────────────────────────────────────────────────────
 
     /** Makes a request on the WebSocket; refuses with `disconnected` while there is none. */
     request<O extends Op, F extends FieldsOf<O>, T = AnswerOf<O>>(op: O, fields: F): Promise<T>;
@@ -356,7 +356,7 @@ export class Client extends Emitter<ClientEvents> {
         return this.changes.add({ op: "delete", room, seq, ...(reason ? { reason } : {}) });
     }
 
-    /** Shown at once, sent when there is a connection, and taken back if the server refuses it. */
+    /** Shown at once, sent when there is a connection, and rolled back if the server refuses it. */
     async react(room: RoomId, seq: Seq, emoji: string, on = true): Promise<void> {
         await this.changes.add({ op: on ? "react" : "unreact", room, seq, emoji });
     }
@@ -376,7 +376,7 @@ export class Client extends Emitter<ClientEvents> {
         return this.request("thread", { room, seq, ...(title ? { title } : {}) });
     }
 
-    /** The person has seen a room up to `seq`. */
+    /** Marks a room as read up to `seq`. */
     read(room: RoomId, seq: Seq): void {
         this.markers.read(room, seq);
     }

@@ -2,12 +2,12 @@
  * A WebSocket that reconnects: identify, resume with cursors, heartbeat, requests and their answers.
  *
  * Invariants
- *  - at most one socket counts; frames from an older one are ignored;
- *  - every request ends once: answered, timed out, or `disconnected` when its socket goes;
- *  - waits between attempts are random in 0..min(30 s, 0.5 s * 2^n), so a restart brings no stampede.
+ *  - at most one socket is active; frames from an older one are ignored;
+ *  - every request ends once: answered, timed out, or `disconnected` when its socket closes;
+ *  - waits between attempts are random in 0..min(30 s, 0.5 s * 2^n), so clients do not all reconnect at once.
  *
- * Failure: close codes choose the next step (`afterClose`); only a refused refresh token ends it. A line that
- * has gone quiet is noticed by a heartbeat without an answer, at once after a timeout or when the page wakes.
+ * Failure: close codes choose the next step (`afterClose`); only a refused refresh token is final. A dead
+ * connection is detected by an unanswered heartbeat; one is sent at once after a timeout or when the page wakes.
  */
 
 import { backoffMs } from "./backoff.ts";
@@ -16,19 +16,19 @@ import { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
 import { plainTimers, type Timer, type Timers } from "./timers.ts";
 import type { AnswerOf, FieldsOf, Hello, Identified, Op, Push, Resumed, RoomId, Seq, Timestamp } from "./types.ts";
 
-/** From the first step of a connection to the server's `hello`. */
+/** The longest wait from starting to connect until the server's `hello`. */
 const HELLO_MS_MAX = 20_000;
-/** From a socket's error to its close. */
+/** The longest wait for `close` after a socket error. */
 const ERROR_MS = 500;
-/** Longest wait for an answer; the server's own limit for a slow store is far below. */
+/** The longest wait for an answer. The server's own timeout for a slow store is much shorter. */
 const ANSWER_MS_MAX = 15_000;
-/** The same when the connection may be dead. */
+/** The longest wait for an answer when the connection may be dead. */
 const PROBE_MS_MAX = 5_000;
-/** The server takes 32 at a time; the rest is left for heartbeats and a second caller. */
+/** The server allows 32 requests in flight; some are reserved for heartbeats and a second caller. */
 const IN_FLIGHT_MAX = 24;
-/** Requests waiting for their turn. More than 1,000 mean that something asks in a loop. */
+/** The limit for queued requests. Only a caller stuck in a loop reaches 1,000. */
 const QUEUE_MAX = 1_000;
-/** A token is renewed on the open socket when this share of its life is over. */
+/** A token is renewed on the open socket after this fraction of its lifetime. */
 const REAUTH_AT = 0.8;
 /** A connection that lasts this long resets the backoff. */
 const STEADY_MS = 10_000;
@@ -65,7 +65,7 @@ export interface ConnectionOptions {
     url: string;
     token(renew: boolean): Promise<string>;
     tokenLeftMs(): number;
-    /** The last seq handled of each room in mode `live`. */
+    /** The last handled seq of each room in `live` mode. */
     cursors(): Record<RoomId, Seq>;
     on: ConnectionEvents;
     device?: string;
@@ -87,10 +87,10 @@ type Answer = { re: number; ok?: unknown; error?: ErrorBody };
 
 /** What a close code invalidates: the token, the session, both or neither. */
 export function afterClose(code: number): Next {
-    // Signed out; but another tab may have signed in since, which the refresh tells.
+    // Signed out. A refresh reveals whether another tab has signed in since.
     if (code === 4010) return { renewToken: true, newSession: true };
     if (code === 4004 || code === 4005) return { renewToken: true };
-    // 4001 to 4003 are our own mistakes and 4007, 4011 a session that is gone: start a clean one.
+    // 4001 to 4003 are client errors, and 4007 and 4011 mean that the session is gone. Start a new one.
     if ([4001, 4002, 4003, 4007, 4011].includes(code)) return { newSession: true };
     return {};
 }
@@ -136,7 +136,7 @@ export class Connection {
         return this.ready;
     }
 
-    /** Asks on the identified connection; refuses with `disconnected` while there is none. */
+    /** Sends a request on the identified connection; refuses with `disconnected` while there is none. */
     request<O extends Op>(op: O, fields: FieldsOf<O>): Promise<AnswerOf<O>> {
         return this.ready ? this.ask(op, fields) : Promise.reject(Refusal.disconnected());
     }
@@ -147,7 +147,7 @@ export class Connection {
         else this.probe();
     }
 
-    /** The next exchange begins a new session. */
+    /** The next handshake starts a new session. */
     forgetSession(): void {
         this.session = null;
     }
@@ -164,7 +164,7 @@ export class Connection {
         this.clear("retry");
         if (this.over) return;
         this.options.on.phase("connecting");
-        // Without waiting for the socket: on a slow line that is a second less.
+        // Runs while the socket is still opening, which saves a second on a slow network.
         this.token = this.options.token(this.renewToken);
         this.token.catch(() => {});
         let mine: Socket;
@@ -187,7 +187,7 @@ export class Connection {
     private hear(text: string): void {
         const frame = decode<Answer | Push>(text);
         if (!frame) {
-            // Not a Hubbub node, or a proxy between: a new connection may be better.
+            // Not a Hubbub node, or a proxy interfered. A new connection may work.
             this.drop(this.socket);
         } else if ("re" in frame) {
             this.answered(frame);
@@ -241,7 +241,7 @@ export class Connection {
         if (next.newSession) this.session = null;
         if (next.renewToken) {
             this.renewToken = true;
-            // A token fresh from the server and still refused will not get better by asking again.
+            // If even a fresh token is refused, renewing it again will not help.
             if (++this.refusedTokens > 2) {
                 this.end(Refusal.signedOut());
                 return;
@@ -268,7 +268,7 @@ export class Connection {
         }
     }
 
-    /** Gives up on a socket that has gone quiet, without waiting for its close to be noticed. */
+    /** Abandons an unresponsive socket without waiting for its close event. */
     private drop(mine: Socket | null): void {
         if (mine !== this.socket) return;
         this.lost(0);
@@ -322,7 +322,7 @@ export class Connection {
                 this.scheduleReauth();
             } catch (refusal) {
                 if (refusal instanceof Refusal && refusal.code === "signed_out") this.end(refusal);
-                // Otherwise the server closes with 4005 in good time and we resume.
+                // After any other error, the server closes with 4005 when the token expires, and the session is resumed.
             }
         };
         this.set("reauth", () => void renew(), Math.min(ms, 2 ** 31 - 1));
@@ -352,7 +352,7 @@ export class Connection {
         this.lastId = (this.lastId + 1) >>> 0;
         const id = this.lastId;
         const frame = encode({ id, op: request.op, ...request.fields });
-        // The server would close the connection, and do so again whenever it is repeated.
+        // The server would close the connection, on every retry as well.
         if (new TextEncoder().encode(frame).length > this.frameBytesMax) {
             request.reject(new Refusal({ code: "too_large", message: "That is too much to send at once." }));
             return;
@@ -368,7 +368,7 @@ export class Connection {
         try {
             if ((this.socket?.readyState ?? 0) < CLOSING) this.socket?.send(frame);
         } catch {
-            // A socket that is closing takes nothing more; its close ends the request.
+            // A closing socket cannot send; its close event fails the request.
         }
     }
 

@@ -1,4 +1,4 @@
-/** Reads communities and their rooms by REST: once, and again whenever something about them changed. */
+/** Reads communities and their rooms over REST, at the start and whenever they change. */
 
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
@@ -10,7 +10,7 @@ import { entryOfRoom, isConversation, type RoomEntry } from "./rooms.ts";
 import type { State } from "./state.ts";
 import type { Community, CommunityId, Member, Page, Room, RoomId } from "./types.ts";
 
-/** Other rooms followed for unread messages. A person in more rooms sees badges in the first 1,000. */
+/** How many rooms are followed for unread messages. Rooms beyond the first 1,000 get no badges. */
 const FOLLOWED_MAX = 1_000;
 /** Concurrent requests for background work. */
 const LANES = 3;
@@ -53,7 +53,7 @@ export class DirectoryReader {
         void this.follow([...this.state.rooms.get().keys()]);
         const rooms = [...this.state.rooms.get().values()];
         const first = rooms.find((room) => this.isOpen(room.id))?.community ?? null;
-        // Few at a time: browsers open six connections to a node, and names and messages need some of them.
+        // Browsers open only six connections to a node, so leave some for names and messages.
         const places = [null, ...this.state.communities.get().keys()];
         places.sort((one, other) => Number(other === first) - Number(one === first));
         void inLanes(places, LANES, (id) => this.read(id));
@@ -166,9 +166,9 @@ export class DirectoryReader {
             this.state.changeRoom(room, (entry) => {
                 const { head, read, mentions = entry.mentions } = told;
                 const now = { ...entry, head: Math.max(entry.head, head), mentions };
-                // REST tells neither how far the person has read nor how often they were mentioned.
+                // REST provides neither the read marker nor the mention count.
                 if (areNew) return { ...now, read };
-                // Mentioned between the beginning of the session and now.
+                // Picks up mentions since the session began.
                 return head > entry.head && mentions > entry.mentions ? now : entry;
             });
         });

@@ -1,9 +1,9 @@
 /**
- * Messages on their way. Those of a room go out one after the other, in the order they were written, each with the key
- * it was given first: however often one is repeated, it stands in the room once.
+ * Outgoing messages. Each room's messages are sent one at a time, in the order they were written. A retry reuses the
+ * message's key, so it appears in the room only once.
  *
- * Failure: what may pass (a room that moves, slow mode, no answer in time) is repeated after the wait that the server
- * names, else after a random one that grows. What will not is marked `refused`, and the next one goes.
+ * Failure: temporary errors (a moving room, slow mode, a timeout) are retried after the delay that the server gives,
+ * or with random backoff. After any other error the message is marked `refused`, and the next one is sent.
  */
 
 import { backoffMs } from "./backoff.ts";
@@ -67,7 +67,7 @@ export class Outbox {
         this.running.get(room)?.wake();
     }
 
-    /** Restores the messages that were unsent when the client last ended. */
+    /** Restores the messages that were unsent when the client last stopped. */
     restore(room: RoomId, rows: readonly Outgoing[]): void {
         this.options.apply(room, { type: "unsent", rows });
         void this.run(room);

@@ -12,11 +12,11 @@ import type { Presence, RoomId, User, UserId } from "./types.ts";
 const LOOKED_UP_MAX = 100;
 /** The fields of an account that views show. */
 const LOOKS = ["name", "display", "avatar"] as const;
-/** The contract's bound for one `watch`. */
+/** The protocol's limit for one `watch`. */
 const WATCHED_MAX = 200;
 const WATCH_AFTER_MS = 200;
 const TYPING_EVERY_MS = 3_000;
-/** A typing notice is repeated every 3 s, so after 6 s without one it is over. */
+/** A typing notice is repeated every 3 s, so it expires after 6 s without one. */
 const TYPING_MS = 6_000;
 
 export class People {
@@ -63,7 +63,7 @@ export class People {
         this.learned();
     }
 
-    /** Forgets everybody, and looks up again those who are on screen. */
+    /** Forgets all people, and reloads the ones on screen. */
     reset(): void {
         this.close();
         this.state.presence.clear();
@@ -161,7 +161,7 @@ export class People {
 
     // ── Typing ───────────────────────────────────────────────────────────────────────────────────
 
-    /** Tells others that this person is typing; at most one notice in 3 s counts. */
+    /** Tells others that this person is typing; at most one notice is sent every 3 s. */
     type(room: RoomId): void {
         const connection = this.connection();
         if (Math.abs(this.now() - this.typedAt) < TYPING_EVERY_MS || !connection?.isReady) return;

@@ -1,4 +1,4 @@
-/** The rooms a person has, with what is unread there. Pure. `read` and `head` move back only after a restore. */
+/** A person's rooms and their unread state. Pure. `read` and `head` move back only after a restore. */
 
 import type { CommunityId, Room, RoomId, RoomKind, Seq, ThreadState, UserId } from "./types.ts";
 
@@ -17,7 +17,7 @@ export interface RoomEntry {
     /** Whether anyone may read it on the web. */
     readonly published: boolean;
     readonly parent: Room["parent"];
-    /** The others in a direct conversation or a group; none elsewhere. */
+    /** The other members of a direct conversation or a group; empty for other rooms. */
     readonly people: readonly UserId[];
     /** The person's rights as a decimal string; missing until REST has listed the room. Use `permissionsIn`. */
     readonly permissions?: string | undefined;

@@ -12,7 +12,7 @@ export interface ConnectionState {
     readonly phase: Phase;
     /** When this phase began, in milliseconds of the client's clock. */
     readonly since: number;
-    /** When the next attempt begins, while it waits for one. */
+    /** The time of the next connection attempt, if one is scheduled. */
     readonly retryAt: number | null;
     readonly node: string | null;
     readonly version: string | null;
@@ -46,9 +46,9 @@ export class State {
     readonly users: Cells<UserId, User | null>;
     readonly presence: Cells<UserId, Presence | null>;
     readonly typing: Cells<RoomId, readonly UserId[]>;
-    /** Until when slow mode keeps this person from sending, by this computer's clock; in the past once it is over. */
+    /** When slow mode next lets this person send, by the local clock. It may be in the past. */
     readonly slowUntil: Cells<RoomId, number>;
-    /** What was written and not sent, as Markdown. */
+    /** Drafts, as Markdown. */
     readonly drafts: Cells<RoomId, string>;
     /** Changes that were refused after their caller had gone. The view that shows them empties the list. */
     readonly refusedChanges: Cell<readonly RefusedChange[]>;
@@ -85,7 +85,7 @@ export class State {
         this.refusedChanges = cell<readonly RefusedChange[]>([]);
     }
 
-    /** Whether a stored copy fits what is in memory: there was no restore between the two. The first one decides. */
+    /** Whether stored data is from the same restore as this state. If that is still unknown, the first call sets it. */
     accepts(restoredAt = ""): boolean {
         this.restoredAt ??= restoredAt;
         return this.restoredAt === restoredAt;
@@ -103,7 +103,7 @@ export class State {
         if (next && next !== room) this.rooms.set(new Map(rooms).set(id, next));
     }
 
-    /** Forgets everything: the next person sees nothing of this one. */
+    /** Clears everything, so that the next person to sign in sees none of it. */
     clear(): void {
         this.me.set(null);
         this.restoredAt = undefined;

@@ -1,6 +1,6 @@
 /**
- * Keeps up to date how many replies a message has. Replies are events of the thread's own room, so the threads below the
- * messages on screen are followed for news, and their messages are read again when there is some.
+ * Keeps reply counts up to date. Replies are events of the thread's own room, so the client subscribes to the threads
+ * of the messages on screen, and reloads a root message when its thread changes.
  */
 
 import type { Api } from "./api.ts";
@@ -18,9 +18,9 @@ const READ_EVERY_MS = 1_000;
 const SINGLE_MAX = 4;
 
 export class Threads {
-    /** The message of each thread that is followed, by the thread's room. */
+    /** The root message of each followed thread, by the thread's room. */
     private readonly followed = new Map<RoomId, { room: RoomId; seq: Seq }>();
-    /** Messages whose replies are to be counted, by room. */
+    /** Messages whose reply counts need reloading, by room. */
     private readonly due = new Map<RoomId, Set<Seq>>();
     private timer: Timer | null = null;
 

@@ -1,11 +1,11 @@
 /**
- * The rooms on screen: followed live, loaded page by page, and healed from the log.
+ * The rooms on screen: followed live, loaded page by page, and repaired from the log.
  *
  * Invariants
  *  - a room that is open is subscribed `live`, all others `unread`;
- *  - of several windows that were asked for, the one asked for last is shown.
+ *  - if several windows are requested, the last request wins.
  *
- * Failure: a hole in a room is healed from its log, and from a fresh page when the log will not do.
+ * Failure: a gap in a room is filled from its log; if that is not possible, a fresh page is loaded.
  */
 
 import type { Api } from "./api.ts";
@@ -22,11 +22,11 @@ const PAGE = 50;
 /** Timelines kept for a quick return. */
 const TIMELINES_MAX = 30;
 const LOG_PAGE = 100;
-/** Holes longer than this are not worth replaying: the newest page is read instead. */
+/** Gaps longer than this are not worth replaying: the newest page is read instead. */
 const HEAL_EVENTS_MAX = 1_000;
 
 export interface TimelineHooks {
-    /** Puts what is kept of a room into its empty timeline. */
+    /** Fills a room's empty timeline from the cache. */
     restore(room: RoomId): Promise<void>;
     changed(room: RoomId, action: TimelineAction): void;
 }
@@ -36,15 +36,15 @@ type Where = { before?: Seq; after?: Seq; around?: Seq; limit?: number };
 export class Timelines {
     /** How many views show a room. */
     private readonly views = new Map<RoomId, number>();
-    /** Rooms that were closed while the line was gone, and that are still subscribed live. */
+    /** Rooms that were closed while disconnected, and are still subscribed live. */
     private readonly left = new Set<RoomId>();
     private readonly healing = new Set<RoomId>();
     private readonly loading = new Map<string, Promise<void>>();
-    /** The window that is on its way, by room. */
+    /** The window being loaded, by room. */
     private readonly wanted = new Map<RoomId, Promise<void>>();
-    /** Rooms in the order in which they were last looked at. */
+    /** Rooms in order of last use. */
     private recent: RoomId[] = [];
-    /** Lays changes that are on their way over a timeline. */
+    /** Overlays pending changes on a timeline. */
     preview = (_room: RoomId, line: Timeline): Timeline => line;
 
     constructor(
@@ -77,13 +77,13 @@ export class Timelines {
         };
     }
 
-    /** Shows what is kept of a room, else its newest page, without waiting for the socket. `enter` reports failures. */
+    /** Shows a room's cached messages or newest page, without waiting for the socket. `enter` reports failures. */
     private async begin(room: RoomId): Promise<void> {
         await Promise.all([this.hooks.restore(room), this.api.token()]);
         if (this.isOpen(room) && !this.get(room).loaded && !this.wanted.has(room)) await this.show(room, {});
     }
 
-    /** The last seq handled of each open room, to resume with. */
+    /** The last handled seq of each open room, for resuming. */
     cursors(): Record<RoomId, Seq> {
         const open = [...this.views.keys()].map((room) => [room, this.get(room)] as const);
         return Object.fromEntries(open.filter(([, line]) => line.loaded).map(([room, line]) => [room, line.applied]));
@@ -123,7 +123,7 @@ export class Timelines {
         }
     }
 
-    /** Follows an open room, on a connection that may be new, and brings it up to date. */
+    /** Subscribes to an open room, also after a reconnect, and brings it up to date. */
     async enter(room: RoomId): Promise<void> {
         const connection = this.connection();
         if (!connection?.isReady) return;
@@ -132,7 +132,7 @@ export class Timelines {
             const after = line.loaded ? { after: line.applied } : {};
             const follow = () => connection.request("subscribe", { room, mode: "live", ...after });
             const followed = patiently(follow, this.timers);
-            // Without waiting for the answer: the page and the events that follow are put together by their numbers.
+            // No need to wait for the answer: the page and later events are merged by seq.
             const newest = () => this.loadNewest(room);
             const shown = line.loaded ? undefined : (this.wanted.get(room)?.catch(newest) ?? newest());
             shown?.catch(() => {});
@@ -160,7 +160,7 @@ export class Timelines {
         return this.heal(room);
     }
 
-    /** The server was restored from a backup: forgets all messages but those that are not sent. */
+    /** The server was restored from a backup: forgets all messages except unsent ones. */
     reset(): void {
         this.wanted.clear();
         this.loading.clear();
@@ -183,13 +183,13 @@ export class Timelines {
         await this.once(room, "newest", () => this.show(room, {}));
     }
 
-    /** Shows the messages around one. */
+    /** Shows the messages around a given one. */
     async loadAround(room: RoomId, seq: Seq): Promise<void> {
         if (this.get(room).messages.some((message) => message.seq === seq)) return;
         await this.once(room, `around ${seq}`, () => this.show(room, { around: seq }));
     }
 
-    /** Shows the messages of a day or the next that has any; gives the first of them, or null if none came since. */
+    /** Shows the messages from a given day on. Returns the first of them, or null if there are none. */
     async loadDate(room: RoomId, date: Date): Promise<Seq | null> {
         const { seqOfDate } = await import("./date-search.ts");
         const seq = await seqOfDate(date.getTime(), (where) => this.history(room, where));
@@ -197,7 +197,7 @@ export class Timelines {
         return seq;
     }
 
-    /** Shows the first message that the person has not read; gives its seq, or null if all is read. */
+    /** Shows the first message that the person has not read. Returns its seq, or null if all is read. */
     async loadUnread(room: RoomId): Promise<Seq | null> {
         const read = this.state.rooms.get().get(room)?.read ?? 0;
         const { messages } = await this.history(room, { after: read, limit: 1 });
@@ -232,7 +232,7 @@ export class Timelines {
         });
     }
 
-    /** Says whether the reader is at the end of the room: it decides which end of a long window is let go. */
+    /** Records whether the reader is at the end of the room, which decides where a long window is trimmed. */
     setFollowing(room: RoomId, on: boolean): void {
         this.apply(room, { type: "following", on });
     }
@@ -257,7 +257,7 @@ export class Timelines {
         return this.api.call<History>("GET", `/v1/rooms/${room}/messages?${query.join("&")}`);
     }
 
-    /** One of a kind at a time for each room: a second caller waits for the first. */
+    /** Runs one task of each kind per room at a time; a second caller waits for the first. */
     private once(room: RoomId, kind: string, load: () => Promise<void>): Promise<void> {
         const key = `${room} ${kind}`;
         const running = this.loading.get(key);
@@ -285,7 +285,7 @@ export class Timelines {
     apply(room: RoomId, action: TimelineAction): void {
         const shown = this.get(room);
         const known = shown.confirmed ?? shown;
-        // A view may ask for a room before the server has said who this is.
+        // A view may ask for a room before the server has identified the user.
         const before = known.me === null ? { ...known, me: this.state.me.get()?.id ?? null } : known;
         const after = reduceTimeline(before, action);
         if (after === before) return;
@@ -295,7 +295,7 @@ export class Timelines {
         if ((after.missing || after.stale) && this.isOpen(room)) void this.heal(room);
     }
 
-    /** Fills a hole from the room's log, a page at a time. */
+    /** Fills a gap from the room's log, a page at a time. */
     private async heal(room: RoomId): Promise<void> {
         if (this.healing.has(room)) return;
         this.healing.add(room);

@@ -1,9 +1,9 @@
-/** A room's log as a server keeps it, and the pages that it answers. */
+/** A fake room log, and the history pages that a server would return for it. */
 
 import { applyEvent, messageOf } from "../src/message.ts";
 import type { EventData, EventType, History, Message, RoomEvent, Seq } from "../src/types.ts";
 
-/** Numbers below `below` that are the same for each seed (mulberry32). */
+/** Seeded pseudo-random numbers less than `below` (mulberry32). */
 export function random(seed: number): (below: number) => number {
     let state = seed + 0x6d2b79f5;
     return (below) => {
@@ -39,7 +39,7 @@ export class Log {
         return this.add(by, "message.created", { text, files: [], mentions }, key ?? `key ${this.seq}`, keep);
     }
 
-    /** Something happens. */
+    /** Appends a random event. */
     grow(pick: (below: number) => number): RoomEvent {
         const messages = this.messages().filter((message) => !message.deleted);
         const target = messages[pick(messages.length)];

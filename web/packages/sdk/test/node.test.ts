@@ -91,7 +91,7 @@ describe("against a node", () => {
         }
     });
 
-    test("a conversation is called by its people, and somebody who is mentioned is told", async () => {
+    test("a conversation is named after its people, and a mentioned person is notified", async () => {
         const me = ada.state.me.get()?.id ?? "";
         const told: string[] = [];
         ada.on("notify", ({ reason }) => told.push(reason));
@@ -117,7 +117,7 @@ describe("against a node", () => {
             line = new WebSocket(url, "hubbub.v1.json");
             return line as unknown as Socket;
         };
-        // No timer rings, so it stays away until it is woken.
+        // No timer fires, so it stays disconnected until it is woken.
         const away = new Client({ url: node.url, makeSocket, timers: { set: () => 0, clear() {} } });
         const fresh = new Client({ url: node.url });
         try {
@@ -142,7 +142,7 @@ describe("against a node", () => {
         }
     }, 60_000);
 
-    test("an edit whose answer is lost with the line is made once", async () => {
+    test("an edit whose answer is lost in a disconnect is applied once", async () => {
         const { seq } = await ada.request<{ seq: number }>("send", { room, key: newKey(Date.now()), text: "tpyo" });
         const makeSocket = (url: string) => {
             const line = new WebSocket(url, "hubbub.v1.json");
@@ -167,7 +167,7 @@ describe("against a node", () => {
         }
     }, 60_000);
 
-    test("what is written while the node is dead arrives once and in order when it is back", async () => {
+    test("messages written while the node is down arrive once and in order after its restart", async () => {
         await node.kill();
         await until(() => ada.state.connection.get().phase === "waiting");
         for (const text of ["one", "two", "three"]) ada.send(room, text);
@@ -181,7 +181,7 @@ describe("against a node", () => {
         expect(texts(ada)).toEqual(texts(bob));
     }, 120_000);
 
-    test("typed calls answer what their types say", async () => {
+    test("typed calls return what their types declare", async () => {
         const community = ada.state.rooms.get().get(room)?.community ?? "";
         const { items } = await listMembers(ada.api, community, { q: "bo" });
         expect(items.map(({ user }) => user.display)).toEqual(["Bob"]);

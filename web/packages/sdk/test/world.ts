@@ -23,7 +23,7 @@ export class World {
     permissions = { c: "3", r: "3", t: "3" };
     /** The thread `t` of message 1. */
     thread = { title: "Tides", head: 0, read: 0, mentions: 0 };
-    /** Requests that are carried out and not answered. */
+    /** Ops that the server executes but does not answer. */
     unanswered: string[] = [];
     private readonly live = new Set<FakeSocket>();
 
@@ -99,7 +99,7 @@ export class World {
                 await this.pass();
                 await this.pass();
             },
-            /** The page goes, as with a reload. */
+            /** Closes the page, as a reload does. */
             close: async () => {
                 await this.pass(1_500);
                 await cut();

@@ -6,7 +6,7 @@ import { routes } from "@/lib/routes.ts";
 import { dropStandIn, standIn } from "@/lib/stand-in.ts";
 import { text } from "@/lib/text/text.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
-import ComposerTools from "@/parts/composer/open-composer.tsx";
+import ComposerTools from "@/parts/composer/composer-tools.tsx";
 import { useClosed } from "@/parts/composer/use-closed.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
@@ -82,7 +82,7 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
 
 const focusList = (thread: RoomId) => document.querySelector<HTMLElement>(`[data-list="${thread}"]`)?.focus();
 
-/** Closing the pane gives the focus back to what opened it. `Pane` cannot: it only saw the stand-in. */
+/** Returns the focus to the opener on closing. `Pane` cannot, because the stand-in had the focus when it mounted. */
 function useFocusReturn(): void {
     const [opener] = useState(() => standIn.get()?.opener);
     useLayoutEffect(

@@ -38,7 +38,7 @@ export function NodeTable({ cluster, now, onChange }: NodeTableProps) {
                 title={text("placement.hint", { shards: numberOf(cluster.shards), nodes: cluster.members.length })}
                 action={cluster.moving > 0 && <Badge>{text("nodes.moving", { count: cluster.moving })}</Badge>}
             >
-                {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached by keyboard */}
+                {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable area must be reachable by keyboard */}
                 <section className={css.scroll} tabIndex={0} aria-label={text("operator.nodes")}>
                     <table className={css.table}>
                         <thead>

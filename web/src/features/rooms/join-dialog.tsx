@@ -22,7 +22,7 @@ export default function JoinDialog({ onClose }: { onClose: () => void }) {
     const [, navigate] = useLocation();
     const form = useForm({
         run: async ({ link = "" }) => {
-            // The address of an open community, or of something in it, offers to join by itself.
+            // The page at a community's or room's address has its own offer to join.
             const address = /\/(communities|rooms)\/\w[\w/]*/.exec(link)?.[0];
             if (address) {
                 onClose();

@@ -1,4 +1,4 @@
-/** Where the quick switcher can go, and what it can do. */
+/** The destinations and actions of the quick switcher. */
 
 import { type Community, isConversation, isUnread } from "@hubbub/sdk";
 import {
@@ -43,7 +43,7 @@ export interface Target extends Findable {
     readonly isUnread?: boolean;
     /** Its address. A conversation may have to be created first. */
     readonly path?: () => string | Promise<string>;
-    /** What it does, if it is no place. */
+    /** The action, for a target that is not a destination. */
     readonly run?: () => unknown;
 }
 
@@ -52,7 +52,7 @@ export function useTargets(query: string, lookup: Lookup): Target[] {
     const rooms = useRoomTargets(hasQuery);
     const communities = useCommunities();
     const actions = useActions();
-    // Without a word there are only places: nobody opens this to look at a list of everything.
+    // An empty query lists only destinations, to keep the list short.
     if (!hasQuery) return rooms;
     const known = new Set(rooms.map(({ key }) => key));
     const open = lookup.communities.filter(({ id }) => !communities.has(id));
@@ -89,7 +89,7 @@ function useRoomTargets(hasQuery: boolean): Target[] {
             const [other] = room.kind === "dm" ? room.people : [];
             const username = other && client.state.users.get(other)?.name;
             const likelihood = 2 + (at >= 0 ? Math.max(0, 18 - at) : 0) + (isUnread(room) ? 6 : 0);
-            // Nobody jumps to where they are, but a typed name most likely means the person they are talking with.
+            // The open room ranks low, unless it is a conversation: a typed name most likely means that person.
             const whenOpen = hasQuery && isConversation(room) ? 27 : 1;
             return {
                 key: other ?? room.id,
@@ -106,7 +106,7 @@ function useRoomTargets(hasQuery: boolean): Target[] {
     }, [rooms, communities, hasQuery]);
 }
 
-/** People without a conversation. Those who have written in the open room are likelier than the rest. */
+/** People without a conversation. Authors in the open room rank higher. */
 function peopleTargets(people: readonly Person[]): Target[] {
     const me = client.state.me.get()?.id;
     const [, view, room = ""] = location.pathname.split("/");

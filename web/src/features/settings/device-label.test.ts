@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { deviceLabel } from "./device-label.ts";
 
-test("browsers are known by what they say of themselves, also by the start of it", () => {
+test("browsers are recognised by their user agent, even a truncated one", () => {
     const names = [
         "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36",
         "Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36",

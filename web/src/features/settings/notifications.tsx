@@ -52,7 +52,7 @@ function showOne(): void {
     try {
         new Notification("Hubbub", { body: text("notifications.sample"), icon: "/icon.svg", tag: "sample" });
     } catch {
-        // Android shows them from a service worker alone.
+        // Android shows notifications only from a service worker.
         void navigator.serviceWorker?.ready.then((worker) =>
             worker.showNotification("Hubbub", { body: text("notifications.sample"), tag: "sample" }),
         );

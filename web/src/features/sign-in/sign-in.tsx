@@ -14,7 +14,7 @@ import { Gate } from "./gate.tsx";
 import { nextAddress, withNext } from "./next-address.ts";
 import { useDestination } from "./use-destination.ts";
 
-/** Stands at every address as long as nobody is signed in, and makes way for what was asked for. */
+/** Shown at any address while signed out. After signing in, the requested page replaces it. */
 export function SignIn() {
     const hasEnded = useSession() === "ended";
     const isAsked = location.pathname !== routes.signIn;

@@ -1,5 +1,5 @@
 /**
- * Where a message to a room or a thread is written.
+ * The composer for a room or a thread.
  *
  * The textarea is part of the first script and works on its own. The tools load later and render into slots around it,
  * so the element, and with it the caret, the undo history and any IME composition, is never replaced by their arrival.
@@ -10,11 +10,11 @@ import { type ComponentType, Suspense, useLayoutEffect, useRef, useState } from 
 import { soon } from "@/lib/soon.ts";
 import { Part } from "@/ui/part.tsx";
 import css from "./composer.module.css";
+import type { ComposerToolsProps } from "./composer-tools.tsx";
 import { DraftArea } from "./draft-area.tsx";
-import type { ComposerToolsProps } from "./open-composer.tsx";
 import { useClosed } from "./use-closed.ts";
 
-const LazyTools = soon(() => import("./open-composer.tsx"));
+const LazyTools = soon(() => import("./composer-tools.tsx"));
 
 interface ComposerProps {
     room: RoomId;

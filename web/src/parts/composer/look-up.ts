@@ -1,11 +1,11 @@
-/** Finds the people behind names that were typed, so that a mention does not depend on who happens to be known. */
+/** Resolves typed names on the server, so that mentions also work for people who have not been loaded. */
 
 import { listRoomMembers, type RoomId, type User } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { knownNames } from "./known-names.ts";
 import { NAME_MIN, toSource, unknownNames } from "./names.ts";
 
-/** Members are listed by age, 100 a page, so the one with exactly this name may be on a later page. */
+/** Members are listed oldest first, 100 per page, so the exact match may be on a later page. */
 const PAGES_MAX = 5;
 /** Names looked up for one message; further ones stay plain text. */
 const NAMES_MAX = 50;
@@ -34,7 +34,7 @@ export function lookUpNames(text: string, room: RoomId): Promise<unknown> | null
     const names = unknownNames(text, knownNames(room)).slice(0, NAMES_MAX);
     if (!names.length) return null;
     const signal = AbortSignal.timeout(LOOK_UP_MS_MAX);
-    // A request may still be waiting for a token, which the signal does not end.
+    // A request may still be waiting for a token, which the signal does not abort.
     const timeout = new Promise((resolve) => signal.addEventListener("abort", resolve));
     return Promise.race([Promise.allSettled(names.map((name) => findMembers(room, name, signal))), timeout]);
 }

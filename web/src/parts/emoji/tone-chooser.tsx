@@ -37,7 +37,7 @@ export function ToneChooser() {
         close();
     };
     return (
-        // biome-ignore lint/a11y/useSemanticElements: a fieldset draws a frame that is in the way here
+        // biome-ignore lint/a11y/useSemanticElements: a fieldset would draw an unwanted border
         <div role="group" className={css.tones} aria-label={text("emoji.tone")} onKeyDown={onKeyDown}>
             {TONES.map((one) => (
                 <button
