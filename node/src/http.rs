@@ -84,13 +84,21 @@ impl Modify for Security {
 )]
 struct Api;
 
-/// The operators' routes.
+/// The routes that neither a page load nor a message calls: administration, settings, joining and signing in.
 ///
-/// They are rarely called and slow to optimise. This function, and the `routes` of each file, are `#[inline]` so that the
-/// handlers are compiled in the crate of the command line, which is not optimised (docs/decisions/0015-build-time.md).
+/// This function and those that it calls are `#[inline]`, so that their handlers are compiled in the crate of the
+/// command line, which release builds do not optimise (docs/decisions/0015-build-time.md).
 #[inline]
-fn admin_routes() -> OpenApiRouter<App> {
+fn rare_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
+        .merge(auth::rare_routes())
+        .merge(users::rare_routes())
+        .merge(communities::rare_routes())
+        .merge(rooms::rare_routes())
+        .merge(directory::routes())
+        .merge(invites::routes())
+        .merge(tokens::routes())
+        .merge(well_known::routes())
         .merge(admin::routes())
         .merge(admin_actors::routes())
         .merge(admin_users::routes())
@@ -105,32 +113,31 @@ fn admin_routes() -> OpenApiRouter<App> {
 }
 
 /// Every route, with its description.
-fn routes(admin: OpenApiRouter<App>) -> OpenApiRouter<App> {
-    OpenApiRouter::with_openapi(Api::openapi())
+fn routes(rare: OpenApiRouter<App>) -> (Router<App>, utoipa::openapi::OpenApi) {
+    let (router, mut api) = OpenApiRouter::with_openapi(Api::openapi())
         .merge(auth::routes())
         .merge(users::routes())
         .merge(communities::routes())
-        .merge(directory::routes())
         .merge(rooms::routes())
         .merge(messages::routes())
         .merge(events::routes())
         .merge(notification_levels::routes())
         .merge(search::routes())
-        .merge(invites::routes())
-        .merge(tokens::routes())
-        .merge(admin)
-        .merge(well_known::routes())
+        .merge(rare)
+        .split_for_parts();
+    error::describe_error_bodies(&mut api);
+    (router, api)
 }
 
 /// The OpenAPI document.
 #[must_use]
 #[inline]
 pub fn openapi() -> utoipa::openapi::OpenApi {
-    routes(admin_routes()).into_openapi()
+    routes(rare_routes()).1
 }
 
-fn assembled(app: &App, admin: OpenApiRouter<App>) -> Router {
-    let (router, api) = routes(admin).split_for_parts();
+fn assembled(app: &App, rare: OpenApiRouter<App>) -> Router {
+    let (router, api) = routes(rare);
     let router = router
         .fallback(guard::no_such_path)
         .method_not_allowed_fallback(guard::no_such_method)
@@ -146,7 +153,7 @@ fn assembled(app: &App, admin: OpenApiRouter<App>) -> Router {
 /// are not counted by address.
 #[inline]
 pub fn public(app: &App) -> Router {
-    assembled(app, admin_routes())
+    assembled(app, rare_routes())
 }
 
 /// The router of the node's own socket. It has the same paths, and treats every caller as an operator.

@@ -5,6 +5,7 @@ pub mod append;
 pub mod batch_loader;
 pub mod cache;
 pub mod communities;
+#[cfg(feature = "testing")]
 pub mod conformance;
 pub mod effect;
 pub mod error;
@@ -14,6 +15,7 @@ pub mod imports;
 pub mod info;
 pub mod invites;
 pub mod log;
+#[cfg(feature = "testing")]
 pub mod mem;
 pub mod members;
 pub mod notifications;
@@ -41,6 +43,7 @@ pub use imports::ImportStore;
 pub use info::{Durability, StoreInfo};
 pub use invites::InviteStore;
 pub use log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, StoredEvent, Window};
+#[cfg(feature = "testing")]
 pub use mem::MemStore;
 pub use members::MemberStore;
 pub use notifications::NotificationStore;

@@ -12,9 +12,8 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-pub use self::named::NamedRoom;
 use super::{
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     query::{ApiQuery, PageQuery, page},
     signed_in::Operator,
@@ -23,6 +22,8 @@ use crate::{
     node_status::NodeStatus,
     state::{App, Settings},
 };
+
+pub use self::named::NamedRoom;
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -88,7 +89,7 @@ pub struct Place {
     get, path = "/v1/admin/nodes", tag = "admin",
     responses(
         (status = 200, description = "The nodes", body = Nodes),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn nodes(State(app): State<App>, _: Operator) -> Json<Nodes> {
@@ -114,8 +115,8 @@ async fn nodes(State(app): State<App>, _: Operator) -> Json<Nodes> {
     get, path = "/v1/admin/shards", tag = "admin", params(PageQuery),
     responses(
         (status = 200, description = "Shards", body = Page<Shard>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn shards(
@@ -142,8 +143,8 @@ async fn shards(
     get, path = "/v1/admin/rooms/{r}/where", tag = "admin", params(("r" = RoomId, Path)),
     responses(
         (status = 200, description = "Its place", body = Place),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn place(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<RoomId>) -> ApiResult<Json<Place>> {
@@ -161,7 +162,7 @@ async fn place(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<RoomI
     get, path = "/v1/admin/settings", tag = "admin",
     responses(
         (status = 200, description = "Settings", body = Settings),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn settings(State(app): State<App>, _: Operator) -> Json<Settings> {

@@ -15,12 +15,7 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    admin_users::account,
-    error::{ApiResult, ErrorBody},
-    path::ApiPath,
-    signed_in::Operator,
-};
+use super::{admin_users::account, error::ApiResult, path::ApiPath, signed_in::Operator};
 use crate::state::App;
 
 #[inline]
@@ -168,7 +163,7 @@ fn session_view(session: SessionStatus) -> SessionActor {
     get, path = "/v1/admin/supervisors", tag = "admin",
     responses(
         (status = 200, description = "Faults", body = Supervisors),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn supervisors(State(app): State<App>, _: Operator) -> Json<Supervisors> {
@@ -198,8 +193,8 @@ async fn supervisors(State(app): State<App>, _: Operator) -> Json<Supervisors> {
     get, path = "/v1/admin/rooms/{r}/actors", tag = "admin", params(("r" = RoomId, Path)),
     responses(
         (status = 200, description = "The room and its relay", body = RoomActors),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: no id", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: no id"),
     )
 )]
 async fn of_room(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<RoomId>) -> Json<RoomActors> {
@@ -213,8 +208,8 @@ async fn of_room(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<Roo
     params(("id" = String, Path, description = "An id or a name")),
     responses(
         (status = 200, description = "The user and the user's sessions", body = UserActors),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: no id, and nobody's name", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: no id, and nobody's name"),
     )
 )]
 async fn of_user(

@@ -30,12 +30,7 @@ use tokio::sync::mpsc;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use self::streaming::{line, stream};
-use super::{
-    body::ApiJson,
-    error::{ApiResult, ErrorBody},
-    query::ApiQuery,
-    signed_in::Operator,
-};
+use super::{body::ApiJson, error::ApiResult, query::ApiQuery, signed_in::Operator};
 use crate::{scratch, state::App};
 
 pub use self::streaming::ImportQuery;
@@ -96,8 +91,8 @@ pub struct ExportQuery {
     request_body(content = String, content_type = "application/x-ndjson", description = "An archive, plain or gzip"),
     responses(
         (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = Report),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn import(
@@ -141,8 +136,8 @@ async fn import(
     post, path = "/v1/admin/import/names", tag = "admin", params(ImportQuery), request_body = ArchiveNames,
     responses(
         (status = 200, description = "What the names stand for", body = ArchiveIds),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn names(
@@ -170,9 +165,9 @@ async fn names(
     get, path = "/v1/admin/export", tag = "admin", params(ExportQuery),
     responses(
         (status = 200, description = "The archive; cut off when the node cannot go on", body = String, content_type = "application/x-ndjson"),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn export(

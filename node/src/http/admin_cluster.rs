@@ -17,12 +17,7 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    body::ApiJson,
-    error::{ApiResult, ErrorBody},
-    path::ApiPath,
-    signed_in::Operator,
-};
+use super::{body::ApiJson, error::ApiResult, path::ApiPath, signed_in::Operator};
 use crate::{
     member::{Member, quorum::missing_voters},
     state::{App, AppState},
@@ -150,9 +145,9 @@ fn join_refusal(refusal: JoinRefusal) -> Refusal {
     operation_id = "list_join_tokens",
     responses(
         (status = 200, description = "Tokens", body = Page<JoinTokenFacts>),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: the node is not one of a cluster", body = ErrorBody),
-        (status = 503, description = "`unavailable`: the cluster has no leader", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: the node is not one of a cluster"),
+        (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
 )]
 async fn list(State(app): State<App>, _: Operator) -> ApiResult<Json<Page<JoinTokenFacts>>> {
@@ -167,10 +162,10 @@ async fn list(State(app): State<App>, _: Operator) -> ApiResult<Json<Page<JoinTo
     operation_id = "create_join_token",
     responses(
         (status = 201, description = "The token; it is not told again", body = MadeJoinToken),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: the node is not one of a cluster", body = ErrorBody),
-        (status = 503, description = "`unavailable`: the cluster has no leader", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: the node is not one of a cluster"),
+        (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
 )]
 async fn create(
@@ -199,10 +194,10 @@ async fn create(
     post, path = "/v1/admin/join-tokens/{id}/drop", tag = "admin", params(("id" = String, Path)),
     responses(
         (status = 200, description = "The token as it was", body = JoinTokenFacts),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`conflict`: the node is not one of a cluster", body = ErrorBody),
-        (status = 503, description = "`unavailable`: the cluster has no leader", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: the node is not one of a cluster"),
+        (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
 )]
 async fn drop_token(

@@ -13,7 +13,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::{
     admin_users::account,
     body::ApiJson,
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     query::{ApiQuery, PageQuery, page},
     signed_in::Operator,
@@ -64,8 +64,8 @@ async fn owned(app: &App, communities: Vec<Community>) -> ApiResult<Vec<OwnedCom
     operation_id = "admin_list_communities",
     responses(
         (status = 200, description = "Communities", body = Page<OwnedCommunity>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn list(
@@ -94,9 +94,9 @@ pub struct NextOwner {
     request_body = NextOwner,
     responses(
         (status = 200, description = "The community", body = OwnedCommunity),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`conflict`: nobody signs in to that account", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: nobody signs in to that account"),
     )
 )]
 async fn hand_over(

@@ -3,7 +3,7 @@
 use axum::{Json, extract::State};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{error::ErrorBody, signed_in::Operator};
+use super::signed_in::Operator;
 use crate::{
     doctor::{Report, collect},
     state::App,
@@ -19,7 +19,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     get, path = "/v1/admin/doctor", tag = "admin",
     responses(
         (status = 200, description = "What was found", body = Report),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn doctor(State(app): State<App>, _: Operator) -> Json<Report> {

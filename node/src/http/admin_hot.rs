@@ -16,11 +16,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout_at};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    error::{ApiResult, ErrorBody},
-    query::ApiQuery,
-    signed_in::Operator,
-};
+use super::{error::ApiResult, query::ApiQuery, signed_in::Operator};
 use crate::state::App;
 
 #[inline]
@@ -202,8 +198,8 @@ fn combine(by: HotBy, reports: &[(NodeId, HotReport)]) -> (HotRates, Vec<(RoomId
     get, path = "/v1/admin/rooms/hot", tag = "admin", params(HotQuery),
     responses(
         (status = 200, description = "The rooms, the dearest first", body = HotRooms),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn hot(

@@ -5,11 +5,7 @@ use hubbub_protocol::error::Refusal;
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    body::ApiJson,
-    error::{ApiResult, ErrorBody},
-    signed_in::Operator,
-};
+use super::{body::ApiJson, error::ApiResult, signed_in::Operator};
 use crate::{config::log_filter::LevelsError, logs::Levels, state::App};
 
 #[inline]
@@ -43,7 +39,7 @@ fn current_levels(levels: &Levels) -> Json<LogLevel> {
     get, path = "/v1/admin/log-level", tag = "admin",
     responses(
         (status = 200, description = "The levels", body = LogLevel),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn log_level(State(app): State<App>, _: Operator) -> Json<LogLevel> {
@@ -55,9 +51,9 @@ async fn log_level(State(app): State<App>, _: Operator) -> Json<LogLevel> {
     put, path = "/v1/admin/log-level", tag = "admin", request_body = SetLogLevel,
     responses(
         (status = 200, description = "The levels now", body = LogLevel),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: no node runs here", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: no node runs here"),
     )
 )]
 async fn set_log_level(

@@ -21,7 +21,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::{
     admin_cluster::{TokenRole, member, member_with_quorum},
     body::ApiJson,
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     signed_in::Operator,
 };
@@ -231,8 +231,8 @@ fn wish_view(wish: Result<(), OperationError>) -> ApiResult<Json<WishView>> {
     get, path = "/v1/admin/cluster", tag = "admin",
     responses(
         (status = 200, description = "The cluster", body = ClusterView),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: the node is not one of a cluster", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: the node is not one of a cluster"),
     )
 )]
 async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterView>> {
@@ -244,10 +244,10 @@ async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterV
     post, path = "/v1/admin/cluster/nodes/{n}/drain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: no such member", body = ErrorBody),
-        (status = 409, description = "`conflict`", body = ErrorBody),
-        (status = 503, description = "`unavailable`: no leader", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: no such member"),
+        (status = 409, description = "`conflict`"),
+        (status = 503, description = "`unavailable`: no leader"),
     )
 )]
 async fn drain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeId>) -> ApiResult<Json<WishView>> {
@@ -259,10 +259,10 @@ async fn drain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeI
     post, path = "/v1/admin/cluster/nodes/{n}/undrain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Done", body = WishView),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: no such member", body = ErrorBody),
-        (status = 409, description = "`conflict`", body = ErrorBody),
-        (status = 503, description = "`unavailable`: no leader", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: no such member"),
+        (status = 409, description = "`conflict`"),
+        (status = 503, description = "`unavailable`: no leader"),
     )
 )]
 async fn undrain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeId>) -> ApiResult<Json<WishView>> {
@@ -274,10 +274,10 @@ async fn undrain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<Nod
     post, path = "/v1/admin/cluster/nodes/{n}/remove", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: no such member", body = ErrorBody),
-        (status = 409, description = "`conflict`", body = ErrorBody),
-        (status = 503, description = "`unavailable`: no leader", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: no such member"),
+        (status = 409, description = "`conflict`"),
+        (status = 503, description = "`unavailable`: no leader"),
     )
 )]
 async fn remove(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeId>) -> ApiResult<Json<WishView>> {
@@ -300,11 +300,11 @@ const fn takes_no_shards(state: MemberState) -> Option<&'static str> {
     request_body = MoveShard,
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: no such shard or member", body = ErrorBody),
-        (status = 409, description = "`conflict`", body = ErrorBody),
-        (status = 503, description = "`unavailable`: no leader", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: no such shard or member"),
+        (status = 409, description = "`conflict`"),
+        (status = 503, description = "`unavailable`: no leader"),
     )
 )]
 async fn move_shard(
@@ -330,10 +330,10 @@ async fn move_shard(
     post, path = "/v1/admin/cluster/finalize", tag = "admin", request_body = Finalize,
     responses(
         (status = 200, description = "Done", body = WishView),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: not every member speaks it", body = ErrorBody),
-        (status = 503, description = "`unavailable`: no leader", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: not every member speaks it"),
+        (status = 503, description = "`unavailable`: no leader"),
     )
 )]
 async fn finalize(

@@ -4,10 +4,7 @@ use axum::{Json, extract::State};
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    error::{ApiResult, ErrorBody},
-    signed_in::Operator,
-};
+use super::{error::ApiResult, signed_in::Operator};
 use crate::{search::SearchStatus, state::App};
 
 #[inline]
@@ -20,7 +17,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     get, path = "/v1/admin/search", tag = "admin",
     responses(
         (status = 200, description = "Its state", body = SearchStatus),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn status(State(app): State<App>, _: Operator) -> Json<SearchStatus> {
@@ -32,8 +29,8 @@ async fn status(State(app): State<App>, _: Operator) -> Json<SearchStatus> {
     post, path = "/v1/admin/search/rebuild", tag = "admin",
     responses(
         (status = 200, description = "Begun; its state tells how far it is", body = SearchStatus),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: the index is not open", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: the index is not open"),
     )
 )]
 async fn rebuild(State(app): State<App>, _: Operator) -> ApiResult<Json<SearchStatus>> {

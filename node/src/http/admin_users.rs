@@ -19,7 +19,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
     body::{ApiJson, MaybeJson},
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     peer::Peer,
     query::{ApiQuery, PageQuery, page},
@@ -132,8 +132,8 @@ struct AccountsQuery {
     operation_id = "admin_list_users",
     responses(
         (status = 200, description = "Accounts", body = Page<Account>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn list(
@@ -163,8 +163,8 @@ async fn list(
     params(("id" = String, Path, description = "An id or a name")),
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn one(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) -> ApiResult<Json<Account>> {
@@ -177,9 +177,9 @@ async fn one(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) 
     operation_id = "admin_create_user",
     responses(
         (status = 201, description = "The account", body = Account),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: the name is taken", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: the name is taken"),
     )
 )]
 async fn create(
@@ -201,9 +201,9 @@ async fn create(
     request_body = CreateToken,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`, also when the account is disabled", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`, also when the account is disabled"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn token(

@@ -20,7 +20,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::{
     body::{ApiJson, MaybeJson},
     cookies::{self, REFRESH_COOKIE, from_our_page},
-    error::{ApiError, ApiResult, ErrorBody},
+    error::{ApiError, ApiResult},
     guard::record_limit,
     path::ApiPath,
     peer::Peer,
@@ -34,11 +34,14 @@ use crate::{
 };
 
 pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(refresh)).routes(routes!(has_cookie))
+}
+
+#[inline]
+pub(super) fn rare_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(register))
         .routes(routes!(login))
-        .routes(routes!(refresh))
-        .routes(routes!(has_cookie))
         .routes(routes!(logout))
         .routes(routes!(replace_password))
         .routes(routes!(sessions, end_others))
@@ -95,10 +98,10 @@ async fn repeat_registration(
     post, path = "/v1/auth/register", tag = "auth", security(()), request_body = rest::Register,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`registration_closed`", body = ErrorBody),
-        (status = 409, description = "`conflict`: the name is taken", body = ErrorBody),
-        (status = 429, description = "`rate_limited`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`registration_closed`"),
+        (status = 409, description = "`conflict`: the name is taken"),
+        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn register(
@@ -130,10 +133,10 @@ async fn register(
     post, path = "/v1/auth/login", tag = "auth", security(()), request_body = rest::Login,
     responses(
         (status = 200, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`, whatever was wrong", body = ErrorBody),
-        (status = 403, description = "`password_change_required`: the password is good once", body = ErrorBody),
-        (status = 429, description = "`rate_limited`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`, whatever was wrong"),
+        (status = 403, description = "`password_change_required`: the password is good once"),
+        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn login(
@@ -154,9 +157,9 @@ async fn login(
     post, path = "/v1/auth/password", tag = "auth", security(()), request_body = rest::ReplacePassword,
     responses(
         (status = 200, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`: the new password will not do", body = ErrorBody),
-        (status = 401, description = "`unauthorized`, whatever was wrong", body = ErrorBody),
-        (status = 429, description = "`rate_limited`", body = ErrorBody),
+        (status = 400, description = "`bad_request`: the new password will not do"),
+        (status = 401, description = "`unauthorized`, whatever was wrong"),
+        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn replace_password(
@@ -178,9 +181,9 @@ async fn replace_password(
     post, path = "/v1/auth/refresh", tag = "auth", security(()), request_body = rest::Refresh,
     responses(
         (status = 200, description = "Refreshed", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 403, description = "`forbidden`: a cookie without `X-CSRF`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
+        (status = 403, description = "`forbidden`: a cookie without `X-CSRF`"),
     )
 )]
 async fn refresh(
@@ -224,7 +227,7 @@ async fn has_cookie(headers: HeaderMap) -> Json<bool> {
     post, path = "/v1/auth/logout", tag = "auth",
     responses(
         (status = 204, description = "Signed out"),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 401, description = "`unauthorized`"),
     )
 )]
 async fn logout(State(app): State<App>, SignedIn(caller): SignedIn, headers: HeaderMap) -> ApiResult<Response> {
@@ -261,8 +264,8 @@ impl FromStr for Cursor {
     get, path = "/v1/auth/sessions", tag = "auth", params(PageQuery),
     responses(
         (status = 200, description = "One's sessions", body = Page<rest::Session>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
     )
 )]
 async fn sessions(
@@ -294,7 +297,7 @@ async fn sessions(
     delete, path = "/v1/auth/sessions", tag = "auth",
     responses(
         (status = 204, description = "Signed out everywhere else"),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 401, description = "`unauthorized`"),
     )
 )]
 async fn end_others(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<StatusCode> {
@@ -307,8 +310,8 @@ async fn end_others(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiRe
     delete, path = "/v1/auth/sessions/{id}", tag = "auth", params(("id" = DeviceId, Path)),
     responses(
         (status = 204, description = "Signed out"),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 401, description = "`unauthorized`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn end_session(
@@ -328,10 +331,10 @@ async fn end_session(
     post, path = "/v1/setup", tag = "auth", security(()), request_body = rest::Setup,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`: a wrong or used token", body = ErrorBody),
-        (status = 409, description = "`conflict`: the name is taken", body = ErrorBody),
-        (status = 429, description = "`rate_limited`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`: a wrong or used token"),
+        (status = 409, description = "`conflict`: the name is taken"),
+        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn set_up(

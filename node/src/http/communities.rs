@@ -10,7 +10,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
     body::ApiJson,
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     events::{EventPage, EventQuery, read_events},
     path::ApiPath,
     query::{ApiQuery, PageQuery, page, paginate},
@@ -19,12 +19,16 @@ use super::{
 use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(mine)).routes(routes!(get)).routes(routes!(members)).routes(routes!(member))
+}
+
+#[inline]
+pub(super) fn rare_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(create, mine))
-        .routes(routes!(get, update, delete))
+        .routes(routes!(create))
+        .routes(routes!(update, delete))
         .routes(routes!(hand_over))
-        .routes(routes!(members))
-        .routes(routes!(join_or_own, member, remove_member))
+        .routes(routes!(join_or_own, remove_member))
         .routes(routes!(log))
 }
 
@@ -52,7 +56,7 @@ impl MemberQuery {
     operation_id = "create_community",
     responses(
         (status = 201, description = "The community", body = rest::Community),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
     )
 )]
 async fn create(
@@ -70,7 +74,7 @@ async fn create(
     params(PageQuery),
     responses(
         (status = 200, description = "A page of the communities one is a member of", body = rest::Page<rest::Community>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
     )
 )]
 async fn mine(
@@ -88,7 +92,7 @@ async fn mine(
     operation_id = "get_community",
     responses(
         (status = 200, description = "The community", body = rest::Community),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn get(
@@ -106,8 +110,8 @@ async fn get(
     request_body = rest::UpdateCommunity,
     responses(
         (status = 200, description = "The community", body = rest::Community),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn update(
@@ -125,8 +129,8 @@ async fn update(
     operation_id = "delete_community",
     responses(
         (status = 204, description = "Deleted"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn delete(
@@ -145,9 +149,9 @@ async fn delete(
     request_body = rest::HandOver,
     responses(
         (status = 200, description = "The community", body = rest::Community),
-        (status = 403, description = "`forbidden`: only its owner does", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`conflict`: no member, or nobody who can sign in", body = ErrorBody),
+        (status = 403, description = "`forbidden`: only its owner does"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: no member, or nobody who can sign in"),
     )
 )]
 async fn hand_over(
@@ -166,8 +170,8 @@ async fn hand_over(
     params(("c" = CommunityId, Path), MemberQuery),
     responses(
         (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn members(
@@ -196,8 +200,8 @@ pub(super) fn user_of(text: &str, me: UserId) -> Result<UserId, hubbub_protocol:
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "`@me`")),
     responses(
         (status = 200, description = "What was joined", body = rest::Joined),
-        (status = 403, description = "`forbidden`: others join by themselves", body = ErrorBody),
-        (status = 404, description = "`not_found`: none, or not public", body = ErrorBody),
+        (status = 403, description = "`forbidden`: others join by themselves"),
+        (status = 404, description = "`not_found`: none, or not public"),
     )
 )]
 async fn join_or_own(
@@ -217,7 +221,7 @@ async fn join_or_own(
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
         (status = 200, description = "The member", body = rest::Member),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn member(
@@ -261,8 +265,8 @@ impl ReasonQuery {
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), LeaveQuery),
     responses(
         (status = 204, description = "No member any more"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn remove_member(
@@ -285,8 +289,8 @@ async fn remove_member(
     params(("c" = CommunityId, Path), EventQuery),
     responses(
         (status = 200, description = "Events as pushes, in seq order", body = EventPage),
-        (status = 403, description = "`forbidden`: without the right to view it; `not_member`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`: without the right to view it; `not_member`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn log(

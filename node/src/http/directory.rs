@@ -6,13 +6,14 @@ use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
-    error::{ApiError, ApiResult, ErrorBody},
+    error::{ApiError, ApiResult},
     path::ApiPath,
     query::{ApiQuery, PageQuery},
     signed_in::SignedIn,
 };
 use crate::{config::values::Registration, state::App};
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list_open_communities)).routes(routes!(preview_open_community))
 }
@@ -34,7 +35,7 @@ pub struct DirectoryQuery {
     get, path = "/v1/directory", tag = "communities", params(DirectoryQuery),
     responses(
         (status = 200, description = "A page of open communities", body = rest::Page<rest::OpenCommunity>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
     )
 )]
 async fn list_open_communities(
@@ -53,7 +54,7 @@ async fn list_open_communities(
     params(("id" = String, Path, description = "The id of a community, or of one of its rooms or threads")),
     responses(
         (status = 200, description = "The community", body = rest::Community),
-        (status = 404, description = "`not_found`: unknown or private", body = ErrorBody),
+        (status = 404, description = "`not_found`: unknown or private"),
     )
 )]
 async fn preview_open_community(

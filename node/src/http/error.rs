@@ -7,6 +7,7 @@ use axum::{
 use hubbub_protocol::error::Refusal;
 use hubbub_storage::{StoreError, refusal::store_refusal};
 use serde::Serialize;
+use utoipa::openapi::{Content, OpenApi, Ref, RefOr};
 
 /// A refusal to be sent as an HTTP response.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,6 +66,23 @@ impl IntoResponse for ApiError {
             headers.insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
         response
+    }
+}
+
+/// Gives every error response in `api` the schema of [`ErrorBody`], so that no route has to repeat it.
+pub(super) fn describe_error_bodies(api: &mut OpenApi) {
+    let body = Content::new(Some(Ref::from_schema_name("ErrorBody")));
+    let operations = api
+        .paths
+        .paths
+        .values_mut()
+        .flat_map(|path| [&mut path.get, &mut path.put, &mut path.post, &mut path.patch, &mut path.delete]);
+    for (status, response) in operations.flatten().flat_map(|operation| &mut operation.responses.responses) {
+        if let RefOr::T(response) = response
+            && status.starts_with(['4', '5'])
+        {
+            response.content.insert("application/json".to_owned(), body.clone().into());
+        }
     }
 }
 

@@ -13,12 +13,7 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    error::{ApiResult, ErrorBody},
-    path::ApiPath,
-    query::ApiQuery,
-    signed_in::SignedIn,
-};
+use super::{error::ApiResult, path::ApiPath, query::ApiQuery, signed_in::SignedIn};
 use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -49,8 +44,8 @@ pub struct EventPage {
     get, path = "/v1/rooms/{r}/events", tag = "messages", params(("r" = RoomId, Path), EventQuery),
     responses(
         (status = 200, description = "Events as pushes, in seq order", body = EventPage),
-        (status = 403, description = "`not_member`, `forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn events(

@@ -9,7 +9,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
     body::MaybeJson,
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     query::{ApiQuery, PageQuery, page},
     signed_in::SignedIn,
@@ -21,6 +21,7 @@ const ALPHABET: &[u8] = b"23456789abcdefghijkmnpqrstuvwxyz";
 /// Length of a code: 12 × 5 bits are beyond guessing at any rate a node answers.
 const CODE_CHARS: usize = 12;
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(create, list)).routes(routes!(revoke)).routes(routes!(preview, accept))
 }
@@ -37,9 +38,9 @@ fn code() -> String {
     request_body = rest::CreateInvite,
     responses(
         (status = 201, description = "The invite", body = rest::Invite),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn create(
@@ -58,9 +59,9 @@ async fn create(
     operation_id = "list_invites",
     responses(
         (status = 200, description = "A page of invites, newest first", body = rest::Page<rest::Invite>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn list(
@@ -100,8 +101,8 @@ impl FromStr for Cursor {
     params(("c" = CommunityId, Path), ("code" = String, Path)),
     responses(
         (status = 204, description = "Revoked"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn revoke(
@@ -118,7 +119,7 @@ async fn revoke(
     get, path = "/v1/invites/{code}", tag = "invites", params(("code" = String, Path)),
     responses(
         (status = 200, description = "The community", body = rest::InvitePreview),
-        (status = 404, description = "`not_found`: unknown, used up or over", body = ErrorBody),
+        (status = 404, description = "`not_found`: unknown, used up or over"),
     )
 )]
 async fn preview(State(app): State<App>, ApiPath(code): ApiPath<String>) -> ApiResult<Json<rest::InvitePreview>> {
@@ -130,7 +131,7 @@ async fn preview(State(app): State<App>, ApiPath(code): ApiPath<String>) -> ApiR
     post, path = "/v1/invites/{code}", tag = "invites", params(("code" = String, Path)),
     responses(
         (status = 200, description = "What was joined", body = rest::Joined),
-        (status = 404, description = "`not_found`: unknown, used up or over", body = ErrorBody),
+        (status = 404, description = "`not_found`: unknown, used up or over"),
     )
 )]
 async fn accept(

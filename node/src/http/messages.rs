@@ -21,7 +21,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::{
     body::{ApiJson, MaybeJson},
     communities::ReasonQuery,
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     query::{ApiQuery, PageQuery, paginate, paginate_by_arrival},
     signed_in::SignedIn,
@@ -69,9 +69,9 @@ fn page_of(query: &HistoryQuery) -> Result<Page, Refusal> {
     get, path = "/v1/rooms/{r}/messages", tag = "messages", params(("r" = RoomId, Path), HistoryQuery),
     responses(
         (status = 200, description = "Messages in seq order", body = rest::History),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`not_member`, `forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn history(
@@ -105,12 +105,12 @@ fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey, bool), Ref
     responses(
         (status = 201, description = "Stored", body = Message),
         (status = 200, description = "It was stored before", body = Message),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`not_member`, `forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`archived`", body = ErrorBody),
-        (status = 422, description = "`empty`, `too_long`", body = ErrorBody),
-        (status = 429, description = "`slow_mode`, `rate_limited`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`archived`"),
+        (status = 422, description = "`empty`, `too_long`"),
+        (status = 429, description = "`slow_mode`, `rate_limited`"),
     )
 )]
 async fn post(
@@ -133,7 +133,7 @@ async fn post(
     get, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses(
         (status = 200, description = "The message as it stands", body = Message),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn message(
@@ -150,9 +150,9 @@ async fn message(
     params(("r" = RoomId, Path), ("seq" = u64, Path)), request_body = rest::EditMessage,
     responses(
         (status = 200, description = "The message as it stands", body = Message),
-        (status = 403, description = "`not_author`, `forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 422, description = "`empty`, `too_long`", body = ErrorBody),
+        (status = 403, description = "`not_author`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 422, description = "`empty`, `too_long`"),
     )
 )]
 async fn edit(
@@ -171,8 +171,8 @@ async fn edit(
     params(("r" = RoomId, Path), ("seq" = u64, Path), ReasonQuery),
     responses(
         (status = 204, description = "Deleted; its place stays"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn delete(
@@ -191,8 +191,8 @@ async fn delete(
     params(("r" = RoomId, Path), ("seq" = u64, Path), PageQuery),
     responses(
         (status = 200, description = "A page of texts; 100 are told", body = rest::Page<rest::Edit>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn edits(
@@ -210,8 +210,8 @@ async fn edits(
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
     responses(
         (status = 204, description = "Reacted"),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`too_many_reactions`", body = ErrorBody),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`too_many_reactions`"),
     )
 )]
 async fn react(
@@ -229,7 +229,7 @@ async fn react(
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
     responses(
         (status = 204, description = "Taken back"),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn unreact(
@@ -249,8 +249,8 @@ async fn unreact(
     ),
     responses(
         (status = 200, description = "A page of users", body = rest::Page<rest::User>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn reactors(
@@ -273,8 +273,8 @@ async fn reactors(
     get, path = "/v1/rooms/{r}/pins", tag = "messages", params(("r" = RoomId, Path), PageQuery),
     responses(
         (status = 200, description = "A page of pinned messages", body = rest::Page<Message>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn pins(
@@ -291,9 +291,9 @@ async fn pins(
     put, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses(
         (status = 204, description = "Pinned"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`too_many_pins`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`too_many_pins`"),
     )
 )]
 async fn pin(
@@ -310,8 +310,8 @@ async fn pin(
     delete, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses(
         (status = 204, description = "Unpinned"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn unpin(
@@ -330,8 +330,8 @@ async fn unpin(
     responses(
         (status = 201, description = "Begun", body = rest::Thread),
         (status = 200, description = "It was there", body = rest::Thread),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn thread(

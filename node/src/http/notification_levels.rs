@@ -9,7 +9,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
     body::ApiJson,
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     query::{ApiQuery, PageQuery, page},
     signed_in::SignedIn,
@@ -27,8 +27,8 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     get, path = "/v1/users/@me/notification-levels", tag = "users", params(PageQuery),
     responses(
         (status = 200, description = "The chosen levels", body = Page<rest::RoomNotificationLevel>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
     )
 )]
 async fn notification_levels(
@@ -47,10 +47,10 @@ async fn notification_levels(
     request_body = rest::SetNotificationLevel,
     responses(
         (status = 204, description = "The level is stored"),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 403, description = "`not_member`, `forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn set_notification_level(
@@ -68,8 +68,8 @@ async fn set_notification_level(
     delete, path = "/v1/rooms/{r}/notification-level", tag = "rooms", params(("r" = RoomId, Path)),
     responses(
         (status = 204, description = "The room has the default level"),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 404, description = "`not_found`: not an id", body = ErrorBody),
+        (status = 401, description = "`unauthorized`"),
+        (status = 404, description = "`not_found`: not an id"),
     )
 )]
 async fn reset_notification_level(

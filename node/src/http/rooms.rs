@@ -13,7 +13,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::{
     body::ApiJson,
     communities::{MemberQuery, user_of},
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     query::{ApiQuery, PageQuery, page, paginate},
     signed_in::SignedIn,
@@ -21,13 +21,17 @@ use super::{
 use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(list)).routes(routes!(get)).routes(routes!(members)).routes(routes!(dms))
+}
+
+#[inline]
+pub(super) fn rare_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(create, list))
-        .routes(routes!(get, update, delete))
-        .routes(routes!(members))
+        .routes(routes!(create))
+        .routes(routes!(update, delete))
         .routes(routes!(add_member, remove_member))
         .routes(routes!(explain))
-        .routes(routes!(create_dm, dms))
+        .routes(routes!(create_dm))
 }
 
 /// Creates a room.
@@ -37,9 +41,9 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     request_body = rest::CreateRoom,
     responses(
         (status = 201, description = "The room", body = Room),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn create(
@@ -57,8 +61,8 @@ async fn create(
     operation_id = "list_rooms",
     responses(
         (status = 200, description = "A page of rooms, by position", body = rest::Page<Room>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn list(
@@ -96,8 +100,8 @@ impl FromStr for Cursor {
     operation_id = "get_room",
     responses(
         (status = 200, description = "The room", body = Room),
-        (status = 403, description = "`not_member`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`not_member`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn get(
@@ -114,9 +118,9 @@ async fn get(
     operation_id = "update_room",
     responses(
         (status = 200, description = "The room", body = Room),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn update(
@@ -134,8 +138,8 @@ async fn update(
     operation_id = "delete_room",
     responses(
         (status = 204, description = "Deleted"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn delete(
@@ -153,7 +157,7 @@ async fn delete(
     operation_id = "list_room_members",
     responses(
         (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn members(
@@ -174,9 +178,9 @@ async fn members(
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
         (status = 204, description = "A member now"),
-        (status = 400, description = "`bad_request`: the room has no members of its own", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 400, description = "`bad_request`: the room has no members of its own"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn add_member(
@@ -196,8 +200,8 @@ async fn add_member(
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
         (status = 204, description = "No member any more"),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn remove_member(
@@ -216,8 +220,8 @@ async fn remove_member(
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
         (status = 200, description = "The rights and where they come from", body = rest::Explained),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn explain(
@@ -234,8 +238,8 @@ async fn explain(
     post, path = "/v1/dms", tag = "rooms", request_body = rest::CreateDm,
     responses(
         (status = 201, description = "The conversation", body = Room),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 404, description = "`not_found`: one shares nothing with one of them", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`: one shares nothing with one of them"),
     )
 )]
 async fn create_dm(
@@ -252,7 +256,7 @@ async fn create_dm(
     params(PageQuery),
     responses(
         (status = 200, description = "A page of conversations", body = rest::Page<Room>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
     )
 )]
 async fn dms(

@@ -4,11 +4,7 @@ use axum::{Json, extract::State};
 use hubbub_protocol::rest::{SearchAnswer, SearchQuestion, SuggestQuestion, Suggestions};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    error::{ApiResult, ErrorBody},
-    query::ApiQuery,
-    signed_in::SignedIn,
-};
+use super::{error::ApiResult, query::ApiQuery, signed_in::SignedIn};
 use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -20,11 +16,11 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     get, path = "/v1/search", tag = "search", params(SearchQuestion),
     responses(
         (status = 200, description = "A page of messages", body = SearchAnswer),
-        (status = 400, description = "`bad_request`, with the place in `q`", body = ErrorBody),
-        (status = 403, description = "`not_member`", body = ErrorBody),
-        (status = 404, description = "`not_found`: the room or community", body = ErrorBody),
-        (status = 429, description = "`rate_limited`", body = ErrorBody),
-        (status = 503, description = "`busy`, `unavailable`", body = ErrorBody),
+        (status = 400, description = "`bad_request`, with the place in `q`"),
+        (status = 403, description = "`not_member`"),
+        (status = 404, description = "`not_found`: the room or community"),
+        (status = 429, description = "`rate_limited`"),
+        (status = 503, description = "`busy`, `unavailable`"),
     )
 )]
 async fn search(
@@ -40,9 +36,9 @@ async fn search(
     get, path = "/v1/search/suggest", tag = "search", params(SuggestQuestion),
     responses(
         (status = 200, description = "Words, filters, people and rooms", body = Suggestions),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 429, description = "`rate_limited`", body = ErrorBody),
-        (status = 503, description = "`busy`, `unavailable`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 429, description = "`rate_limited`"),
+        (status = 503, description = "`busy`, `unavailable`"),
     )
 )]
 async fn suggest(

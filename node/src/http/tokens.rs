@@ -14,7 +14,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::{
     admin_users::account,
     body::ApiJson,
-    error::{ApiResult, ErrorBody},
+    error::ApiResult,
     path::ApiPath,
     peer::Peer,
     query::{ApiQuery, PageQuery, page},
@@ -28,6 +28,7 @@ use crate::{
     state::App,
 };
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(mine, make))
@@ -66,8 +67,8 @@ async fn token_page(app: &App, user: Option<UserId>, query: &PageQuery) -> ApiRe
     operation_id = "list_tokens",
     responses(
         (status = 200, description = "One's tokens, without what opens anything", body = Page<rest::Token>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
     )
 )]
 async fn mine(
@@ -83,10 +84,10 @@ async fn mine(
     post, path = "/v1/auth/tokens", tag = "auth", request_body = rest::NewToken,
     responses(
         (status = 201, description = "The token, told once", body = rest::MadeToken),
-        (status = 400, description = "`bad_request`: no name, or an end that has passed", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 403, description = "`forbidden`: a token makes no other", body = ErrorBody),
-        (status = 409, description = "`conflict`: there are very many", body = ErrorBody),
+        (status = 400, description = "`bad_request`: no name, or an end that has passed"),
+        (status = 401, description = "`unauthorized`"),
+        (status = 403, description = "`forbidden`: a token makes no other"),
+        (status = 409, description = "`conflict`: there are very many"),
     )
 )]
 async fn make(
@@ -115,8 +116,8 @@ async fn make(
     delete, path = "/v1/auth/tokens/{id}", tag = "auth", params(("id" = DeviceId, Path)),
     responses(
         (status = 204, description = "Revoked"),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 404, description = "`not_found`: none, or revoked already", body = ErrorBody),
+        (status = 401, description = "`unauthorized`"),
+        (status = 404, description = "`not_found`: none, or revoked already"),
     )
 )]
 async fn revoke_mine(
@@ -145,9 +146,9 @@ struct TokensQuery {
     get, path = "/v1/admin/tokens", tag = "admin", params(TokensQuery),
     responses(
         (status = 200, description = "Tokens, without what opens anything", body = Page<rest::Token>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: no such account", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: no such account"),
     )
 )]
 async fn all(
@@ -168,8 +169,8 @@ async fn all(
     operation_id = "admin_revoke_token",
     responses(
         (status = 200, description = "The token as it was", body = rest::Token),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`: none, or revoked already", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`: none, or revoked already"),
     )
 )]
 async fn revoke(

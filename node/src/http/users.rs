@@ -12,17 +12,16 @@ use serde::Deserialize;
 use serde_json::Value;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    body::ApiJson,
-    error::{ApiResult, ErrorBody},
-    path::ApiPath,
-    query::ApiQuery,
-    signed_in::SignedIn,
-};
+use super::{body::ApiJson, error::ApiResult, path::ApiPath, query::ApiQuery, signed_in::SignedIn};
 use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(me, update_me)).routes(routes!(user)).routes(routes!(users))
+    OpenApiRouter::new().routes(routes!(me)).routes(routes!(user)).routes(routes!(users))
+}
+
+#[inline]
+pub(super) fn rare_routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(update_me))
 }
 
 fn me_of(user: &User) -> rest::Me {
@@ -44,7 +43,7 @@ async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
     get, path = "/v1/users/@me", tag = "users",
     responses(
         (status = 200, description = "One's own account", body = rest::Me),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 401, description = "`unauthorized`"),
     )
 )]
 async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::Me>> {
@@ -57,9 +56,9 @@ async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Jso
     patch, path = "/v1/users/@me", tag = "users", request_body = rest::UpdateMe,
     responses(
         (status = 200, description = "One's own account", body = rest::Me),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 403, description = "`forbidden`: the password so far is another", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
+        (status = 403, description = "`forbidden`: the password so far is another"),
     )
 )]
 async fn update_me(
@@ -81,8 +80,8 @@ async fn update_me(
     get, path = "/v1/users/{id}", tag = "users", params(("id" = UserId, Path)),
     responses(
         (status = 200, description = "The account", body = rest::User),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 401, description = "`unauthorized`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn user(State(app): State<App>, _: SignedIn, ApiPath(id): ApiPath<UserId>) -> ApiResult<Json<rest::User>> {
@@ -102,8 +101,8 @@ pub struct UsersQuery {
     get, path = "/v1/users", tag = "users", params(UsersQuery),
     responses(
         (status = 200, description = "The accounts, on one page", body = rest::Page<rest::User>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 401, description = "`unauthorized`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
     )
 )]
 async fn users(

@@ -26,6 +26,7 @@ impl Description {
     }
 }
 
+#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(openapi)).routes(routes!(jwks))
 }

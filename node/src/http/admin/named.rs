@@ -12,11 +12,7 @@ use hubbub_storage::Store;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    http::{
-        error::{ApiResult, ErrorBody},
-        query::ApiQuery,
-        signed_in::Operator,
-    },
+    http::{error::ApiResult, query::ApiQuery, signed_in::Operator},
     state::App,
 };
 
@@ -64,8 +60,8 @@ async fn communities(store: &dyn Store) -> ApiResult<BTreeSet<CommunityId>> {
     get, path = "/v1/admin/rooms", tag = "admin", params(NameQuery),
     responses(
         (status = 200, description = "Rooms by community; all at once", body = Page<NamedRoom>),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 pub(super) async fn rooms(

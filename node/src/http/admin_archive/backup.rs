@@ -20,11 +20,7 @@ use tokio::{sync::mpsc, task::spawn_blocking};
 use tokio_stream::wrappers::ReceiverStream;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::super::{
-    body::ApiJson,
-    error::{ApiResult, ErrorBody},
-    signed_in::Operator,
-};
+use super::super::{body::ApiJson, error::ApiResult, signed_in::Operator};
 use crate::{
     backup::{
         folder::{self, Entry},
@@ -52,7 +48,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     get, path = "/v1/admin/backups", tag = "admin",
     responses(
         (status = 200, description = "The last one, and when the next is due", body = BackupStatus),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn standing(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupStatus>> {
@@ -78,8 +74,8 @@ pub struct NewBackup {
     post, path = "/v1/admin/backups", tag = "admin", request_body = NewBackup,
     responses(
         (status = 200, description = "How they stand now", body = BackupStatus),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn note(
@@ -110,7 +106,7 @@ pub struct BackupFiles {
     get, path = "/v1/admin/backups/files", tag = "admin",
     responses(
         (status = 200, description = "The newest 100", body = BackupFiles),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn files(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupFiles>> {
@@ -131,9 +127,9 @@ async fn files(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupFile
     post, path = "/v1/admin/backups/run", tag = "admin",
     responses(
         (status = 202, description = "It has begun", body = BackupStatus),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 409, description = "`conflict`: one is being made, or the disk has too little room", body = ErrorBody),
-        (status = 429, description = "`rate_limited`: there is one of the last ten minutes", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`: one is being made, or the disk has too little room"),
+        (status = 429, description = "`rate_limited`: there is one of the last ten minutes"),
     )
 )]
 async fn run(State(app): State<App>, _: Operator) -> ApiResult<(StatusCode, Json<BackupStatus>)> {
@@ -161,8 +157,8 @@ pub(super) fn require_socket(operator: Operator) -> Result<(), Refusal> {
     get, path = "/v1/admin/backup", tag = "admin",
     responses(
         (status = 200, description = "The backup; cut off when the node cannot go on", body = Vec<u8>, content_type = "application/octet-stream"),
-        (status = 403, description = "`forbidden`, over the network", body = ErrorBody),
-        (status = 503, description = "`unavailable`", body = ErrorBody),
+        (status = 403, description = "`forbidden`, over the network"),
+        (status = 503, description = "`unavailable`"),
     )
 )]
 async fn backup(State(app): State<App>, operator: Operator) -> ApiResult<Response> {

@@ -10,11 +10,7 @@ use tokio::sync::mpsc;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
-    super::{
-        body::ApiJson,
-        error::{ApiResult, ErrorBody},
-        signed_in::Operator,
-    },
+    super::{body::ApiJson, error::ApiResult, signed_in::Operator},
     backup::require_socket,
     streaming::stream,
 };
@@ -98,8 +94,8 @@ fn line(report: &BackupReport) -> Bytes {
     post, path = "/v1/admin/backups/create", tag = "admin", request_body = CreateBackup,
     responses(
         (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = BackupReport, content_type = "application/x-ndjson"),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn create_backup(

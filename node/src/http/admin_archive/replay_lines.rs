@@ -19,11 +19,7 @@ use serde::de::DeserializeOwned;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
-    super::{
-        error::{ApiResult, ErrorBody},
-        query::ApiQuery,
-        signed_in::Operator,
-    },
+    super::{error::ApiResult, query::ApiQuery, signed_in::Operator},
     streaming::ImportQuery,
 };
 use crate::state::App;
@@ -51,8 +47,8 @@ async fn lines<T: DeserializeOwned>(body: Body) -> Result<Vec<T>, Refusal> {
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its number"),
     responses(
         (status = 200, description = "What is to be sent, and what was done", body = ReplayAnswer),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn known(
@@ -73,8 +69,8 @@ async fn known(
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its place"),
     responses(
         (status = 204, description = "Noted"),
-        (status = 400, description = "`bad_request`", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn sent(

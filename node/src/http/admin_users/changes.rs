@@ -16,12 +16,7 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::account::{Account, account};
 use crate::{
-    http::{
-        body::MaybeJson,
-        error::{ApiResult, ErrorBody},
-        path::ApiPath,
-        signed_in::Operator,
-    },
+    http::{body::MaybeJson, error::ApiResult, path::ApiPath, signed_in::Operator},
     state::App,
 };
 
@@ -128,9 +123,9 @@ async fn hand_over_communities(app: &App, from: UserId, to: UserId) -> Result<()
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`conflict`: a successor has to be named", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: a successor has to be named"),
     )
 )]
 async fn disable(
@@ -155,8 +150,8 @@ async fn disable(
     params(("id" = String, Path, description = "An id or a name")),
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
     )
 )]
 async fn enable(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) -> ApiResult<Json<Account>> {
@@ -172,9 +167,9 @@ async fn enable(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String
     params(("id" = String, Path, description = "An id or a name")),
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`conflict`: nobody signs in to it", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: nobody signs in to it"),
     )
 )]
 async fn promote(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) -> ApiResult<Json<Account>> {
@@ -193,9 +188,9 @@ async fn promote(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<Strin
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`conflict`: a successor has to be named", body = ErrorBody),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: a successor has to be named"),
     )
 )]
 async fn demote(
@@ -218,10 +213,10 @@ async fn demote(
     params(("id" = String, Path, description = "An id or a name")), request_body = ResetPassword,
     responses(
         (status = 200, description = "The account, and the one-time password", body = PasswordReset),
-        (status = 400, description = "`bad_request`: the password is too short", body = ErrorBody),
-        (status = 403, description = "`forbidden`", body = ErrorBody),
-        (status = 404, description = "`not_found`", body = ErrorBody),
-        (status = 409, description = "`conflict`: nobody signs in to it", body = ErrorBody),
+        (status = 400, description = "`bad_request`: the password is too short"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: nobody signs in to it"),
     )
 )]
 async fn reset_password(

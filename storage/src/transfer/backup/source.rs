@@ -7,7 +7,6 @@ use async_trait::async_trait;
 use super::write::Snapshot;
 use crate::{
     error::StoreError,
-    mem::MemStore,
     postgres::{self, PostgresStore},
     sqlite::SqliteStore,
     transfer::connection::StoreConnection,
@@ -25,7 +24,8 @@ pub trait BackupSource: Send + Sync + Debug {
     }
 }
 
-impl BackupSource for MemStore {}
+#[cfg(feature = "testing")]
+impl BackupSource for crate::mem::MemStore {}
 
 #[async_trait]
 impl BackupSource for SqliteStore {
