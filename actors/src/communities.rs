@@ -202,6 +202,7 @@ impl Communities {
         change: rest::UpdateCommunity,
     ) -> Result<rest::Community, Refusal> {
         self.require(caller, id, Permissions::MANAGE_COMMUNITY, "change the community").await?;
+        let permissions = Some(self.rights(caller, id).await?);
         let rest::UpdateCommunity { name, description, public } = change;
         let name = name.map(|name| names::checked("name", name)).transpose()?;
         let description =
@@ -233,7 +234,7 @@ impl Communities {
         if public == Some(false) {
             self.unpublish_rooms(caller, id).await;
         }
-        Ok(self.with_rights(caller, rest_community_with(&community, members)).await)
+        Ok(rest::Community { permissions, ..rest_community_with(&community, members) })
     }
 
     /// Deletes a community; only its owner may. Its logs stay in the store but become inaccessible.

@@ -70,7 +70,7 @@ impl Communities {
     async fn rest_changed_room(&self, caller: Caller, room: &facts::Room, before: &Room) -> Room {
         let head = self.deps.rooms.head(room.id).await.unwrap_or(before.head);
         let archived = self.deps.directory.is_archived(room).await.unwrap_or(room.archived);
-        rest_room_with(room, head, archived, self.rights_in(caller, room.id).await)
+        rest_room_with(room, head, archived, self.rights_in(caller, room.id).await.or(before.permissions))
     }
 
     async fn rights_in(&self, caller: Caller, room: RoomId) -> Option<Permissions> {

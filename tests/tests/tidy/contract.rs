@@ -48,8 +48,15 @@ pub(crate) fn pushes(source: &str) -> Vec<String> {
     body.take_while(|line| *line != "}")
         .filter_map(|line| line.strip_prefix("    "))
         .filter(|line| line.starts_with(char::is_uppercase))
-        .map(|line| line.chars().take_while(|c| c.is_alphanumeric()).collect::<String>().to_lowercase())
+        .map(|line| line.chars().take_while(|c| c.is_alphanumeric()).collect::<String>())
+        .map(|variant| snake_case(&variant))
         .collect()
+}
+
+fn snake_case(name: &str) -> String {
+    let separated =
+        name.char_indices().flat_map(|(at, c)| (at > 0 && c.is_uppercase()).then_some('_').into_iter().chain([c]));
+    separated.collect::<String>().to_lowercase()
 }
 
 #[test]
@@ -57,7 +64,7 @@ fn words_are_found_where_the_source_has_them() {
     let source = "    fn read(op: &str) {\n        \"send\" => 1,\n        other => 2,\n    }\n    \"no\" => 3\n";
     assert_eq!(ops(source), ["send"]);
     assert_eq!(
-        pushes("pub enum Push {\n    /// Doc.\n    Gap { to: Seq },\n    Resumed,\n}\n"),
-        ["gap", "resumed"]
+        pushes("pub enum Push {\n    /// Doc.\n    Gap { to: Seq },\n    ReadState,\n}\n"),
+        ["gap", "read_state"]
     );
 }

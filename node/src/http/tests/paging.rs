@@ -33,9 +33,10 @@ enum PagedList {
     AllTokens,
     AllCommunities,
     Directory,
+    NotificationLevels,
 }
 
-const ALL: [(PagedList, &str, &str); 15] = [
+const ALL: [(PagedList, &str, &str); 16] = [
     (PagedList::Communities, "/v1/communities", "id"),
     (PagedList::Rooms, "/v1/communities/{c}/rooms", "id"),
     (PagedList::Members, "/v1/communities/{c}/members", "user.id"),
@@ -51,6 +52,7 @@ const ALL: [(PagedList, &str, &str); 15] = [
     (PagedList::AllTokens, "/v1/admin/tokens", "id"),
     (PagedList::AllCommunities, "/v1/admin/communities", "id"),
     (PagedList::Directory, "/v1/directory", "id"),
+    (PagedList::NotificationLevels, "/v1/users/@me/notification-levels", "room"),
 ];
 
 /// Lists whose entries are never added or removed while a node runs.
@@ -189,6 +191,13 @@ impl<'a> ListUnderTest<'a> {
                 let club = json!({"name": "club", "public": self.listed == PagedList::Directory});
                 self.ask("POST", "/v1/communities", ada, Some(club)).await["id"].clone()
             }
+            PagedList::NotificationLevels => {
+                let rooms = format!("{}/rooms", self.community);
+                let room = self.ask("POST", &rooms, ada, Some(json!({"name": format!("room {at}")}))).await;
+                let level = format!("/v1/rooms/{}/notification-level", room["id"].as_str().expect("an id"));
+                self.ask("PUT", &level, ada, Some(json!({"level": "all"}))).await;
+                room["id"].clone()
+            }
             PagedList::Sessions => {
                 let (app, store) = (&self.cast.world.app, &self.cast.world.store);
                 let user = store.user_by_name("owner").await.expect("a read").expect("she is there");
@@ -208,6 +217,7 @@ impl<'a> ListUnderTest<'a> {
                 (format!("{}/{key}", self.path), ada)
             }
             PagedList::Rooms => (format!("/v1/rooms/{key}"), ada),
+            PagedList::NotificationLevels => (format!("/v1/rooms/{key}/notification-level"), ada),
             PagedList::Members => (format!("{}/@me", self.path), &self.cast.people[at]),
             PagedList::Conversations => (format!("/v1/rooms/{key}/members/@me"), ada),
             PagedList::Reactions => (self.path.clone(), &self.cast.people[at]),

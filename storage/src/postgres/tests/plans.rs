@@ -50,6 +50,7 @@ const FILL: &str = "
     INSERT INTO resume_state SELECT g, g, '\\x01', g FROM generate_series(1000, 9000) g;
     INSERT INTO imported SELECT g % 9, 2, 'e' || g, g, 0 FROM generate_series(1, 20000) g;
     INSERT INTO room_tally SELECT g, 1, 1, 1 FROM generate_series(10000, 30000) g;
+    INSERT INTO notification_level SELECT g % 900, g, 'all' FROM generate_series(10000, 30000) g;
     INSERT INTO shard_fence SELECT g, 1, 1, 0 FROM generate_series(100, 4000) g;
     INSERT INTO message SELECT 6000 + g / 100, g % 100, g, 101, g, CASE WHEN g % 5 = 0 THEN g % 100 - 1 END,
         100 + g % 50, 1 + g % 9, NULL, '\\x01' FROM generate_series(0, 59999) g;

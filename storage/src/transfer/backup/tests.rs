@@ -135,18 +135,23 @@ async fn a_backup_that_is_not_whole_or_not_ours_is_refused_and_leaves_nothing() 
     assert!(matches!(refused(b"hubbub backup 2\nand so on", &folder).await, Flaw::Newer(_)));
 }
 
-/// The backup with a modified header, and without the table at index `without`.
-fn changed(backup: &[u8], without: Option<usize>, change: impl Fn(&mut serde_json::Value)) -> Vec<u8> {
+/// The backup with a modified header, and without the tables at the indices `without`.
+fn changed(backup: &[u8], without: &[usize], change: impl Fn(&mut serde_json::Value)) -> Vec<u8> {
     let mut bytes = MARK.to_vec();
     for Frame { kind, mut content } in frames(backup) {
-        match (kind, without) {
-            (Kind::Header, _) => {
+        match kind {
+            Kind::Header => {
                 let mut header = serde_json::from_slice(&content).expect("JSON");
                 change(&mut header);
                 content = header.to_string().into_bytes();
             }
-            (Kind::Rows | Kind::Digests, Some(without)) if usize::from(content[0]) == without => continue,
-            (Kind::Rows | Kind::Digests, Some(without)) if usize::from(content[0]) > without => content[0] -= 1,
+            Kind::Rows | Kind::Digests => {
+                let table = usize::from(content[0]);
+                if without.contains(&table) {
+                    continue;
+                }
+                content[0] -= without.iter().map(|removed| u8::from(*removed < table)).sum::<u8>();
+            }
             _ => {}
         }
         bytes.extend(Frame::bytes(kind, &content));
@@ -159,18 +164,19 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
     let (store, folder) = embedded().await;
     store.secret_or("key", b"1").await.expect("a write");
     let whole = backup(&store).await;
-    let later = changed(&whole, None, |header| header["schema"]["sqlite"] = (Schemas::KNOWN.sqlite + 1).into());
+    let later = changed(&whole, &[], |header| header["schema"]["sqlite"] = (Schemas::KNOWN.sqlite + 1).into());
     let flaw = refused(&later, &folder).await;
     assert!(flaw.to_string().contains("newer version of Hubbub (1.2.3)"), "{flaw}");
     let shapes = crate::transfer::shape::shapes();
-    let to_empty = shapes.iter().position(|shape| shape.name == "to_empty").expect("a table of the fourth schema");
-    let earlier = changed(&whole, Some(to_empty), |header| {
+    let newer = ["to_empty", "notification_level"];
+    let without = newer.map(|name| shapes.iter().position(|shape| shape.name == name).expect("a table"));
+    let earlier = changed(&whole, &without, |header| {
         header["schema"]["sqlite"] = 3.into();
         let tables = header["tables"].as_array_mut().expect("tables");
-        tables.remove(to_empty);
+        tables.retain(|table| !newer.contains(&table["name"].as_str().expect("a name")));
         for table in tables {
             // What later releases added.
-            let added = ["address", "is_token", "published", "unnamed_on_web"];
+            let added = ["address", "is_token", "published", "unnamed_on_web", "timed_out_until"];
             let columns = table["columns"].as_array_mut().expect("columns");
             columns.retain(|column| !added.contains(&column["name"].as_str().expect("a name")));
         }
@@ -197,8 +203,8 @@ async fn a_changed_name_of_a_table_or_column_is_the_fault_of_the_backup() {
     fill(&folder).await;
     let whole = backup(&store).await;
     let at = crate::transfer::shape::shapes().iter().position(|shape| shape.name == "secret").expect("a table");
-    let table = changed(&whole, None, |header| header["tables"][at]["name"] = "sekret".into());
-    let column = changed(&whole, None, |header| header["tables"][at]["columns"][0]["name"] = "nome".into());
+    let table = changed(&whole, &[], |header| header["tables"][at]["name"] = "sekret".into());
+    let column = changed(&whole, &[], |header| header["tables"][at]["columns"][0]["name"] = "nome".into());
     for damaged in [table, column] {
         let database = Database::bare().await;
         let file = folder.path().join("again.sqlite");

@@ -84,9 +84,9 @@ fn defined_in(modules: &Modules, mut path: Path) -> Option<&Source> {
 }
 
 fn source(file: &str, text: &str) -> Source {
-    let without_tests = text.split("\nmod tests {").next().unwrap_or_default();
+    let without_tests = text.lines().take_while(|line| !line.ends_with("mod tests {"));
     let (mut statement, mut statements, mut code) = (String::new(), Vec::new(), Vec::new());
-    for line in without_tests.lines().map(str::trim).filter(|line| !line.starts_with("//")) {
+    for line in without_tests.map(str::trim).filter(|line| !line.starts_with("//")) {
         if statement.is_empty() && !is_statement(line, "use") {
             code.extend((!is_statement(line, "mod")).then_some(line));
             continue;
