@@ -1,8 +1,11 @@
 //! Communities and their members. A change is checked against the caller's permissions, and stored as an event in
 //! the community's log together with the facts that it changes.
 //!
-//! * here: communities and membership; `discovery`; `joining`; `owner`; `notifying`; [`rooms`]; [`room_members`];
-//!   [`invites`]; [`conversations`].
+//! * Here: communities. `members`, `joining`, [`invites`], `discovery` and `owner`: who belongs to them.
+//! * [`rooms`], [`room_members`], [`conversations`] and `blocks`.
+//! * `roles`, `overwrites`, `categories` and `explaining`: who may do what.
+//! * `sanctions`, `purging`, `raid_mode`, `reports`, `automod` and `audit_log`: moderation.
+//! * `changing` and `governing` serialise changes; `notifying` pushes them.
 //!
 //! # Order of effects
 //!
@@ -15,45 +18,40 @@
 //! Everything needed to revoke a permission is read before the commit, so once the facts have changed, no failure
 //! can prevent the remaining steps.
 
+mod audit_log;
+mod automod;
+mod blocks;
+mod categories;
 mod changing;
 pub mod conversations;
 mod discovery;
+mod explaining;
+mod governing;
 pub mod invites;
 mod joining;
+mod members;
 mod notifying;
+mod overwrites;
 mod owner;
 mod publishing;
+mod purging;
+mod raid_mode;
+mod reports;
+mod roles;
 pub mod room_members;
 pub mod rooms;
+mod sanctions;
 mod settings;
+mod trial;
 
-use std::sync::Arc;
+use std::{collections::HashSet, sync::Arc};
 
-use hubbub_protocol::{
-    error::Refusal,
-    event::EventBody,
-    ids::{CommunityId, RoomId, UserId},
-    limits::TOPIC_CHARS_MAX,
-    names,
-    permissions::Permissions,
-    rest,
-    room::RoomKind,
-    text::optional_line,
-};
+use hubbub_protocol::{error::Refusal, event::EventBody, ids::{CommunityId, RoomId, UserId}, limits::TOPIC_CHARS_MAX, names, permissions::Permissions, rest, room::RoomKind, text::optional_line};
 use hubbub_storage::{Effect, facts};
+use parking_lot::Mutex;
 use serde_json::Map;
 
-use crate::{
-    answer::OrUnavailable as _,
-    appender::Appenders,
-    briefs::user_brief,
-    caller::Caller,
-    directory::Directory,
-    env::Env,
-    peers::{Fact, Invalidator, Notifier},
-    room::Rooms,
-    user_locks::UserLocks,
-};
+use crate::{answer::OrUnavailable as _, appender::Appenders, caller::Caller, directory::Directory, env::Env, peers::{Fact, Invalidator, Notifier}, rights::MemberContext, room::Rooms, user_locks::UserLocks};
 
 /// The dependencies of [`Communities`].
 #[derive(Debug)]
@@ -72,6 +70,22 @@ pub struct Dependencies {
     pub(crate) invalidator: Arc<Invalidator>,
     /// The logs of communities and rooms.
     pub(crate) rooms: Rooms,
+    /// Communities whose moderators are about to be told of new reports.
+    pub(crate) announcing_reports: Mutex<HashSet<CommunityId>>,
+}
+
+/// Automod violations that may wait for their report or timeout, at about 500 bytes each.
+pub(crate) const VIOLATIONS_MAX: usize = 4_096;
+
+/// Who changes a community, and why.
+#[derive(Debug, Clone)]
+pub struct Action {
+    /// Who acts.
+    pub by: UserId,
+    /// The community.
+    pub community: CommunityId,
+    /// The reason, for the audit log; already validated.
+    pub reason: Option<String>,
 }
 
 /// The communities of this installation.
@@ -89,24 +103,20 @@ impl Communities {
         self.deps.directory.community(id).await?.ok_or_else(|| Refusal::not_found("community"))
     }
 
-    /// The rights of a member. Others get `not_found`, unless the community is public.
-    async fn rights(&self, caller: Caller, id: CommunityId) -> Result<Permissions, Refusal> {
-        let community = self.facts(id).await?;
-        let rights = self.deps.directory.rights(caller.user, id).await?;
-        if rights.has(Permissions::VIEW) || community.public {
-            return Ok(rights);
-        }
-        Err(Refusal::not_found("community"))
+    /// The facts that decide a member's rights. Others get `not_found`, unless the community is public.
+    async fn context(&self, user: UserId, id: CommunityId) -> Result<MemberContext, Refusal> {
+        let context = self.deps.directory.context(user, id).await?;
+        context.filter(|context| context.is_member() || context.community.public).ok_or_else(|| Refusal::not_found("community"))
     }
 
-    async fn require(
-        &self,
-        caller: Caller,
-        id: CommunityId,
-        right: Permissions,
-        what: &str,
-    ) -> Result<(), Refusal> {
-        if self.rights(caller, id).await?.has(right) { Ok(()) } else { Err(Refusal::forbidden(what)) }
+    async fn rights(&self, caller: Caller, id: CommunityId) -> Result<Permissions, Refusal> {
+        Ok(self.context(caller.user, id).await?.in_community())
+    }
+
+    /// Checks that the caller is a member with `right`; [`Permissions::NONE`] asks only for membership.
+    async fn require(&self, caller: Caller, id: CommunityId, right: Permissions, what: &str) -> Result<MemberContext, Refusal> {
+        let context = self.context(caller.user, id).await?;
+        context.require(right, what).map(|()| context)
     }
 
     async fn rest_community(&self, community: &facts::Community) -> Result<rest::Community, Refusal> {
@@ -201,8 +211,8 @@ impl Communities {
         id: CommunityId,
         change: rest::UpdateCommunity,
     ) -> Result<rest::Community, Refusal> {
-        self.require(caller, id, Permissions::MANAGE_COMMUNITY, "change the community").await?;
-        let permissions = Some(self.rights(caller, id).await?);
+        let context = self.require(caller, id, Permissions::MANAGE_COMMUNITY, "change the community").await?;
+        let permissions = Some(context.in_community());
         let rest::UpdateCommunity { name, description, public } = change;
         let name = name.map(|name| names::checked("name", name)).transpose()?;
         let description =
@@ -261,74 +271,6 @@ impl Communities {
         Ok(())
     }
 
-    /// Up to `limit` members whose names begin with `prefix`, ordered by user id and starting after `after`.
-    ///
-    /// # Errors
-    /// `not_found`, `forbidden`, `unavailable`.
-    pub async fn members(
-        &self,
-        caller: Caller,
-        id: CommunityId,
-        after: Option<UserId>,
-        limit: usize,
-        prefix: Option<&str>,
-    ) -> Result<Vec<rest::Member>, Refusal> {
-        self.require(caller, id, Permissions::VIEW, "see the members").await?;
-        let read = self.deps.env.store.members(id, after, limit, prefix).await;
-        let members = read.or_unavailable()?;
-        Ok(members.iter().map(|(member, user)| rest_member(member, user)).collect())
-    }
-
-    /// One member.
-    ///
-    /// # Errors
-    /// `not_found`, `forbidden`, `unavailable`.
-    pub async fn member(&self, caller: Caller, id: CommunityId, user: UserId) -> Result<rest::Member, Refusal> {
-        self.require(caller, id, Permissions::VIEW, "see the members").await?;
-        let member = self.deps.directory.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
-        let user = self.deps.directory.user(user).await?.ok_or_else(|| Refusal::not_found("member"))?;
-        Ok(rest_member(&member, &user))
-    }
-
-    /// Removes a member: either the caller or someone with fewer permissions.
-    ///
-    /// # Errors
-    /// `forbidden`, `not_found`, `unavailable`.
-    pub async fn remove_member(
-        &self,
-        caller: Caller,
-        id: CommunityId,
-        user: UserId,
-        reason: Option<String>,
-    ) -> Result<(), Refusal> {
-        let rights = self.rights(caller, id).await?;
-        let community = self.facts(id).await?;
-        if self.deps.directory.member(id, user).await?.is_none() {
-            return Err(Refusal::not_found("member"));
-        }
-        if user == community.owner {
-            let message = "the owner cannot leave: hand the community over first, or delete it";
-            return Err(Refusal::new(hubbub_protocol::error::ErrorCode::Forbidden, message));
-        }
-        let body = if user == caller.user {
-            EventBody::MemberLeft { user }
-        } else {
-            let theirs = self.deps.directory.rights(user, id).await?;
-            if !rights.has(Permissions::KICK) || theirs.has(Permissions::KICK) && caller.user != community.owner {
-                return Err(Refusal::forbidden("remove this member"));
-            }
-            EventBody::MemberRemoved { user, reason, by: caller.user }
-        };
-        let known = self.all_rooms(id).await?;
-        let effects = vec![Effect::RemoveMember { community: id, user }];
-        self.deps.rooms.record(id.log(), caller.user, body, effects).await?;
-        self.deps.invalidator.facts_changed(vec![Fact::Member { community: id, user }]).await;
-        let rooms = self.all_rooms(id).await.unwrap_or(known);
-        self.deps.invalidator.facts_changed(vec![Fact::RoomsOfMember { rooms: rooms.clone(), user }]).await;
-        self.deps.invalidator.revoke(vec![user], rooms, Some(id)).await;
-        Ok(())
-    }
-
     /// Every room of a community, threads and its log included.
     async fn all_rooms(&self, id: CommunityId) -> Result<Vec<RoomId>, Refusal> {
         let rooms = self.deps.env.store.rooms_of(id, true).await.or_unavailable()?;
@@ -346,15 +288,6 @@ fn rest_community_with(community: &facts::Community, member_count: u64) -> rest:
         created_at: community.created_at,
         member_count,
         permissions: None,
-    }
-}
-
-fn rest_member(member: &facts::Member, user: &facts::User) -> rest::Member {
-    rest::Member {
-        user: user_brief(user),
-        joined_at: Some(member.joined_at),
-        roles: Vec::new(),
-        imported: user.imported,
     }
 }
 

@@ -8,6 +8,7 @@
 //!   ended: the version is incremented before a permission is removed.
 //! * Permissions that end at a known time carry that time, so a cached [`Access`] expires without any event.
 
+mod access;
 mod batch_reads;
 mod counted_cache;
 mod forgetting;
@@ -16,63 +17,24 @@ mod memberships;
 mod names;
 mod newest;
 mod of_user;
-mod rights;
 
-use std::{
-    hash::Hash,
-    sync::{
-        Arc,
-        atomic::{AtomicU64, Ordering},
-    },
-    time::Duration,
-};
+use std::{hash::Hash, sync::{Arc, atomic::{AtomicU64, Ordering}}, time::Duration};
 
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    ids::{CommunityId, RoomId, Seq, UserId},
-    permissions::Permissions,
-    ports::{Clock, Placement},
-    room::RoomKind,
-    time::Timestamp,
-};
-use hubbub_storage::{
-    BatchLoadError, ErrorChain, Store,
-    facts::{Community, Member, Room, User},
-};
+use hubbub_protocol::{error::Refusal, ids::{CommunityId, RoomId, Seq, UserId}, ports::{Clock, Placement}, room::RoomKind};
+use hubbub_storage::{BatchLoadError, ErrorChain, Store, facts::{Community, Member, Room, User}};
 
-use self::{
-    batch_reads::BatchReads,
-    counted_cache::CountedCache,
-    heads::Heads,
-    memberships::Memberships,
-    rights::{permissions_in, rights_change_at},
-};
-use crate::{
-    answer::{OrUnavailable as _, unavailable},
-    bounded_cache::BoundedCache,
-};
+use crate::{answer::{OrUnavailable as _, unavailable}, automod::CompiledPolicy, bounded_cache::BoundedCache};
+use self::{batch_reads::BatchReads, counted_cache::CountedCache, heads::Heads, memberships::Memberships};
 
 pub use self::{
+    access::Access,
     counted_cache::{CACHES, CacheStatus},
-    rights::{community_rights, is_listed, is_published, room_rights},
 };
 
 /// Limit on cached rooms, communities and users: about 500 bytes each, 50 MB in total.
 const FACTS_MAX: u64 = 100_000;
 /// How old a member count may be.
 const COUNT_AGE_MAX: Duration = Duration::from_secs(2);
-
-/// What a user may do in a room.
-#[derive(Debug, Clone)]
-pub struct Access {
-    /// The room.
-    pub room: Arc<Room>,
-    /// The rights.
-    pub permissions: Permissions,
-    version: u64,
-    /// When the permissions change even if no fact does.
-    expires_at: Option<Timestamp>,
-}
 
 /// The cache of facts and permissions.
 pub struct Directory {
@@ -84,6 +46,9 @@ pub struct Directory {
     version: AtomicU64,
     rooms: CountedCache<RoomId, Option<Arc<Room>>>,
     communities: CountedCache<CommunityId, Option<Arc<Community>>>,
+    policies: CountedCache<CommunityId, Arc<CompiledPolicy>>,
+    /// For direct conversations: whether one participant has blocked the other.
+    blocks: CountedCache<RoomId, bool>,
     users: CountedCache<UserId, Option<Arc<User>>>,
     lists: CountedCache<CommunityId, Arc<Vec<Arc<Room>>>>,
     memberships: CountedCache<UserId, Arc<Memberships>>,
@@ -109,6 +74,8 @@ impl Directory {
             version: AtomicU64::new(0),
             rooms: CountedCache::with_capacity(FACTS_MAX),
             communities: CountedCache::with_capacity(FACTS_MAX),
+            policies: CountedCache::with_capacity(FACTS_MAX / 10),
+            blocks: CountedCache::with_capacity(FACTS_MAX),
             users: CountedCache::with_capacity(FACTS_MAX),
             lists: CountedCache::with_capacity(FACTS_MAX / 10),
             memberships: CountedCache::with_capacity(FACTS_MAX),
@@ -178,6 +145,23 @@ impl Directory {
     /// `unavailable`.
     pub async fn community(&self, id: CommunityId) -> Result<Option<Arc<Community>>, Refusal> {
         self.cached(&self.communities, id, || self.reads.communities.get(id)).await
+    }
+
+    /// A community's roles and rules.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn policy(&self, id: CommunityId) -> Result<Arc<CompiledPolicy>, Refusal> {
+        let read = || async move { Ok::<_, BatchLoadError>(self.reads.policies.get(id).await?.unwrap_or_default()) };
+        self.cached(&self.policies, id, read).await
+    }
+
+    /// Whether a room is a direct conversation in which one participant has blocked the other.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn is_blocked(&self, room: &Room) -> Result<bool, Refusal> {
+        Ok(room.kind == RoomKind::Dm && self.cached(&self.blocks, room.id, || self.store.has_block(room.id)).await?)
     }
 
     /// A user.
@@ -272,90 +256,6 @@ impl Directory {
         self.heads.note(room, head);
     }
 
-    /// A user's community-wide permissions; none for a non-member.
-    ///
-    /// # Errors
-    /// `not_found`, `unavailable`.
-    pub async fn rights(&self, user: UserId, community: CommunityId) -> Result<Permissions, Refusal> {
-        let facts = self.community(community).await?.ok_or_else(|| Refusal::not_found("community"))?;
-        let member = self.member(community, user).await?;
-        Ok(community_rights(&facts, user, member.as_deref(), self.clock.now()))
-    }
-
-    /// What a user may do in a room.
-    ///
-    /// # Errors
-    /// `not_found` if the room is hidden from the user, `not_member` if it is not hidden but the user is not a
-    /// member, `forbidden` if a member lacks permission to read the community's log, `unavailable`.
-    pub async fn access(&self, user: UserId, room: RoomId) -> Result<Access, Refusal> {
-        let version = self.version.load(Ordering::Acquire);
-        let facts = self.room(room).await?.ok_or_else(|| Refusal::not_found("room"))?;
-        let above = match facts.parent {
-            Some(parent) => self.room(parent.room).await?.ok_or_else(|| Refusal::not_found("room"))?,
-            None => facts.clone(),
-        };
-        let in_room = if above.own_membership() { self.room_member(above.id, user).await? } else { true };
-        let (rights, expires_at, is_public) = match above.community {
-            Some(id) => {
-                let community = self.community(id).await?.ok_or_else(|| Refusal::not_found("room"))?;
-                let member = self.member(id, user).await?;
-                let now = self.clock.now();
-                let rights = community_rights(&community, user, member.as_deref(), now);
-                (
-                    Some(rights),
-                    member.and_then(|member| rights_change_at(&member, now)),
-                    community.public && !above.private,
-                )
-            }
-            None => (None, None, false),
-        };
-        let permissions = permissions_in(&facts, rights, in_room);
-        let is_log = facts.kind == RoomKind::Community;
-        if is_log && permissions == Permissions::NONE && rights.is_some_and(|rights| rights.has(Permissions::VIEW))
-        {
-            return Err(Refusal::forbidden("view the community's log"));
-        }
-        granted(Access { room: facts, permissions, version, expires_at }, is_public)
-    }
-
-    /// The current permissions for `access`, without waiting. Returns `None` if they must be reloaded because
-    /// someone's permissions have changed and these are no longer cached.
-    #[must_use]
-    pub fn current_permissions(&self, access: &Access, user: UserId) -> Option<Permissions> {
-        let has_expired = access.expires_at.is_some_and(|end| end <= self.clock.now());
-        if self.version.load(Ordering::Acquire) == access.version && !has_expired {
-            return Some(access.permissions);
-        }
-        let facts = self.rooms.get(&access.room.id)??;
-        let above = match facts.parent {
-            Some(parent) => self.rooms.get(&parent.room)??,
-            None => facts.clone(),
-        };
-        let in_room = if above.own_membership() { self.memberships.get(&user)?.has(above.id) } else { true };
-        let rights = match above.community {
-            Some(community) => Some(self.cached_rights(user, community)?),
-            None => None,
-        };
-        let permissions = permissions_in(&facts, rights, in_room);
-        permissions.has(Permissions::VIEW).then_some(permissions)
-    }
-
-    /// Whether, according to the cache, a user administers a room's community and so sees the room without being a
-    /// member.
-    #[must_use]
-    pub fn is_known_admin(&self, user: UserId, room: RoomId) -> bool {
-        let community = self.cached_room(room).and_then(|room| room.community);
-        let rights = community.and_then(|community| self.cached_rights(user, community));
-        rights.is_some_and(|rights| rights.has(Permissions::ADMINISTRATOR))
-    }
-
-    /// What a user may do in a community, according to the cache.
-    fn cached_rights(&self, user: UserId, community: CommunityId) -> Option<Permissions> {
-        let member = self.memberships.get(&user)?.of(community);
-        let community = self.communities.get(&community)??;
-        Some(community_rights(&community, user, member.as_deref(), self.clock.now()))
-    }
-
     /// Statistics for each cache.
     #[must_use]
     pub fn caches(&self) -> [CacheStatus; CACHES.len()] {
@@ -376,15 +276,4 @@ impl Directory {
         // Increment again, so that a reader who got the old fact in between detects that it is stale.
         self.version.fetch_add(1, Ordering::AcqRel);
     }
-}
-
-fn granted(access: Access, is_public: bool) -> Result<Access, Refusal> {
-    if access.permissions.has(Permissions::VIEW) {
-        return Ok(access);
-    }
-    Err(if is_public {
-        Refusal::new(ErrorCode::NotMember, "join the community first")
-    } else {
-        Refusal::not_found("room")
-    })
 }

@@ -1,24 +1,9 @@
 //! What the actors of a node are given as it starts, and what they count.
 
-use std::{
-    fmt,
-    sync::{
-        Arc, OnceLock,
-        atomic::{AtomicU64, Ordering},
-    },
-    time::Duration,
-};
+use std::{fmt, sync::{Arc, OnceLock, atomic::{AtomicU64, Ordering}}, time::Duration};
 
 use bytes::Bytes;
-use hubbub_protocol::{
-    error::Refusal,
-    ids::{DeviceId, NodeId, RoomId, SessionId, TsidGenerator, UserId},
-    peer::{BoxFuture, PeerBus},
-    ports::{Clock, Ownership, Placement},
-    rest::{SearchAnswer, SearchQuestion},
-    shard::ShardId,
-    time::Timestamp,
-};
+use hubbub_protocol::{audit::AuditEntry, error::Refusal, ids::{DeviceId, EntryId, NodeId, RoomId, SessionId, TsidGenerator, UserId}, peer::{BoxFuture, PeerBus}, ports::{Clock, Ownership, Placement}, rest::{SearchAnswer, SearchQuestion}, shard::ShardId, time::Timestamp};
 use hubbub_storage::{HintCache, Store};
 
 use crate::{answer::unavailable, caller::Caller, meter::Meters};
@@ -157,6 +142,12 @@ impl Env {
     #[must_use]
     pub fn next_id(&self) -> u64 {
         self.ports.ids.next(u64::try_from(self.now().0).unwrap_or(0))
+    }
+
+    /// A new entry for an audit log.
+    #[must_use]
+    pub fn audit_entry(&self, by: Option<UserId>, action: &str, reason: Option<String>) -> AuditEntry {
+        AuditEntry { reason, ..AuditEntry::new(EntryId::from_raw(self.next_id()), self.now(), by, action) }
     }
 
     /// The node this process is.

@@ -9,31 +9,15 @@ mod placing;
 use std::{sync::Arc, time::Duration};
 
 use futures_util::future::BoxFuture;
-use hubbub_protocol::{
-    ids::{RoomId, SessionId, UserId},
-    push::Push,
-    time::Timestamp,
-};
+use hubbub_protocol::{ids::{RoomId, SessionId, UserId}, push::Push, time::Timestamp};
 use hubbub_storage::{ErrorChain, HintCache, Store, StoreError};
 use parking_lot::Mutex;
 use ractor::Actor;
 use serde::Serialize;
-use tokio::task::JoinHandle;
+use tokio::{sync::mpsc, task::JoinHandle};
 
+use crate::{communities::{Communities, VIOLATIONS_MAX}, directory::Directory, env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged}, meter::Meters, notification_levels::NotificationLevels, peers::{Fact, HubInbox}, people::{PeopleActor, PeopleState}, room::Rooms, session::{Sessions, snapshots::KEEP_MS}, shard::ShardActor, tails};
 use self::parts::Parts;
-use crate::{
-    communities::Communities,
-    directory::Directory,
-    env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
-    meter::Meters,
-    notification_levels::NotificationLevels,
-    peers::{Fact, HubInbox},
-    people::{PeopleActor, PeopleState},
-    room::Rooms,
-    session::{Sessions, snapshots::KEEP_MS},
-    shard::ShardActor,
-    tails,
-};
 
 pub use self::observing::{RoomObserved, SupervisorsObserved, UserObserved};
 
@@ -101,7 +85,8 @@ impl Hub {
         Box::pin(async move {
             let now = ports.clock.now();
             store.forget_resume_states(now.plus_ms(-KEEP_MS)).await?;
-            let parts = parts::start(store, ports, config);
+            let (violations, violated) = mpsc::channel(VIOLATIONS_MAX);
+            let parts = parts::start(store, ports, config, violations);
             let shards = Arc::new(parts::shards(&parts));
             let mut supervisors = Vec::new();
             for _ in 0..parts.env.ports.placement.shard_bits().count() {
@@ -115,13 +100,14 @@ impl Hub {
             parts.users.start();
             let keepers =
                 vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
+            let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
             let more = [
+                tokio::spawn(communities.clone().enforce_automod(violated)),
                 tokio::spawn(parts.invalidator.clone().run()),
                 tokio::spawn(put_hints(parts.clone())),
                 tokio::spawn(parts.member_lists.clone().run()),
             ];
             let keepers: Vec<_> = keepers.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
-            let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
             Ok(Self { parts, sessions, communities, keepers: Arc::new(Mutex::new(keepers)) })
         })
     }

@@ -2,6 +2,7 @@
 
 pub mod answer;
 pub mod appender;
+pub mod automod;
 pub mod bounded_cache;
 pub mod briefs;
 pub mod budget;
@@ -23,6 +24,7 @@ pub mod people;
 pub mod permit;
 pub mod registry;
 pub mod relay;
+pub mod rights;
 pub mod room;
 pub mod session;
 pub mod shard;

@@ -17,34 +17,17 @@ mod rooms;
 pub mod sort;
 mod titles;
 
-use std::{
-    collections::{HashMap, HashSet},
-    path::PathBuf,
-    sync::Arc,
-};
+use std::{collections::{HashMap, HashSet}, path::PathBuf, sync::Arc};
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    event::{Event, EventBody},
-    ids::{CommunityId, RoomId, Seq, UserId},
-    message::MessageState,
-    room::RoomKind,
-};
+use hubbub_actors::rights::is_open;
+use hubbub_protocol::{error::{ErrorCode, Refusal}, event::{Event, EventBody}, ids::{CommunityId, RoomId, Seq, UserId}, message::MessageState, permissions::Permissions, room::RoomKind};
 use hubbub_storage::{Store, effect::ImportKind, facts::Room, log::Window};
 use tokio::sync::mpsc;
 
-use self::{
-    exporter::or_unavailable,
-    reactions::{ImportedReaction, ReactionBy},
-    sort::{RUN_BYTES_MAX, Sorter},
-    titles::Titles,
-};
-use super::{
-    export_names,
-    line::{Entry, Line, REACTIONS_MAX, Reaction, RoomLine},
-};
+use self::{exporter::or_unavailable, reactions::{ImportedReaction, ReactionBy}, sort::{RUN_BYTES_MAX, Sorter}, titles::Titles};
+use super::{export_names, line::{Entry, Line, REACTIONS_MAX, Reaction, RoomLine}};
 
 pub use self::exporter::Exporter;
 
@@ -67,7 +50,12 @@ impl Exporter {
     /// # Errors
     /// `unavailable`.
     pub async fn begin(store: Arc<dyn Store>, community: CommunityId, private: bool) -> Result<Self, Refusal> {
-        let listed = or_unavailable(store.rooms_of(community, true).await)?;
+        let mut listed = or_unavailable(store.rooms_of(community, true).await)?;
+        // Archives have no roles, so a room that only some roles may read counts as private.
+        if let Some(facts) = or_unavailable(store.community(community).await)? {
+            let rooms = listed.iter_mut().filter(|room| room.parent.is_none());
+            rooms.for_each(|room| room.private = !is_open(room, &facts, Permissions::HISTORY));
+        }
         let hidden: HashSet<RoomId> =
             listed.iter().filter(|room| room.private && !private).map(|room| room.id).collect();
         let shown = |room: &Room| {

@@ -24,6 +24,8 @@ pub mod admin_nodes;
 pub mod admin_search;
 pub mod admin_users;
 pub mod auth;
+pub mod automod;
+pub mod blocks;
 pub mod body;
 pub mod communities;
 pub mod cookies;
@@ -34,10 +36,14 @@ pub mod guard;
 pub mod invites;
 pub mod messages;
 pub mod notification_levels;
+pub mod overwrites;
 pub mod path;
 pub mod peer;
 pub mod query;
+pub mod reports;
+pub mod roles;
 pub mod rooms;
+pub mod sanctions;
 pub mod search;
 pub mod signed_in;
 pub mod tokens;
@@ -97,6 +103,12 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(rooms::rare_routes())
         .merge(directory::routes())
         .merge(invites::routes())
+        .merge(automod::routes())
+        .merge(blocks::routes())
+        .merge(overwrites::routes())
+        .merge(reports::routes())
+        .merge(roles::routes())
+        .merge(sanctions::routes())
         .merge(tokens::routes())
         .merge(well_known::routes())
         .merge(admin::routes())

@@ -111,7 +111,7 @@ impl Event {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{emoji::Emoji, text::Mentions};
+    use crate::{emoji::Emoji, ids::{EntryId, RoleId}, text::Mentions};
 
     fn event(body: EventBody) -> Event {
         Event {
@@ -168,6 +168,12 @@ mod tests {
             EventBody::RoomDeleted { room: RoomId::from_raw(6), name: "n".into() },
             EventBody::CommunityUpdated { changed },
             EventBody::InviteUpdated { code: "c".into(), revoked: true },
+            EventBody::RoleUpdated { role: RoleId::from_raw(4), deleted: false },
+            EventBody::OverwritesUpdated { room: None, category: Some("staff".into()) },
+            EventBody::MemberBanned { user, reason: Some("spam".into()), until: None },
+            EventBody::MemberUnbanned { user },
+            EventBody::MemberTimedOut { user, reason: None, until: Some(Timestamp(5)) },
+            EventBody::AutomodUpdated { rule: EntryId::from_raw(8), deleted: true },
         ];
         assert_eq!(bodies.len(), EventKind::ALL.len(), "a kind is missing from this test");
         for body in bodies {

@@ -157,6 +157,18 @@ id!(
     CommunityId
 );
 id!(
+    /// A role. The role of everyone has the id of its community.
+    RoleId
+);
+id!(
+    /// A role or a user, as the subject of an overwrite. No role has the id of a user.
+    SubjectId
+);
+id!(
+    /// An automod rule, a report or an entry of the audit log.
+    EntryId
+);
+id!(
     /// An uploaded file.
     FileId
 );
@@ -174,12 +186,21 @@ id!(
 
 id_as_text!(RoomId, "RoomId");
 id_as_text!(UserId, "UserId");
+id_as_text!(RoleId, "RoleId");
+id_as_text!(SubjectId, "SubjectId");
+id_as_text!(EntryId, "EntryId");
 id_as_text!(FileId, "FileId");
 id_as_text!(CommunityId, "CommunityId");
 // Keeps the name that the published API description has always used.
 id_as_text!(DeviceId, "SessionId");
 
 impl CommunityId {
+    /// The role that all members of this community have.
+    #[must_use]
+    pub const fn everyone(self) -> RoleId {
+        RoleId(self.0)
+    }
+
     /// The address of this community's own log.
     #[must_use]
     pub const fn log(self) -> RoomId {

@@ -1,6 +1,8 @@
 #![doc = include_str!("../README.md")]
 
 pub mod attachment;
+pub mod audit;
+pub mod automod;
 pub mod codec;
 pub mod emoji;
 pub mod error;
@@ -19,6 +21,7 @@ pub mod permissions;
 pub mod ports;
 pub mod push;
 pub mod rest;
+pub mod roles;
 pub mod room;
 pub mod secret;
 pub mod shard;

@@ -58,3 +58,11 @@ pub const OUTBOX_STUCK_MS: u64 = 30_000;
 pub const ROOM_QUEUE_MAX: usize = 1_024;
 /// How far back a room remembers keys without asking the log, in milliseconds.
 pub const KEY_WINDOW_MS: u64 = 10 * 60 * 1_000;
+/// Roles of a community, besides the role of everyone.
+pub const ROLES_MAX: usize = 250;
+/// Overwrites of one room or category.
+pub const OVERWRITES_MAX: usize = 500;
+/// Automod rules of a community.
+pub const AUTOMOD_RULES_MAX: usize = 16;
+/// Longest timeout: 28 days, in seconds.
+pub const TIMEOUT_S_MAX: u64 = 28 * 24 * 3_600;

@@ -131,6 +131,12 @@ impl Permissions {
         Self(self.0 & other.0)
     }
 
+    /// The permissions that only one of the two sets has.
+    #[must_use]
+    pub const fn differing_from(self, other: Self) -> Self {
+        Self(self.0 ^ other.0)
+    }
+
     /// This set minus `other`.
     #[must_use]
     pub const fn without(self, other: Self) -> Self {

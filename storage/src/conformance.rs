@@ -21,6 +21,7 @@ pub mod history;
 pub mod invites;
 pub mod keys;
 pub mod markers;
+pub mod moderation;
 pub mod newest;
 pub mod notifications;
 pub mod open_communities;
@@ -169,6 +170,16 @@ macro_rules! conformance_tests {
                 a_follower_gets_each_event_once_from_its_watermark_on,
                 a_follower_learns_that_the_feed_was_replaced,
             ;
+            moderation:
+                roles_belong_to_a_membership_and_end_with_it,
+                a_policy_is_replaced_and_a_room_keeps_its_overwrites,
+                a_sanction_outlasts_the_membership_until_it_ends_or_is_lifted,
+                the_audit_log_is_read_newest_first_and_filtered,
+                a_reporter_reports_the_same_thing_once,
+                a_deleted_community_leaves_no_moderation_behind,
+                the_messages_of_one_author_are_found_in_a_range,
+                a_block_has_a_direction_and_shows_in_a_conversation,
+            ;
             notifications:
                 a_level_is_set_replaced_paged_and_reset,
                 a_level_is_deleted_with_its_room_or_community,
@@ -219,6 +230,7 @@ mod tests {
         ("rooms", include_str!("conformance/rooms.rs")),
         ("invites", include_str!("conformance/invites.rs")),
         ("feed", include_str!("conformance/feed.rs")),
+        ("moderation", include_str!("conformance/moderation.rs")),
         ("notifications", include_str!("conformance/notifications.rs")),
         ("threads", include_str!("conformance/threads.rs")),
         ("markers", include_str!("conformance/markers.rs")),

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     error::StoreError,
     facts::{Community, Invite, Member, Room, User},
+    moderation::ModerationEffect,
 };
 
 /// One change to the facts.
@@ -24,13 +25,13 @@ pub enum Effect {
     PutUser(Box<User>),
     /// Creates or replaces a community.
     PutCommunity(Box<Community>),
-    /// Deletes a community with its rooms, members and invites. Logs are kept.
+    /// Deletes a community with its rooms, members, invites, roles and moderation. Logs are kept.
     DeleteCommunity(CommunityId),
-    /// Creates or replaces a room.
+    /// Creates or replaces a room. A room that exists keeps its overwrites.
     PutRoom(Box<Room>),
     /// Deletes a room and its memberships. Its log is kept.
     DeleteRoom(RoomId),
-    /// Makes a user a member of a community, or replaces the membership.
+    /// Makes a user a member of a community, or replaces the membership. Roles already held are kept.
     PutMember(Member),
     /// Removes a user from a community and from those of its rooms that have their own membership.
     RemoveMember {
@@ -127,6 +128,16 @@ pub enum Effect {
         /// The seq, for a message; else 0.
         seq: Seq,
     },
+    /// Changes the roles or the moderation of a community.
+    Moderation(CommunityId, Box<ModerationEffect>),
+}
+
+impl ModerationEffect {
+    /// This change, applied to `community`.
+    #[must_use]
+    pub fn of(self, community: CommunityId) -> Effect {
+        Effect::Moderation(community, Box::new(self))
+    }
 }
 
 /// Applies effects that no event reports.

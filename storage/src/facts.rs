@@ -3,13 +3,18 @@
 //! Each has a constructor that takes the required fields and gives the others their defaults. Build a fact with it, as in
 //! `Room { private: true, ..Room::new(…) }`, so that a new field changes only this file and the stores.
 
+mod moderation;
+
 use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, RoomId, Seq, SessionId, UserId},
+    roles::Overwrite,
+    ids::{CommunityId, DeviceId, RoleId, RoomId, Seq, SessionId, UserId},
     permissions::Permissions,
     room::{Parent, RoomKind},
     time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
+
+pub use self::moderation::{Policy, Report, Sanction, SanctionKind};
 
 /// An account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -123,7 +128,7 @@ pub struct Community {
     pub owner: UserId,
     /// Whether anyone may join without an invite.
     pub public: bool,
-    /// What every member may do.
+    /// The permissions of the role of everyone.
     pub member_permissions: Permissions,
     /// When it was created.
     pub created_at: Timestamp,
@@ -152,20 +157,26 @@ pub struct Member {
     pub community: CommunityId,
     /// The user.
     pub user: UserId,
-    /// Permissions in addition to the community's.
+    /// Personal permissions, in addition to those of roles.
     pub extra_permissions: Permissions,
     /// When the user joined.
     pub joined_at: Timestamp,
     /// The end of a timeout. Until then the member may only read.
     #[serde(default)]
     pub timed_out_until: Option<Timestamp>,
+    /// The member's roles, sorted, without that of everyone.
+    #[serde(default)]
+    pub roles: Vec<RoleId>,
+    /// The code of the invite that the user joined with.
+    #[serde(default)]
+    pub invite: Option<String>,
 }
 
 impl Member {
     /// A member with the community's default permissions.
     #[must_use]
     pub const fn new(community: CommunityId, user: UserId, joined_at: Timestamp) -> Self {
-        Self { community, user, extra_permissions: Permissions::NONE, joined_at, timed_out_until: None }
+        Self { community, user, extra_permissions: Permissions::NONE, joined_at, timed_out_until: None, roles: Vec::new(), invite: None }
     }
 }
 
@@ -197,6 +208,9 @@ pub struct Room {
     /// Whether its community's owner lets anyone read it on the web.
     #[serde(default)]
     pub published: bool,
+    /// Its overwrites, sorted by id. A thread has none and uses its parent's.
+    #[serde(default)]
+    pub overwrites: Vec<Overwrite>,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -224,6 +238,7 @@ impl Room {
             slow_mode_s: 0,
             archived: false,
             published: false,
+overwrites: Vec::new(),
             created_at,
         }
     }
@@ -250,6 +265,9 @@ pub struct Invite {
     pub uses: u32,
     /// When it expires, if ever.
     pub expires_at: Option<Timestamp>,
+    /// The roles that it gives, sorted.
+    #[serde(default)]
+    pub roles: Vec<RoleId>,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -258,7 +276,7 @@ impl Invite {
     /// An unused invite without limit or expiry.
     #[must_use]
     pub fn new(code: impl Into<String>, community: CommunityId, by: UserId, created_at: Timestamp) -> Self {
-        Self { code: code.into(), community, by, max_uses: None, uses: 0, expires_at: None, created_at }
+        Self { code: code.into(), community, by, max_uses: None, uses: 0, expires_at: None, roles: Vec::new(), created_at }
     }
 }
 

@@ -3,6 +3,7 @@
 pub mod accounts;
 pub mod append;
 pub mod batch_loader;
+pub mod blocks;
 pub mod cache;
 pub mod communities;
 #[cfg(feature = "testing")]
@@ -18,6 +19,7 @@ pub mod log;
 #[cfg(feature = "testing")]
 pub mod mem;
 pub mod members;
+pub mod moderation;
 pub mod notifications;
 pub mod pool;
 pub mod postgres;
@@ -35,6 +37,7 @@ pub mod transfer;
 pub use accounts::AccountStore;
 pub use append::{AppendBatch, AppendOutcome, NewEvent, ShardAppend};
 pub use batch_loader::{BatchLoadError, BatchLoader};
+pub use blocks::BlockStore;
 pub use cache::{BucketUsage, CacheStatus, Hint, HintCache, NoCache, redis::RedisCache, url::RedisUrl};
 pub use communities::CommunityStore;
 pub use effect::{Effect, EffectStore};
@@ -46,6 +49,7 @@ pub use log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, Store
 #[cfg(feature = "testing")]
 pub use mem::MemStore;
 pub use members::MemberStore;
+pub use moderation::{AuditFilter, ModerationEffect, ModerationStore};
 pub use notifications::NotificationStore;
 pub use pool::PoolStatus;
 pub use postgres::{PostgresConfig, PostgresStore, PostgresUrl};

@@ -14,6 +14,7 @@
 //! Apart from that error, calls fail only as configured in [`Faults`]. Nothing outlives the process.
 
 mod accounts;
+mod blocks;
 mod communities;
 mod effects;
 mod facts;
@@ -22,6 +23,8 @@ mod imports;
 mod invites;
 mod log;
 mod members;
+mod moderation;
+mod moderation_facts;
 mod notifications;
 mod read_state;
 mod resume;

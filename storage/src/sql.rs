@@ -4,6 +4,7 @@
 //! and rows are plain values, so nothing in this module opens a connection.
 
 mod accounts;
+mod blocks;
 pub(crate) mod columns;
 mod communities;
 pub(crate) mod effects;
@@ -12,6 +13,8 @@ mod imported_spans;
 mod imports;
 mod invites;
 mod members;
+mod moderation;
+mod moderation_effects;
 pub(crate) mod newest;
 mod notifications;
 mod read_state;

@@ -1,7 +1,7 @@
 //! All subjects combined: everything a node needs from its database.
 
 use crate::{
-    accounts::AccountStore, communities::CommunityStore, effect::EffectStore, imports::ImportStore,
+    accounts::AccountStore, blocks::BlockStore, moderation::ModerationStore, communities::CommunityStore, effect::EffectStore, imports::ImportStore,
     invites::InviteStore, log::LogStore, members::MemberStore, notifications::NotificationStore,
     read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore, secrets::SecretStore,
     sessions::SessionStore, transfer::backup::BackupSource,
@@ -15,13 +15,13 @@ use crate::{
 pub trait Store:
     AccountStore
     + BackupSource
-    + CommunityStore
+    + BlockStore + CommunityStore
     + EffectStore
     + ImportStore
     + InviteStore
     + LogStore
     + MemberStore
-    + NotificationStore
+    + ModerationStore + NotificationStore
     + ReadStateStore
     + ResumeStore
     + RoomStore
@@ -33,13 +33,13 @@ pub trait Store:
 impl<T> Store for T where
     T: AccountStore
         + BackupSource
-        + CommunityStore
+        + BlockStore + CommunityStore
         + EffectStore
         + ImportStore
         + InviteStore
         + LogStore
         + MemberStore
-        + NotificationStore
+        + ModerationStore + NotificationStore
         + ReadStateStore
         + ResumeStore
         + RoomStore

@@ -1,35 +1,29 @@
-//! Changes of a community and of its rooms, one after another.
+//! Serialises changes to a community and its rooms.
 //!
-//! A change is decided by the facts as they stood at an event of the community's log. The owner of that log stores it
-//! only if neither the community nor a room was changed since; otherwise it is decided again. So of two who make rooms of
-//! one name at once, on whichever nodes, the second is told that the name is taken, and of two changes of one room, or of
-//! the community, neither undoes the other.
+//! A change is decided on the facts as of an event in the community's log. The owner of that log stores it only if no
+//! other change has come in between; otherwise it is decided again. So if two people create rooms with the same name at
+//! once, on any nodes, the second is told that the name is taken, and two changes to one room never undo each other.
 
 use std::time::Duration;
 
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    event::EventBody,
-    ids::{CommunityId, RoomId, Seq, UserId},
-    names,
-};
+use hubbub_protocol::{audit::AuditEntry, error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, RoomId, Seq, UserId}, names};
 use hubbub_storage::{Effect, facts};
+use serde_json::json;
 
+use crate::{answer::{OrUnavailable as _, busy}, room::request::Record};
 use super::Communities;
-use crate::{
-    answer::{OrUnavailable as _, busy},
-    room::request::Record,
-};
 
-/// How often a change is decided before it is answered `busy`: 2 s of others who change rooms.
-const TRIES_MAX: u32 = 200;
-/// Pause before the next time, in which what others have handed in gets to the disk.
+/// How often a change is decided before the answer is `busy`: about 2 s.
+pub(super) const TRIES_MAX: u32 = 200;
+/// The pause before the next attempt, in which the competing change reaches the disk.
 const PAUSE: Duration = Duration::from_millis(10);
 
 /// A change that was decided.
 pub(super) struct CommunityChange<T> {
     /// For the community's log.
     pub body: EventBody,
+    /// For its audit log.
+    pub audit: AuditEntry,
     /// The facts.
     pub effects: Vec<Effect>,
     /// For the caller.
@@ -37,21 +31,14 @@ pub(super) struct CommunityChange<T> {
 }
 
 impl Communities {
-    /// The head of a community's log. To be read before the facts that a change is decided by.
-    async fn as_of(&self, community: CommunityId) -> Result<Seq, Refusal> {
+    /// The head of a community's log. Read it before the facts that a change is decided on.
+    pub(super) async fn as_of(&self, community: CommunityId) -> Result<Seq, Refusal> {
         let heads = self.deps.env.store.heads(&[community.log()]).await;
         Ok(heads.or_unavailable()?.first().copied().unwrap_or_default())
     }
 
-    /// Stores what was decided `as_of` a seq; says whether it was in time. Otherwise it has to be decided again.
-    async fn record_as_of(
-        &self,
-        (by, community): (UserId, CommunityId),
-        as_of: Seq,
-        body: EventBody,
-        effects: Vec<Effect>,
-    ) -> Result<bool, Refusal> {
-        let record = Record { by, body, as_of };
+    /// Stores a change. Returns `false` if it came too late and must be decided again.
+    pub(super) async fn record_as_of(&self, community: CommunityId, record: Record, effects: Vec<Effect>) -> Result<bool, Refusal> {
         match self.deps.rooms.record_as_of(community.log(), record, effects).await {
             Ok(_) => Ok(true),
             Err(refusal) if refusal.code == ErrorCode::Busy => {
@@ -62,7 +49,7 @@ impl Communities {
         }
     }
 
-    /// Changes a community by what `decide` makes of it, if that is anything.
+    /// Changes a community as `decide` says; without an event, nothing is stored.
     ///
     /// # Errors
     /// Those of `decide`, `not_found`, `busy`, `unavailable`.
@@ -79,14 +66,16 @@ impl Communities {
             let (body, after, result) = decide(&before)?;
             let Some(body) = body else { return Ok((after, result)) };
             let effects = vec![Effect::PutCommunity(Box::new(after.clone()))];
-            if self.record_as_of((by, id), as_of, body, effects).await? {
+            let audit = self.deps.env.audit_entry(Some(by), "community.updated", None).about(&id, &after.name);
+            let audit = Some(Box::new(audit.with_changes(&json!(before), &json!(after))));
+            if self.record_as_of(id, Record { by, body, as_of, audit }, effects).await? {
                 return Ok((after, result));
             }
         }
         Err(busy())
     }
 
-    /// Changes rooms of a community by what `decide` makes of them, threads aside.
+    /// Changes rooms of a community as `decide` says. It gets all rooms but threads, and the community's policy.
     ///
     /// # Errors
     /// Those of `decide`, `busy`, `unavailable`.
@@ -94,14 +83,15 @@ impl Communities {
         &self,
         by: UserId,
         community: CommunityId,
-        decide: impl Fn(&[facts::Room]) -> Result<CommunityChange<T>, Refusal> + Send + Sync,
+        decide: impl Fn(&[facts::Room], &facts::Policy) -> Result<CommunityChange<T>, Refusal> + Send + Sync,
     ) -> Result<T, Refusal> {
         let store = &self.deps.env.store;
         for _ in 0..TRIES_MAX {
             let as_of = self.as_of(community).await?;
             let rooms = store.rooms_of(community, false).await.or_unavailable()?;
-            let CommunityChange { body, effects, result } = decide(&rooms)?;
-            if self.record_as_of((by, community), as_of, body, effects).await? {
+            let policy = store.policy(community).await.or_unavailable()?;
+            let CommunityChange { body, audit, effects, result } = decide(&rooms, &policy)?;
+            if self.record_as_of(community, Record { by, body, as_of, audit: Some(Box::new(audit)) }, effects).await? {
                 return Ok(result);
             }
         }

@@ -31,6 +31,7 @@ impl Communities {
                 return Err(Refusal::not_found("user"));
             }
         }
+        self.check_not_blocked(caller.user, &others).await?;
         // Both users of a pair take the same lock, so concurrent requests yield one conversation.
         let first = others.iter().copied().chain([caller.user]).min().unwrap_or(caller.user);
         let _lock = self.deps.user_locks.lock(first).await;

@@ -6,17 +6,11 @@
 //!
 //! A private community, and a private room of an open one, are answered like something that does not exist.
 
-use hubbub_protocol::{
-    error::Refusal,
-    ids::{CommunityId, RoomId},
-    limits::NAME_CHARS_MAX,
-    names, rest,
-    text::optional_line,
-};
+use hubbub_protocol::{error::Refusal, ids::{CommunityId, RoomId}, limits::NAME_CHARS_MAX, names, permissions::Permissions, rest, text::optional_line};
 use hubbub_storage::facts;
 
+use crate::{answer::OrUnavailable as _, caller::Caller, rights::is_open};
 use super::{Communities, rest_community_with};
-use crate::{answer::OrUnavailable as _, caller::Caller};
 
 /// Communities read and matched at a time: with descriptions of 1,024 characters, some hundred kilobytes.
 const BATCH: usize = 250;
@@ -88,10 +82,10 @@ impl Communities {
         if let Some(parent) = room.parent {
             room = directory.room(parent.room).await?.ok_or_else(missing)?;
         }
-        if room.private && id != community.log() {
+        let community = directory.community(community).await?.filter(|found| found.public).ok_or_else(missing)?;
+        if id != community.id.log() && !is_open(&room, &community, Permissions::VIEW) {
             return Err(missing());
         }
-        let community = directory.community(community).await?.filter(|found| found.public).ok_or_else(missing)?;
         self.rest_community(&community).await
     }
 }

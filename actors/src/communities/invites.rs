@@ -1,20 +1,13 @@
 //! Invites to a community.
 
-use hubbub_protocol::{
-    error::Refusal,
-    event::EventBody,
-    ids::CommunityId,
-    permissions::Permissions,
-    rest::{self, InvitePreview},
-    time::Timestamp,
-};
-use hubbub_storage::{Effect, ErrorChain, facts};
+use std::collections::BTreeSet;
 
-use super::Communities;
-use crate::{
-    answer::{OrUnavailable as _, unavailable},
-    caller::Caller,
-};
+use hubbub_protocol::{error::Refusal, event::EventBody, ids::{CommunityId, Seq}, permissions::Permissions, rest::{self, InvitePreview}, time::Timestamp};
+use hubbub_storage::{Effect, ErrorChain, facts};
+use serde_json::json;
+
+use crate::{answer::{OrUnavailable as _, unavailable}, caller::Caller, room::request::Record};
+use super::{Action, Communities, governing::{Audience, Decision, State}, joining::Admission};
 
 /// Maximum lifetime of an expiring invite: a year, in seconds.
 const EXPIRES_IN_S_MAX: u64 = 366 * 24 * 3_600;
@@ -27,6 +20,7 @@ fn rest_invite(invite: facts::Invite) -> rest::Invite {
         max_uses: invite.max_uses,
         uses: invite.uses,
         expires_at: invite.expires_at,
+        roles: invite.roles,
         created_at: invite.created_at,
     }
 }
@@ -43,7 +37,7 @@ impl Communities {
         wanted: rest::CreateInvite,
         code: String,
     ) -> Result<rest::Invite, Refusal> {
-        self.require(caller, community, Permissions::INVITE, "make invites").await?;
+        let context = self.require(caller, community, Permissions::INVITE, "make invites").await?;
         if wanted.max_uses == Some(0) {
             return Err(Refusal::field("max_uses", "`max_uses` must be at least 1"));
         }
@@ -51,19 +45,35 @@ impl Communities {
             let message = format!("`expires_in_s` must be from 1 to {EXPIRES_IN_S_MAX}");
             return Err(Refusal::field("expires_in_s", message));
         }
-        if !wanted.roles.is_empty() {
-            return Err(Refusal::field("roles", "this version has no roles to give"));
+        let mut roles = BTreeSet::new();
+        for id in &wanted.roles {
+            let role = id.parse().ok().and_then(|id| context.policy.role(id));
+            let role = role.ok_or_else(|| Refusal::field("roles", "`roles` names a role that this community does not have"))?;
+            context.check_may_give(role)?;
+            roles.insert(role.id);
         }
         let now = self.deps.env.now();
         let life_ms = |life: u64| i64::try_from(life * 1_000).unwrap_or(i64::MAX);
         let invite = facts::Invite {
             max_uses: wanted.max_uses,
+            roles: roles.into_iter().collect(),
             expires_at: wanted.expires_in_s.map(|life| now.plus_ms(life_ms(life))),
             ..facts::Invite::new(code, community, caller.user, now)
         };
-        let body = EventBody::InviteUpdated { code: invite.code.clone(), revoked: false };
-        let effects = vec![Effect::PutInvite(Box::new(invite.clone()))];
-        self.deps.rooms.record(community.log(), caller.user, body, effects).await?;
+        let decide = |state: &State| {
+            // Checked again, so that no invite appears after the ban of its creator.
+            state.actor.require(Permissions::INVITE, "make invites")?;
+            let roles: Vec<&str> = invite.roles.iter().filter_map(|id| Some(&*state.policy().role(*id)?.name)).collect();
+            let roles = (!roles.is_empty()).then_some(roles);
+            let limits = json!({"max_uses": invite.max_uses, "expires_at": invite.expires_at, "roles": roles});
+            Ok(Some(Decision {
+                body: EventBody::InviteUpdated { code: invite.code.clone(), revoked: false },
+                audit: Some(state.audit("invite.created").about(&invite.code, &invite.code).with_values(&limits)),
+                effects: vec![Effect::PutInvite(Box::new(invite.clone()))],
+                audience: Audience::Nobody,
+            }))
+        };
+        self.govern(&Action { by: caller.user, community, reason: None }, caller.user, &decide).await?;
         Ok(rest_invite(invite))
     }
 
@@ -99,8 +109,9 @@ impl Communities {
             return Err(Refusal::forbidden("revoke invites of others"));
         }
         let body = EventBody::InviteUpdated { code: code.to_owned(), revoked: true };
-        let effects = vec![Effect::DeleteInvite(code.to_owned())];
-        self.deps.rooms.record(community.log(), caller.user, body, effects).await?;
+        let audit = self.deps.env.audit_entry(Some(caller.user), "invite.revoked", None).about(&code, code);
+        let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)) };
+        self.deps.rooms.record_as_of(community.log(), record, vec![Effect::DeleteInvite(code.to_owned())]).await?;
         Ok(())
     }
 
@@ -140,7 +151,7 @@ impl Communities {
         if let Some(invite) = &known
             && self.deps.directory.member(invite.community, caller.user).await?.is_some()
         {
-            return self.add_member(caller, invite.community).await;
+            return self.add_member(caller, invite.community, Admission::Invite(invite)).await;
         }
         let used = self.deps.env.store.use_invite(code, self.deps.env.now()).await;
         let invite = used.or_unavailable()?.ok_or_else(|| Refusal::not_found("invite"))?;
@@ -159,7 +170,7 @@ impl Communities {
 
     /// [`Communities::admit_by`], with the caller's lock already held.
     async fn add_by_invite(&self, caller: Caller, invite: &facts::Invite) -> Result<rest::Joined, Refusal> {
-        let joined = self.add_member(caller, invite.community).await;
+        let joined = self.add_member(caller, invite.community, Admission::Invite(invite)).await;
         if joined.is_err() {
             self.give_back(caller, invite).await;
         }

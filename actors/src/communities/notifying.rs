@@ -36,8 +36,8 @@ impl Communities {
             match fact {
                 Fact::RoomMember { user, .. } => _ = private.entry((community, *room)).or_default().insert(*user),
                 _ if known.kind == RoomKind::Community => {}
-                // The community's owner sees the room without being a member of it.
-                _ if known.private => {
+                // Roles decide who else sees the room.
+                _ if known.private || !known.overwrites.is_empty() => {
                     for user in self.deps.notifier.connected_users(Some(community)).await {
                         if self.deps.directory.access(user, *room).await.is_ok() {
                             private.entry((community, *room)).or_default().insert(user);
@@ -55,6 +55,32 @@ impl Communities {
             let users: Vec<UserId> = users.into_iter().collect();
             self.deps.notifier.push(&users, &Push::Community { community, removed: false, changed }, None);
         }
+    }
+
+    /// Pushes a change to the devices of users who may see the room. Members who have lost access to it are told
+    /// so.
+    pub(super) async fn push_room_change(
+        &self,
+        community: CommunityId,
+        room: RoomId,
+        mut changed: Map<String, Value>,
+        was_known: bool,
+    ) {
+        changed.insert("room".into(), room.to_string().into());
+        let gone = [("room", room.to_string().into()), ("private", true.into())];
+        let gone = gone.map(|(name, value): (&str, Value)| (name.to_owned(), value));
+        let gone = Push::Community { community, removed: false, changed: Map::from_iter(gone) };
+        let told = Push::Community { community, removed: false, changed };
+        let (mut see_it, mut lost_it) = (Vec::new(), Vec::new());
+        for user in self.deps.notifier.connected_users(Some(community)).await {
+            match self.deps.directory.access(user, room).await {
+                Ok(_) => see_it.push(user),
+                Err(_) if was_known => lost_it.push(user),
+                Err(_) => {}
+            }
+        }
+        self.deps.notifier.push(&see_it, &told, None);
+        self.deps.notifier.push(&lost_it, &gone, None);
     }
 
     /// Pushes a change to the devices of all members who are connected.

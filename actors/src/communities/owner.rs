@@ -6,17 +6,12 @@
 //! cached owner and removes the former owner from rooms that only ownership gave access to; then the response is
 //! sent. The next event in every room is therefore checked against the new facts.
 
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    event::EventBody,
-    ids::{CommunityId, DeviceId, RoomId, UserId},
-    rest,
-};
+use hubbub_protocol::{error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, DeviceId, RoomId, UserId}, rest};
 use hubbub_storage::facts;
 use serde_json::Map;
 
-use super::{Communities, rest_community_with};
 use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+use super::{Communities, joining::Admission, rest_community_with};
 
 impl Communities {
     /// Transfers the caller's community to another member.
@@ -58,7 +53,7 @@ impl Communities {
         let owner = self.facts(id).await?.owner;
         self.check_can_own(to).await?;
         // A placeholder device: this request does not come from a session.
-        self.admit(Caller { user: to, device: DeviceId::from_raw(0) }, id).await?;
+        self.admit(Caller { user: to, device: DeviceId::from_raw(0) }, id, Admission::Operator).await?;
         Ok(self.change_owner(by.unwrap_or(owner), id, to, None).await?.0)
     }
 

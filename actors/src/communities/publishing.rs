@@ -1,14 +1,10 @@
 //! Rooms that anyone may read on the web: who may publish one, and when that ends by itself.
 
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    ids::CommunityId,
-    rest::UpdateRoom,
-};
+use hubbub_protocol::{error::{ErrorCode, Refusal}, ids::CommunityId, permissions::Permissions, rest::UpdateRoom};
 use hubbub_storage::facts;
 
+use crate::{caller::Caller, rights::is_open};
 use super::{Communities, settings};
-use crate::caller::Caller;
 
 impl Communities {
     /// Checks that the caller may publish a room, and that others could find it anyway.
@@ -28,6 +24,10 @@ impl Communities {
         }
         if !community.public {
             let message = "this community is closed: open it to everybody before its rooms are published";
+            return Err(Refusal::field("published", message));
+        }
+        if !room.private && !is_open(room, &community, Permissions::HISTORY) {
+            let message = "new members cannot read this room: allow `view` and `history` to everyone first";
             return Err(Refusal::field("published", message));
         }
         Ok(())

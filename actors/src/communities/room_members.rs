@@ -1,23 +1,11 @@
-//! Members of rooms that have their own, and what anyone may do in a room.
-//!
-//! Rooms of a community that are not private have the members of the community; nobody is added to
-//! or removed from those.
+//! The member lists of private rooms and conversations. All other rooms have the members of their community.
 
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    event::EventBody,
-    ids::{RoomId, UserId},
-    limits::GROUP_MEMBERS_MAX,
-    permissions::Permissions,
-    push::Push,
-    rest::{self, Explained},
-    room::RoomKind,
-};
-use hubbub_storage::{Effect, facts};
-use serde_json::Map;
+use hubbub_protocol::{error::{ErrorCode, Refusal}, event::EventBody, ids::{RoomId, UserId}, limits::GROUP_MEMBERS_MAX, permissions::Permissions, push::Push, rest, room::RoomKind};
+use hubbub_storage::{Effect, ErrorChain, ModerationEffect, facts};
+use serde_json::{Map, json};
 
-use super::Communities;
-use crate::{answer::OrUnavailable as _, briefs, caller::Caller, peers::Fact};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+use super::{Communities, members::rest_member};
 
 impl Communities {
     /// Members of a room by user id after `after`, at most `limit`, whose names begin with `prefix`:
@@ -47,13 +35,16 @@ impl Communities {
             _ => {
                 let read = self.deps.env.store.room_members(facts.id, after, limit, prefix).await;
                 let users = read.or_unavailable()?;
-                let of = |user: &facts::User| rest::Member {
-                    user: briefs::user_brief(user),
-                    joined_at: None,
-                    roles: Vec::new(),
-                    imported: user.imported,
-                };
-                Ok(users.iter().map(of).collect())
+                self.deps.directory.read_ahead(&users.iter().map(|user| user.id).collect::<Vec<_>>()).await;
+                let mut shown = Vec::with_capacity(users.len());
+                for user in &users {
+                    let member = match facts.community {
+                        Some(community) => self.deps.directory.member(community, user.id).await?,
+                        None => None,
+                    };
+                    shown.push(rest::Member { joined_at: None, ..rest_member(member.as_deref(), user, self.deps.env.now()) });
+                }
+                Ok(shown)
             }
         }
     }
@@ -97,13 +88,16 @@ impl Communities {
             return Ok(());
         }
         if facts.kind == RoomKind::Group {
+            self.check_not_blocked(caller.user, &[user]).await?;
             let count = self.deps.env.store.room_member_count(room).await.or_unavailable()?;
             if count >= GROUP_MEMBERS_MAX as u64 {
                 let message = format!("a group has at most {GROUP_MEMBERS_MAX} members");
                 return Err(Refusal::new(ErrorCode::Conflict, message));
             }
         }
-        self.put_room_member(caller.user, &facts, user).await
+        self.put_room_member(caller.user, &facts, user).await?;
+        self.audit_room_member(caller.user, &facts, user, "room.member_added").await;
+        Ok(())
     }
 
     /// Removes a member from a room that has its own; oneself always. The event that tells of it is
@@ -131,7 +125,7 @@ impl Communities {
         };
         let known = self.with_threads(room).await?;
         if let Some(community) = facts.community {
-            // Brought to memory for the relay, which takes out all but administrators at the event.
+            // Cached for the relay, which at the event removes the user unless a role still grants access.
             self.deps.directory.rights(user, community).await?;
         }
         let effects = vec![Effect::RemoveRoomMember { room, user }];
@@ -141,44 +135,20 @@ impl Communities {
             let rooms = self.with_threads(room).await.unwrap_or(known);
             self.deps.invalidator.revoke(vec![user], rooms, None).await;
         }
+        if !own {
+            self.audit_room_member(caller.user, &facts, user, "room.member_removed").await;
+        }
         Ok(())
     }
 
-    /// What a user may do in a room, and why.
-    ///
-    /// # Errors
-    /// `not_found`, `forbidden`, `unavailable`.
-    pub async fn explain(&self, caller: Caller, room: RoomId, user: UserId) -> Result<Explained, Refusal> {
-        let (facts, rights) = self.room_facts(caller, room).await?;
-        if user != caller.user && !rights.has(Permissions::MANAGE_ROLES) {
-            return Err(Refusal::forbidden("see the rights of others"));
+    /// Adds a change of a private room's members to the audit log. The change is already stored in the room's own
+    /// log, so a failure is only logged.
+    async fn audit_room_member(&self, by: UserId, room: &facts::Room, user: UserId, action: &str) {
+        let Some(community) = room.community else { return };
+        let entry = self.deps.env.audit_entry(Some(by), action, None).about_user(user);
+        let effect = ModerationEffect::AddAuditEntry(entry.with_values(&json!({"room": room.id}))).of(community);
+        if let Err(error) = self.deps.env.store.apply(&[effect]).await {
+            tracing::warn!(room.id = %room.id, error = %ErrorChain(&error), "the audit log lacks a change of members");
         }
-        let permissions = match self.deps.directory.access(user, room).await {
-            Ok(access) => access.permissions,
-            Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
-            Err(_) => Permissions::NONE,
-        };
-        let mut because = vec![format!("the room is of kind {}", facts.kind.as_str())];
-        match facts.community {
-            None => because.push("people of a conversation may do all of this in it".to_owned()),
-            Some(community) => {
-                let owner = self.facts(community).await?.owner == user;
-                let member = self.deps.directory.member(community, user).await?.is_some();
-                because.push(match (owner, member) {
-                    (true, _) => "the user owns the community".to_owned(),
-                    (_, true) => "the user is a member of the community".to_owned(),
-                    _ => "the user is no member of the community".to_owned(),
-                });
-            }
-        }
-        if facts.own_membership() {
-            let member = self.deps.directory.room_member(room, user).await?;
-            because.push(format!(
-                "the room has members of its own, and the user is {}one",
-                if member { "" } else { "not " }
-            ));
-        }
-        let names = Permissions::NAMES.iter().filter(|(right, _)| permissions.has(*right));
-        Ok(Explained { permissions, names: names.map(|(_, name)| (*name).to_owned()).collect(), because })
     }
 }

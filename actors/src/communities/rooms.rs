@@ -8,27 +8,12 @@
 
 use std::sync::Arc;
 
-use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    event::EventBody,
-    ids::{CommunityId, RoomId, Seq, UserId},
-    limits::TOPIC_CHARS_MAX,
-    names,
-    permissions::Permissions,
-    push::Push,
-    rest,
-    room::{Room, RoomKind, THREAD_NAME},
-    text::optional_line,
-};
+use hubbub_protocol::{error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, RoomId, Seq, UserId}, limits::TOPIC_CHARS_MAX, names, permissions::Permissions, push::Push, rest, room::{Room, RoomKind, THREAD_NAME}, text::optional_line};
 use hubbub_storage::{Effect, facts};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
-use super::{
-    Communities,
-    changing::{CommunityChange, check_name_is_free},
-    new_room, settings,
-};
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact, room::request::Record};
+use super::{Communities, changing::{CommunityChange, check_name_is_free}, new_room, settings};
 
 /// Members read at once when a room turns private.
 const OWN_MEMBERS_PAGE: usize = 1_000;
@@ -115,11 +100,15 @@ impl Communities {
         room.category = wanted.category.map(|text| names::checked("category", text)).transpose()?;
         let first = room.private.then_some(Effect::PutRoomMember { room: room.id, user: caller.user });
         let room = self
-            .change_rooms(caller.user, id, |rooms| {
+            .change_rooms(caller.user, id, |rooms, policy| {
                 check_name_is_free(rooms, room.id, &room.name)?;
                 let position = rooms.iter().map(|room| room.position + 1).max().unwrap_or(0);
-                let room = facts::Room { position, ..room.clone() };
+                let category = room.category.as_ref().and_then(|name| policy.category(name));
+                let overwrites = category.map(|category| category.overwrites.clone()).unwrap_or_default();
+                let room = facts::Room { position, overwrites, ..room.clone() };
+                let audit = self.deps.env.audit_entry(Some(caller.user), "room.created", None).about(&room.id, &room.name);
                 Ok(CommunityChange {
+                    audit: audit.with_values(&json!({"kind": kind, "private": room.private, "category": room.category})),
                     body: EventBody::RoomCreated { room: room.id, name: room.name.clone(), kind },
                     effects: std::iter::once(Effect::PutRoom(Box::new(room.clone())))
                         .chain(first.clone())
@@ -135,7 +124,7 @@ impl Communities {
                 tracing::warn!(room.id = %room.id, %refusal, "a room's log does not tell of its first member");
             }
         } else {
-            self.push_to_members(id, Map::from_iter([("room".to_owned(), room.id.to_string().into())])).await;
+            self.push_room_change(id, room.id, Map::new(), false).await;
         }
         Ok(self.rest_new_room(caller, &room).await)
     }
@@ -220,7 +209,7 @@ impl Communities {
             (old_members, known) = (self.own_members(room).await?, self.with_threads(room).await?);
         }
         let (before, after) = self
-            .change_rooms(caller.user, community, |rooms| {
+            .change_rooms(caller.user, community, |rooms, _| {
                 let before =
                     rooms.iter().find(|other| other.id == room).ok_or_else(|| Refusal::not_found("room"))?;
                 let mut after = before.clone();
@@ -234,7 +223,9 @@ impl Communities {
                     effects.extend(old_members.iter().map(|user| Effect::RemoveRoomMember { room, user: *user }));
                     effects.push(Effect::PutRoomMember { room, user: caller.user });
                 }
+                let audit = self.deps.env.audit_entry(Some(caller.user), "room.updated", None).about(&room, &after.name);
                 Ok(CommunityChange {
+                    audit: audit.with_changes(&json!(before), &json!(after)),
                     body: EventBody::RoomUpdated { changed: told },
                     effects,
                     result: (before.clone(), after),
@@ -272,32 +263,6 @@ impl Communities {
                 self.deps.rooms.settings_changed(&facts).await;
             }
         }
-    }
-
-    /// Pushes a change to the devices of users who may see the room. Members who have lost access to it are told
-    /// so.
-    async fn push_room_change(
-        &self,
-        community: CommunityId,
-        room: RoomId,
-        mut changed: Map<String, Value>,
-        was_known: bool,
-    ) {
-        changed.insert("room".into(), room.to_string().into());
-        let gone = [("room", room.to_string().into()), ("private", true.into())];
-        let gone = gone.map(|(name, value): (&str, Value)| (name.to_owned(), value));
-        let gone = Push::Community { community, removed: false, changed: Map::from_iter(gone) };
-        let told = Push::Community { community, removed: false, changed };
-        let (mut see_it, mut lost_it) = (Vec::new(), Vec::new());
-        for user in self.deps.notifier.connected_users(Some(community)).await {
-            match self.deps.directory.access(user, room).await {
-                Ok(_) => see_it.push(user),
-                Err(_) if was_known => lost_it.push(user),
-                Err(_) => {}
-            }
-        }
-        self.deps.notifier.push(&see_it, &told, None);
-        self.deps.notifier.push(&lost_it, &gone, None);
     }
 
     /// All explicit members of a room.
@@ -364,9 +329,11 @@ impl Communities {
             message.has_named_thread() && message.thread.is_some_and(|(_, title)| title == facts.name)
         });
         let name = if is_quotation { THREAD_NAME.to_owned() } else { facts.name.clone() };
+        let audit = self.deps.env.audit_entry(Some(caller.user), "room.deleted", None).about(&room, &name);
         let body = EventBody::RoomDeleted { room, name };
+        let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)) };
         let effects = rooms.iter().map(|room| Effect::DeleteRoom(*room)).collect();
-        self.deps.rooms.record(community.log(), caller.user, body, effects).await?;
+        self.deps.rooms.record_as_of(community.log(), record, effects).await?;
         let gone = rooms.iter().map(|room| Fact::Room { room: *room, community: Some(community) });
         self.deps.invalidator.facts_changed(gone.collect()).await;
         self.deps.invalidator.revoke(self.deps.notifier.connected_users(None).await, rooms, None).await;

@@ -1,14 +1,12 @@
-//! The reads behind the caches, each for all who need its kind at the time.
+//! The reads behind the caches. Concurrent reads of one kind share a query.
 
 use std::{collections::HashMap, hash::Hash, sync::Arc};
 
 use futures_util::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 use hubbub_protocol::ids::{CommunityId, RoomId, Seq, UserId};
-use hubbub_storage::{
-    BatchLoader, NewestMessage, Store, StoreError,
-    facts::{Community, Room, User},
-};
+use hubbub_storage::{BatchLoader, NewestMessage, Store, StoreError, facts::{Community, Room, User}};
 
+use crate::automod::CompiledPolicy;
 use super::memberships::Memberships;
 
 /// Room lists that one read of many reads at a time, a part of the connections that read.
@@ -20,6 +18,7 @@ type Rooms = Arc<Vec<Arc<Room>>>;
 pub(super) struct BatchReads {
     pub(super) rooms: BatchLoader<RoomId, Arc<Room>>,
     pub(super) communities: BatchLoader<CommunityId, Arc<Community>>,
+    pub(super) policies: BatchLoader<CommunityId, Arc<CompiledPolicy>>,
     pub(super) users: BatchLoader<UserId, Arc<User>>,
     pub(super) lists: BatchLoader<CommunityId, Rooms>,
     pub(super) memberships: BatchLoader<UserId, Arc<Memberships>>,
@@ -36,6 +35,9 @@ impl BatchReads {
             communities: together(store, |store, ids| async move {
                 let found = store.communities(&ids).await?.into_iter();
                 Ok(found.map(|community| (community.id, Arc::new(community))).collect())
+            }),
+            policies: together(store, |store, ids| async move {
+                Ok(store.policies(&ids).await?.into_iter().map(|(id, policy)| (id, Arc::new(policy.into()))).collect())
             }),
             users: together(store, |store, ids| async move {
                 Ok(store.users(&ids).await?.into_iter().map(|user| (user.id, Arc::new(user))).collect())

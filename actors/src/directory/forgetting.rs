@@ -1,4 +1,4 @@
-//! What is to be read anew, since it has changed.
+//! Drops cached facts that have changed.
 
 use std::sync::atomic::Ordering;
 
@@ -18,7 +18,9 @@ impl Directory {
         self.changed(|| {
             self.rooms.invalidate_all();
             self.communities.invalidate_all();
-            self.users.invalidate_all();
+            self.policies.invalidate_all();
+self.blocks.invalidate_all();
+self.users.invalidate_all();
             self.lists.invalidate_all();
             self.memberships.invalidate_all();
             self.counts.invalidate_all();
@@ -29,6 +31,7 @@ impl Directory {
     pub fn forget_room(&self, room: RoomId, community: Option<CommunityId>) {
         self.changed(|| {
             self.rooms.invalidate(&room);
+self.blocks.invalidate(&room);
             self.counts.invalidate(&room);
             community.iter().for_each(|community| self.lists.invalidate(community));
         });
@@ -38,6 +41,7 @@ impl Directory {
     pub fn forget_community(&self, community: CommunityId) {
         self.changed(|| {
             self.communities.invalidate(&community);
+self.policies.invalidate(&community);
             self.lists.invalidate(&community);
         });
     }

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, atomic::Ordering};
 
-use hubbub_protocol::{error::Refusal, ids::UserId, limits::GROUP_MEMBERS_MAX, permissions::Permissions};
+use hubbub_protocol::{error::Refusal, ids::{CommunityId, RoomId, UserId}, limits::GROUP_MEMBERS_MAX, permissions::Permissions};
 use hubbub_storage::{
     BatchLoadError,
     facts::{Community, Room},
@@ -11,7 +11,6 @@ use hubbub_storage::{
 use super::{
     Directory,
     memberships::Memberships,
-    rights::{community_rights, is_listed},
 };
 use crate::answer::OrUnavailable as _;
 
@@ -94,9 +93,8 @@ impl Directory {
     ) -> Result<Vec<(Arc<Community>, Permissions)>, Refusal> {
         let mut communities = Vec::new();
         for member in &self.memberships(user).await?.communities {
-            let Some(community) = self.community(member.community).await? else { continue };
-            let rights = community_rights(&community, user, Some(member), self.clock.now());
-            communities.push((community, rights));
+            let Some(context) = self.context(user, member.community).await? else { continue };
+            communities.push((context.community.clone(), context.in_community()));
         }
         Ok(communities)
     }
@@ -119,19 +117,31 @@ impl Directory {
     /// # Errors
     /// `unavailable`.
     pub async fn visible_rooms(&self, user: UserId) -> Result<Vec<Arc<Room>>, Refusal> {
-        let mut rooms = Vec::new();
-        for community in self.communities_of(user).await? {
-            let member = self.member(community.id, user).await?;
-            let rights = community_rights(&community, user, member.as_deref(), self.clock.now());
-            let all = self.rooms_of(community.id).await?;
-            let (private, open): (Vec<_>, Vec<_>) = all.iter().cloned().partition(|room| room.own_membership());
-            rooms.extend(open.into_iter().chain(private).filter(|room| is_listed(room, rights)));
+        let (memberships, mut rooms) = (self.memberships(user).await?, Vec::new());
+        for member in &memberships.communities {
+            let Some(context) = self.context(user, member.community).await? else { continue };
+            let all = self.rooms_of(member.community).await?;
+            let seen = all.iter().filter(|room| context.sees(room, memberships.has(room.id))).cloned();
+            let (private, open): (Vec<_>, Vec<_>) = seen.partition(|room| room.own_membership());
+            rooms.extend(open.into_iter().chain(private));
         }
-        for room in self.own_rooms(user).await? {
-            if room.parent.is_none() && !rooms.iter().any(|known| known.id == room.id) {
-                rooms.push(room);
-            }
-        }
+        rooms.extend(self.own_rooms(user).await?.into_iter().filter(|room| room.community.is_none()));
         Ok(rooms)
+    }
+
+    /// Those of a community's `rooms`, none of which is a thread, that a user cannot see.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub(crate) async fn hidden_rooms(
+        &self,
+        user: UserId,
+        community: CommunityId,
+        rooms: &[Arc<Room>],
+    ) -> Result<Vec<RoomId>, Refusal> {
+        let (context, memberships) = (self.context(user, community).await?, self.memberships(user).await?);
+        let rights = |room: &Room| context.as_ref().map(|context| context.in_room(room.kind, room, memberships.has(room.id)));
+        let is_hidden = |room: &&Arc<Room>| !rights(room).is_some_and(|rights| rights.has(Permissions::VIEW));
+        Ok(rooms.iter().filter(is_hidden).map(|room| room.id).collect())
     }
 }

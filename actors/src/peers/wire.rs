@@ -286,7 +286,7 @@ pub enum Fact {
     Member { community: CommunityId, user: UserId },
     /// A membership of a room.
     RoomMember { room: RoomId, user: UserId },
-    /// A user's memberships of the rooms of a community that was left.
+    /// A user's memberships of the rooms of a community that was left. Without rooms: the user's roles or timeout.
     RoomsOfMember { rooms: Vec<RoomId>, user: UserId },
 }
 

@@ -2,30 +2,21 @@
 
 use std::collections::VecDeque;
 
-use hubbub_protocol::{
-    ids::{Seq, SessionId, UserId},
-    limits::REPLAY_EVENTS_MAX,
-    op::Mode,
-};
+use hubbub_protocol::{ids::{Seq, SessionId, UserId}, limits::REPLAY_EVENTS_MAX, op::Mode, permissions::Permissions};
 use hubbub_storage::{ErrorChain, StoreError, StoredEvent};
 use ractor::ActorRef;
 use tokio::sync::oneshot;
 
-use super::{
-    Delivery, EMPTY_FOR, Follower, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription,
-    UnreadFollower,
-    delivery::{drop_outdated_titles, redact_deleted},
-    wants,
-};
+use super::{Delivery, EMPTY_FOR, Follower, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription, UnreadFollower, delivery::{drop_outdated_titles, redact_deleted}, wants};
 
 impl RelayState {
     pub(super) fn follow(&mut self, pending: PendingFollower) {
         self.forget(pending.follower.session);
         // Asked here, not before: a right that is taken away from now on is followed by a `Revoke`.
-        if self.deps.directory.current_permissions(&pending.follower.access, pending.follower.user).is_none() {
+        let Some(rights) = self.deps.directory.current_permissions(&pending.follower.access, pending.follower.user) else {
             self.end_if_unused();
             return;
-        }
+        };
         let Some(head) = self.head else {
             self.waiting.push(pending);
             return;
@@ -36,7 +27,7 @@ impl RelayState {
         };
         if after > head {
             self.read_head(pending);
-        } else if head.0 - after.0 > REPLAY_EVENTS_MAX {
+        } else if head.0 - after.0 > REPLAY_EVENTS_MAX || !rights.has(Permissions::HISTORY) {
             self.admit(pending, head, None);
         } else if after == head || self.ring.front().is_some_and(|oldest| oldest.seq <= after.next()) {
             self.admit(pending, head, Some(Vec::new()));

@@ -19,33 +19,16 @@ mod posting;
 mod reading;
 mod recording;
 mod releasing;
+mod screening;
 
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap, VecDeque},
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
-    time::{Duration, Instant},
-};
+use std::{collections::{BTreeMap, BTreeSet, HashMap, VecDeque}, sync::{Arc, atomic::{AtomicBool, Ordering}}, time::{Duration, Instant}};
 
-use hubbub_protocol::{
-    event::Event,
-    frame::Frame,
-    ids::{Epoch, NodeId, RoomId, Seq, UserId},
-    message::MessageState,
-    time::Timestamp,
-};
+use hubbub_protocol::{event::Event, frame::Frame, ids::{Epoch, NodeId, RoomId, Seq, UserId}, message::MessageState, time::Timestamp};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::oneshot;
 
-use super::{
-    Dependencies, RoomStatus,
-    core::{RoomCore, Rules},
-    message::{AppendFailed, NotOwner, PendingRequest, RoomMessage},
-    request::{RoomReply, RoomRequest},
-};
-use crate::{answer::Answer, hot::CostCounter, meter::Stamp, permit::Permit, relay::RelayMessage};
+use crate::{answer::Answer, automod::Repeats, hot::CostCounter, meter::Stamp, permit::Permit, relay::RelayMessage};
+use super::{Dependencies, RoomStatus, core::{RoomCore, Rules}, message::{AppendFailed, NotOwner, PendingRequest, RoomMessage}, request::{RoomReply, RoomRequest}};
 
 /// How often an idle room checks whether to unload itself.
 const IDLE_CHECK: Duration = Duration::from_secs(60);
@@ -115,6 +98,8 @@ pub struct RoomState {
     waiting_for_message: HashMap<Seq, Vec<QueuedRequest>>,
     /// Messages that were changed lately.
     messages: HashMap<Seq, MessageState>,
+    /// Repeated texts, for automod.
+    repeats: Repeats,
     relay: Option<ActorRef<RelayMessage>>,
     subscriber_nodes: BTreeSet<NodeId>,
     /// Subscriber nodes that missed events and must be sent the newest seq.
@@ -124,7 +109,7 @@ pub struct RoomState {
     subscribing_nodes: Vec<oneshot::Sender<Seq>>,
     /// Set once the room stops accepting requests; holds the sender to notify when it has stopped, if any.
     releasing: Option<Option<oneshot::Sender<()>>>,
-    /// In a community's log, the last event that may have changed its rooms. None until first needed, when any
+    /// In a community's log, the last event that may have changed its rooms or permissions. None until first needed, when any
     /// earlier event is assumed to have changed them.
     rooms_changed: Option<Seq>,
     /// Settings that came before the log was read.
@@ -161,6 +146,7 @@ impl Actor for RoomActor {
             waiting_posts: HashMap::new(),
             waiting_for_message: HashMap::new(),
             messages: HashMap::new(),
+            repeats: Repeats::default(),
             relay,
             subscriber_nodes,
             nodes_behind: BTreeSet::new(),

@@ -2,15 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::{
-    appender::Appenders,
-    directory::Directory,
-    env::Env,
-    hot::HotRooms,
-    peers::{Invalidator, Notifier, queues::RequestQueues, room_links::RoomLinks},
-    slots::Slots,
-    tails::Tails,
-};
+use tokio::sync::mpsc;
+
+use crate::{appender::Appenders, automod::Violation, directory::Directory, env::Env, hot::HotRooms, peers::{Invalidator, Notifier, queues::RequestQueues, room_links::RoomLinks}, slots::Slots, tails::Tails};
 
 /// Made once and shared by all of them.
 #[derive(Debug)]
@@ -35,4 +29,6 @@ pub struct Dependencies {
     pub invalidator: Arc<Invalidator>,
     /// Tells people what concerns them.
     pub notifier: Arc<Notifier>,
+    /// Takes automod violations that need a report or a timeout.
+    pub violations: mpsc::Sender<Violation>,
 }

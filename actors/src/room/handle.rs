@@ -251,7 +251,8 @@ impl Rooms {
                 "threads begin in rooms of a community, not in threads or conversations",
             ));
         }
-        if !access.permissions.has(Permissions::CREATE_THREAD) {
+        // Without `history`, the title would reveal the message.
+        if !access.permissions.has(Permissions::CREATE_THREAD | Permissions::HISTORY) {
             return Err(Refusal::forbidden("begin threads here"));
         }
         let is_untitled = title.is_none();
@@ -317,10 +318,10 @@ impl Rooms {
         body: EventBody,
         effects: Vec<Effect>,
     ) -> Result<Seq, Refusal> {
-        self.record_as_of(room, Record { by, body, as_of: Seq(0) }, effects).await
+        self.record_as_of(room, Record { by, body, as_of: Seq(0), audit: None }, effects).await
     }
 
-    /// The same in a community's log, if no room of the community was changed after `record.as_of`.
+    /// The same in a community's log, if neither rooms nor permissions changed after `record.as_of`.
     pub(crate) async fn record_as_of(
         &self,
         room: RoomId,

@@ -9,20 +9,12 @@
 use std::{fmt, sync::Arc};
 
 use bytes::Bytes;
-use hubbub_protocol::{
-    emoji::Emoji,
-    error::Refusal,
-    event::{Event, EventBody},
-    frame::Frame,
-    ids::{MessageKey, RoomId, Seq, UserId},
-    rest::{Changed, Sent, Thread},
-    time::Timestamp,
-};
+use hubbub_protocol::{audit::AuditEntry, emoji::Emoji, error::Refusal, event::{Event, EventBody}, frame::Frame, ids::{MessageKey, RoomId, Seq, UserId}, rest::{Changed, Sent, Thread}, time::Timestamp};
 use hubbub_storage::{Effect, facts};
 use serde::{Deserialize, Serialize};
 
-use super::json::{AsJson, Json};
 use crate::{answer::unavailable, caller::Caller};
+use super::json::{AsJson, Json};
 
 /// A request to a room. The reply is sent once the change is on disk.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -118,8 +110,11 @@ pub struct Record {
     pub by: UserId,
     /// What happened.
     pub body: EventBody,
-    /// In a community's log: refuse as `busy` when a room of the community was changed after this seq. 0 never refuses.
+    /// In a community's log: refuse as `busy` if rooms or permissions changed after this seq. 0 never refuses.
     pub as_of: Seq,
+    /// In a community's log: the entry for its audit log. It is not among the effects, so that an owner of an
+    /// earlier release ignores it instead of refusing the record.
+    pub audit: Option<Box<AuditEntry>>,
 }
 
 /// An event from an archive, with its original timestamp.
@@ -272,15 +267,22 @@ impl RoomReply {
     }
 }
 
-/// Sent as an event whose seq is that of `as_of`.
+/// Sent as an event whose seq is that of `as_of`, with `audit` as one more field.
 impl AsJson for Record {
     fn into_json(self) -> Bytes {
-        let Self { by, body, as_of } = self;
-        Event { room: RoomId::from_raw(0), seq: as_of, ts: Timestamp(0), by, key: None, body }.encode()
+        let Self { by, body, as_of, audit } = self;
+        let event = Event { room: RoomId::from_raw(0), seq: as_of, ts: Timestamp(0), by, key: None, body }.encode();
+        let (Some(audit), Some(open)) = (audit, event.strip_suffix(b"}")) else { return event };
+        Bytes::from([open, format!(r#","audit":{}}}"#, serde_json::json!(audit)).as_bytes()].concat())
     }
 
     fn from_json(json: &[u8]) -> Option<Self> {
-        Event::decode(json).ok().map(|Event { seq: as_of, by, body, .. }| Self { by, body, as_of })
+        #[derive(Deserialize)]
+        struct Audited {
+            audit: Option<Box<AuditEntry>>,
+        }
+        let Audited { audit } = serde_json::from_slice(json).ok()?;
+        Event::decode(json).ok().map(|Event { seq: as_of, by, body, .. }| Self { by, body, as_of, audit })
     }
 }
 

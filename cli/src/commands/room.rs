@@ -1,20 +1,15 @@
-//! `hubbub room`: where a room is, and which rooms cost most.
+//! `hubbub room`: where a room is, which rooms cost most, and who may do what in one.
 
 mod named;
 
 use std::path::Path;
 
 use clap::{Args, Subcommand};
-use hubbub::{
-    failure::Failure,
-    http::{
-        admin::Place,
-        admin_hot::{HotBy, HotRooms},
-    },
-    output,
-};
+use hubbub::{failure::Failure, http::{admin::Place, admin_hot::{HotBy, HotRooms}}, output};
+use hubbub_protocol::rest::{Explained, RightDecision};
 
-use super::at::At;
+use crate::admin_link::AdminLink;
+use super::{at::At, user::find};
 
 /// What to ask of rooms.
 #[derive(Debug, Subcommand)]
@@ -23,6 +18,8 @@ pub enum RoomCommand {
     Where(Where),
     /// List the rooms that cost the cluster most, the dearest first.
     Hot(Hot),
+    /// Say what a user may do in a room, and which rule decides each right.
+    Explain(Explain),
 }
 
 /// Options of `room where`.
@@ -52,6 +49,35 @@ pub struct Hot {
     pub json: bool,
 }
 
+/// Options of `room explain`.
+#[derive(Debug, Args)]
+pub struct Explain {
+    /// The room: its name, such as `#general`, or its id.
+    pub room: String,
+    /// The user, by name or id.
+    pub user: String,
+    /// Look in the community of this name alone.
+    #[arg(long, value_name = "NAME")]
+    pub community: Option<String>,
+    /// Print JSON.
+    #[arg(long)]
+    pub json: bool,
+}
+
+async fn explain(link: &AdminLink, options: &Explain) -> Result<(), Failure> {
+    let room = named::room(link, &options.room, options.community.as_deref()).await?;
+    let user = find(link, &options.user).await?.user;
+    let explained: Explained = link.get(&format!("/v1/admin/rooms/{}/permissions/{}", room.id, user.id)).await?;
+    if options.json {
+        return output::json(&explained);
+    }
+    let row = |decision: &RightDecision| {
+        vec![decision.right.clone(), if decision.allowed { "yes" } else { "no" }.to_owned(), decision.reason()]
+    };
+    output::line(&output::table(&["RIGHT", "ALLOWED", "DECIDED BY"], &explained.decisions.iter().map(row).collect::<Vec<_>>()));
+    Ok(())
+}
+
 impl At<RoomCommand> {
     /// Runs the command.
     ///
@@ -63,6 +89,7 @@ impl At<RoomCommand> {
             RoomCommand::Where(Where { room, community, json }) => {
                 (named::room(&link, &room, community.as_deref()).await?, json)
             }
+            RoomCommand::Explain(options) => return explain(&link, &options).await,
             RoomCommand::Hot(Hot { by, limit, json }) => {
                 let path = format!("/v1/admin/rooms/hot?by={}&limit={limit}", by.name());
                 let hot: HotRooms = link.get(&path).await?;

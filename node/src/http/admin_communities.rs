@@ -2,27 +2,17 @@
 
 use axum::{Json, extract::State};
 use hubbub_actors::briefs::user_brief;
-use hubbub_protocol::{
-    ids::{CommunityId, UserId},
-    rest::{self, Page},
-};
+use hubbub_protocol::{ids::{CommunityId, RoomId, UserId}, rest::{self, Page}};
 use hubbub_storage::facts::Community;
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    admin_users::account,
-    body::ApiJson,
-    error::ApiResult,
-    path::ApiPath,
-    query::{ApiQuery, PageQuery, page},
-    signed_in::Operator,
-};
 use crate::state::App;
+use super::{admin_users::account, body::ApiJson, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, page}, signed_in::Operator};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list)).routes(routes!(hand_over))
+    OpenApiRouter::new().routes(routes!(list)).routes(routes!(hand_over)).routes(routes!(admin_explain))
 }
 
 /// A community and its owner.
@@ -112,4 +102,18 @@ async fn hand_over(
     };
     let community = app.hub.communities().hand_over_for(by, id, next.id).await?;
     Ok(Json(OwnedCommunity { id, name: community.name, owner: user_brief(&next) }))
+}
+
+/// What a user may do in a room, and why; the operator need not be a member.
+#[utoipa::path(
+    get, path = "/v1/admin/rooms/{r}/permissions/{user}", tag = "admin",
+    params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id or name")),
+    responses(
+        (status = 200, description = "The rights and where they come from", body = rest::Explained),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn admin_explain(State(app): State<App>, _: Operator, ApiPath((room, user)): ApiPath<(RoomId, String)>) -> ApiResult<Json<rest::Explained>> {
+Ok(Json(app.hub.communities().explain_for_operator(room, account(&app, &user).await?.id).await?))
 }

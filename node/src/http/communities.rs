@@ -1,22 +1,13 @@
 //! Communities, their members and their log.
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_protocol::{
-    ids::{CommunityId, UserId},
-    rest::{self, limit_of},
-};
+use hubbub_actors::{Caller, communities::Action};
+use hubbub_protocol::{ids::{CommunityId, UserId}, rest::{self, limit_of}};
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{
-    body::ApiJson,
-    error::ApiResult,
-    events::{EventPage, EventQuery, read_events},
-    path::ApiPath,
-    query::{ApiQuery, PageQuery, page, paginate},
-    signed_in::SignedIn,
-};
 use crate::state::App;
+use super::{body::ApiJson, error::ApiResult, events::{EventPage, EventQuery, read_events}, path::ApiPath, query::{ApiQuery, PageQuery, page, paginate}, signed_in::SignedIn};
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(mine)).routes(routes!(get)).routes(routes!(members)).routes(routes!(member))
@@ -233,7 +224,7 @@ async fn member(
     Ok(Json(app.hub.communities().member(caller, id, user).await?))
 }
 
-/// The query of a removal.
+/// The query of a change that the audit log records.
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ReasonQuery {
@@ -255,6 +246,10 @@ impl ReasonQuery {
     pub(super) fn checked(self) -> Result<Option<String>, hubbub_protocol::error::Refusal> {
         let max = hubbub_protocol::limits::REASON_CHARS_MAX;
         self.reason.map(|text| hubbub_protocol::text::optional_line("reason", text, max)).transpose()
+    }
+
+    pub(super) fn action(self, caller: Caller, community: CommunityId) -> Result<Action, hubbub_protocol::error::Refusal> {
+        Ok(Action { by: caller.user, community, reason: self.checked()?.filter(|text| !text.trim().is_empty()) })
     }
 }
 

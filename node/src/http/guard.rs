@@ -4,6 +4,7 @@
 //!
 //! * Every response has our shape, even for a panic, a timeout, an unknown path or a wrong method.
 //! * Every response has an `X-Request-Id`, which also appears in the related log lines.
+//! * A change to a community, a room or a user is finished even if its client disconnects.
 //! * Responses are never cached, and browsers do not sniff their type.
 
 use std::{
@@ -27,6 +28,9 @@ use crate::{limits::Decision, meters::routes::OTHER, state::App};
 
 /// Longest time a request may take; the slowest of ours, a page of history, takes milliseconds.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
+/// Changes below these paths commit first, and then update caches and subscriptions on every node. Stopping in
+/// between would leave a right in force that the store no longer grants.
+const NEVER_CANCELLED: [&str; 5] = ["/v1/communities", "/v1/rooms", "/v1/dms", "/v1/users", "/v1/admin/communities"];
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
 /// Lets an extractor pass the state of a rate limit on to the headers of the response.
@@ -63,8 +67,10 @@ pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> R
         // The path itself may contain an invite, which is secret.
         path = path.as_ref().map_or(OTHER, MatchedPath::as_str),
     );
-    let answer = tokio::time::timeout(REQUEST_TIME_MAX, next.run(request).instrument(span)).await;
-    let mut response = answer.unwrap_or_else(|_| {
+    let must_finish = !request.method().is_safe() && NEVER_CANCELLED.iter().any(|start| request.uri().path().starts_with(start));
+    let work = tokio::time::timeout(REQUEST_TIME_MAX, next.run(request).instrument(span));
+    let answer = if must_finish { tokio::spawn(work).await.ok().and_then(Result::ok) } else { work.await.ok() };
+    let mut response = answer.unwrap_or_else(|| {
         tracing::warn!(request.id = %id, "a request took too long and was given up");
         ApiError::from(Refusal::new(ErrorCode::Busy, "this took too long")).into_response()
     });

@@ -5,7 +5,7 @@ use std::{
     sync::Arc,
 };
 
-use hubbub_actors::directory::is_published;
+use hubbub_actors::rights::is_published;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, Seq},

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hubbub_actors::directory::{Directory, is_published};
+use hubbub_actors::{directory::Directory, rights::is_published};
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, Seq},

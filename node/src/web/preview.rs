@@ -67,10 +67,7 @@ async fn community(app: &App, path: &str) -> Option<Preview> {
             return Some(Preview::of(found.name, found.description));
         }
         "communities" => name.parse().ok()?,
-        "rooms" => {
-            let room = app.store().room(name.parse::<RoomId>().ok()?).await.ok()??;
-            room.community.filter(|_| !room.private)?
-        }
+        "rooms" => app.hub.communities().preview(name.parse::<RoomId>().ok()?).await.ok()?.id,
         _ => return None,
     };
     // With open registration, anyone could create an account, join and see it anyway.

@@ -5,8 +5,9 @@ use serde::{Deserialize, Serialize};
 use super::{MessageContent, error::EventError};
 use crate::{
     emoji::Emoji,
-    ids::{RoomId, Seq, UserId},
+    ids::{EntryId, RoleId, RoomId, Seq, UserId},
     text::Mentions,
+    time::Timestamp,
 };
 
 macro_rules! bodies {
@@ -123,7 +124,7 @@ bodies! {
         #[serde(default, skip_serializing_if = "Option::is_none")] reason: Option<String>,
         by: UserId,
     };
-    /// A member's roles changed.
+    /// In a community's log: a member's roles or personal permissions changed.
     MemberUpdated = 13, "member.updated" { user: UserId, roles: Vec<String> };
     /// The room's settings changed. Holds the changed fields with their new values.
     RoomUpdated = 14, "room.updated" { #[serde(flatten)] changed: serde_json::Map<String, serde_json::Value> };
@@ -137,6 +138,29 @@ bodies! {
     };
     /// In a community's log: an invite was created or revoked.
     InviteUpdated = 18, "invite.updated" { code: String, revoked: bool };
+    /// In a community's log: a role was created, changed or deleted.
+    RoleUpdated = 19, "role.updated" { role: RoleId, deleted: bool };
+    /// In a community's log: the overwrites of a room or a category changed, or a category was created or deleted.
+    OverwritesUpdated = 20, "overwrites.updated" {
+        #[serde(default, skip_serializing_if = "Option::is_none")] room: Option<RoomId>,
+        #[serde(default, skip_serializing_if = "Option::is_none")] category: Option<String>,
+    };
+    /// In a community's log: a user was banned, and removed if a member. Without `until` the ban is permanent.
+    MemberBanned = 21, "member.banned" {
+        user: UserId,
+        #[serde(default, skip_serializing_if = "Option::is_none")] reason: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")] until: Option<Timestamp>,
+    };
+    /// In a community's log: a ban was lifted.
+    MemberUnbanned = 22, "member.unbanned" { user: UserId };
+    /// In a community's log: a member got a timeout. Without `until` it was lifted.
+    MemberTimedOut = 23, "member.timed_out" {
+        user: UserId,
+        #[serde(default, skip_serializing_if = "Option::is_none")] reason: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")] until: Option<Timestamp>,
+    };
+    /// In a community's log: an automod rule was created, changed or deleted.
+    AutomodUpdated = 24, "automod.updated" { rule: EntryId, deleted: bool };
 }
 
 impl EventBody {
@@ -161,7 +185,7 @@ impl EventBody {
             | Self::RoomCreated { .. }
             | Self::RoomDeleted { .. }
             | Self::CommunityUpdated { .. }
-            | Self::InviteUpdated { .. } => None,
+            | Self::InviteUpdated { .. } | Self::RoleUpdated { .. } | Self::OverwritesUpdated { .. } | Self::MemberBanned { .. } | Self::MemberUnbanned { .. } | Self::MemberTimedOut { .. } | Self::AutomodUpdated { .. } => None,
         }
     }
 }

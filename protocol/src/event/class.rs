@@ -34,7 +34,7 @@ impl EventKind {
     pub const fn class(self) -> EventClass {
         match self {
             Self::ReactionAdded | Self::ReactionRemoved => EventClass::Reactions,
-            Self::MemberJoined | Self::MemberLeft | Self::MemberRemoved | Self::MemberUpdated => {
+            Self::MemberJoined | Self::MemberLeft | Self::MemberRemoved | Self::MemberUpdated | Self::MemberBanned | Self::MemberUnbanned | Self::MemberTimedOut => {
                 EventClass::Members
             }
             Self::MessageCreated
@@ -48,7 +48,7 @@ impl EventKind {
             | Self::RoomCreated
             | Self::RoomDeleted
             | Self::CommunityUpdated
-            | Self::InviteUpdated => EventClass::Messages,
+            | Self::InviteUpdated | Self::RoleUpdated | Self::OverwritesUpdated | Self::AutomodUpdated => EventClass::Messages,
         }
     }
 }

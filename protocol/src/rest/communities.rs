@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ids::{CommunityId, UserId},
+    ids::{CommunityId, RoleId, UserId},
     permissions::Permissions,
     rest::User,
     room::Room,
@@ -83,6 +83,14 @@ pub struct Member {
     #[serde(default)]
     #[schema(required)]
     pub roles: Vec<String>,
+    /// Permissions that the member has personally, besides those of roles; absent if there are none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>, nullable = false)]
+    pub personal_permissions: Option<Permissions>,
+    /// The end of the member's timeout; absent if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub timed_out_until: Option<Timestamp>,
     /// True for an author of an imported archive, who cannot sign in; absent otherwise.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub imported: bool,
@@ -118,6 +126,10 @@ pub struct Invite {
     pub uses: u32,
     /// When it expires.
     pub expires_at: Option<Timestamp>,
+    /// The roles that it gives.
+    #[serde(default)]
+    #[schema(required)]
+    pub roles: Vec<RoleId>,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -138,16 +150,4 @@ pub struct Joined {
     pub community: Community,
     /// Its rooms.
     pub rooms: Vec<Room>,
-}
-
-/// A member's permissions and where they come from.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub struct Explained {
-    /// The permissions.
-    #[schema(value_type = String)]
-    pub permissions: Permissions,
-    /// Their names.
-    pub names: Vec<String>,
-    /// Where they come from.
-    pub because: Vec<String>,
 }

@@ -13,10 +13,12 @@ use hubbub_protocol::{
     room::THREAD_NAME,
 };
 
+use super::moderation_facts::ModerationFacts;
 use crate::{
+    moderation::ModerationEffect,
     effect::{Effect, but_for},
     error::StoreError,
-    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
+    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, SanctionKind, Session, User},
     read_state::UnreadMentions,
 };
 
@@ -49,6 +51,8 @@ pub(super) struct Facts {
     pub(super) notification_levels: BTreeMap<(UserId, RoomId), NotificationLevel>,
     pub(super) resume_states: BTreeMap<SessionId, ResumeState>,
     pub(super) imported: BTreeMap<ImportedName, (u64, Seq)>,
+    pub(super) moderation: BTreeMap<CommunityId, ModerationFacts>,
+    pub(super) blocks: BTreeSet<(UserId, UserId)>,
 }
 
 impl Facts {
@@ -92,13 +96,17 @@ impl Facts {
             }
             Effect::DeleteCommunity(id) => self.delete_community(*id),
             Effect::PutRoom(room) => {
-                self.rooms.insert(room.id, (**room).clone());
+                let overwrites = self.rooms.get(&room.id).unwrap_or(room).overwrites.clone();
+                self.rooms.insert(room.id, Room { overwrites, ..(**room).clone() });
             }
             Effect::DeleteRoom(room) => self.delete_room(*room),
             Effect::PutMember(member) => {
                 let place = (member.community, member.user);
-                self.members.insert(place, member.clone());
+                let held = self.members.get(&place).into_iter().flat_map(|known| &known.roles);
+                let roles: BTreeSet<_> = held.chain(&member.roles).copied().collect();
+                self.members.insert(place, Member { roles: roles.into_iter().collect(), ..member.clone() });
             }
+            Effect::Moderation(community, effect) => self.moderate(*community, effect),
             Effect::RemoveMember { community, user } => self.remove_member(*community, *user),
             Effect::PutRoomMember { room, user } => {
                 self.room_members.insert((*room, *user));
@@ -139,6 +147,22 @@ impl Facts {
         }
     }
 
+    fn moderate(&mut self, community: CommunityId, effect: &ModerationEffect) {
+        self.moderation.entry(community).or_default().apply(effect);
+        let members = self.members.range_mut((community, USER_MIN)..=(community, USER_MAX));
+        members.for_each(|(_, member)| change_member(member, effect));
+        match effect {
+            ModerationEffect::PutOverwrites(rooms, overwrites) => {
+                let own = self.rooms.values_mut().filter(|room| room.community == Some(community));
+                own.filter(|room| rooms.contains(&room.id)).for_each(|room| room.overwrites.clone_from(overwrites));
+            }
+            ModerationEffect::DeleteInvitesBy(user) => {
+                self.invites.retain(|_, invite| (invite.community, invite.by) != (community, *user));
+            }
+            _ => {}
+        }
+    }
+
     pub(super) fn put_user(&mut self, user: &User) {
         if let Some(old) = self.users.insert(user.id, user.clone()) {
             self.names.remove(&old.name);
@@ -154,6 +178,7 @@ impl Facts {
 
     fn delete_community(&mut self, id: CommunityId) {
         self.communities.remove(&id);
+        self.moderation.remove(&id);
         self.members.retain(|&(community, _), _| community != id);
         self.invites.retain(|_, invite| invite.community != id);
         for room in self.rooms_in(id) {
@@ -178,6 +203,28 @@ impl Facts {
         let rooms = self.rooms.values();
         let here = rooms.filter(|room| room.community == Some(community));
         here.map(|room| room.id).collect()
+    }
+}
+
+fn change_member(member: &mut Member, effect: &ModerationEffect) {
+    match effect {
+        ModerationEffect::AddRole(user, role) if *user == member.user => {
+            if let Err(at) = member.roles.binary_search(role) {
+                member.roles.insert(at, *role);
+            }
+        }
+        ModerationEffect::RemoveRole(user, role) if *user == member.user => member.roles.retain(|held| held != role),
+        ModerationEffect::ClearRole(role) => member.roles.retain(|held| held != role),
+        ModerationEffect::PutPersonalPermissions(user, permissions) if *user == member.user => {
+            member.extra_permissions = *permissions;
+        }
+        ModerationEffect::PutSanction(sanction) if (sanction.kind, sanction.user) == (SanctionKind::Timeout, member.user) => {
+            member.timed_out_until = sanction.until;
+        }
+        ModerationEffect::DeleteSanction(SanctionKind::Timeout, user) if *user == member.user => {
+            member.timed_out_until = None;
+        }
+        _ => {}
     }
 }
 

@@ -12,6 +12,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0003_accounts.sql"),
     include_str!("schema/0004_published.sql"),
     include_str!("schema/0005_levels.sql"),
+    include_str!("schema/0006_moderation.sql"),
 ];
 
 /// The schema this program writes.

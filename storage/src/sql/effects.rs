@@ -5,7 +5,7 @@ use hubbub_protocol::{
     room::{Parent, THREAD_NAME},
 };
 
-use super::statement::Statement;
+use super::{moderation_effects, rows, statement::Statement};
 use crate::{
     effect::Effect,
     facts::{Community, Invite, Member, Room, User},
@@ -22,7 +22,8 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
         Effect::DeleteCommunity(community) => return delete_community(*community),
         Effect::PutRoom(room) => put_room(room),
         Effect::DeleteRoom(room) => return delete_room(*room),
-        Effect::PutMember(member) => put_member(member),
+        Effect::PutMember(member) => return put_member(member),
+        Effect::Moderation(community, effect) => return moderation_effects::statements(*community, effect),
         Effect::RemoveMember { community, user } => return remove_member(*community, *user),
         Effect::PutRoomMember { room, user } => {
             pair("INSERT INTO room_member (room_id, user_id) VALUES ($1, $2) ON CONFLICT DO NOTHING", *room, *user)
@@ -133,6 +134,11 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
         "DELETE FROM room WHERE community_id = $1",
         "DELETE FROM member WHERE community_id = $1",
         "DELETE FROM invite WHERE community_id = $1",
+        "DELETE FROM policy WHERE community_id = $1",
+        "DELETE FROM member_role WHERE community_id = $1",
+        "DELETE FROM sanction WHERE community_id = $1",
+        "DELETE FROM audit_entry WHERE community_id = $1",
+        "DELETE FROM report WHERE community_id = $1",
         "DELETE FROM community WHERE id = $1",
     ];
     texts.map(|sql| Statement::of(sql).bind(community.to_sql())).to_vec()
@@ -147,27 +153,31 @@ fn delete_room(room: RoomId) -> Vec<Statement> {
     texts.map(|sql| Statement::of(sql).bind(room.to_sql())).to_vec()
 }
 
-fn put_member(member: &Member) -> Statement {
-    let sql = "INSERT INTO member (community_id, user_id, extra_permissions, joined_at, timed_out_until) \
-               VALUES ($1, $2, $3, $4, $5) ON CONFLICT (community_id, user_id) DO UPDATE SET \
+fn put_member(member: &Member) -> Vec<Statement> {
+    let sql = "INSERT INTO member (community_id, user_id, extra_permissions, joined_at, timed_out_until, invite) \
+               VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (community_id, user_id) DO UPDATE SET \
                extra_permissions = excluded.extra_permissions, joined_at = excluded.joined_at, \
-               timed_out_until = excluded.timed_out_until";
+               timed_out_until = excluded.timed_out_until, invite = excluded.invite";
     let statement = Statement::of(sql).bind(member.community.to_sql()).bind(member.user.to_sql());
     let statement = statement.bind(member.extra_permissions.0.cast_signed()).bind(member.joined_at.0);
-    statement.bind(member.timed_out_until.map(|until| until.0))
+    let statement = statement.bind(member.timed_out_until.map(|until| until.0)).bind(&member.invite);
+    let roles = member.roles.iter().map(|role| moderation_effects::add_role(member.community, member.user, *role));
+    std::iter::once(statement).chain(roles).collect()
 }
 
 fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {
     let rooms = "DELETE FROM room_member WHERE user_id = $2 \
                  AND room_id IN (SELECT id FROM room WHERE community_id = $1)";
-    let texts = [rooms, "DELETE FROM member WHERE community_id = $1 AND user_id = $2"];
+    let roles = "DELETE FROM member_role WHERE community_id = $1 AND user_id = $2";
+    let texts = [rooms, roles, "DELETE FROM member WHERE community_id = $1 AND user_id = $2"];
     texts.map(|sql| Statement::of(sql).bind(community.to_sql()).bind(user.to_sql())).to_vec()
 }
 
 fn put_room(room: &Room) -> Statement {
     let sql = "INSERT INTO room (id, community_id, kind, name, topic, private, parent_room, parent_seq, category, \
-               position, slow_mode_s, archived, created_at, published) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14) ON CONFLICT (id) DO UPDATE SET \
+               position, slow_mode_s, archived, created_at, published, overwrites) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15) \
+               ON CONFLICT (id) DO UPDATE SET \
                community_id = excluded.community_id, kind = excluded.kind, name = excluded.name, \
                topic = excluded.topic, private = excluded.private, parent_room = excluded.parent_room, \
                parent_seq = excluded.parent_seq, category = excluded.category, position = excluded.position, \
@@ -178,16 +188,16 @@ fn put_room(room: &Room) -> Statement {
     let statement = statement.bind(room.private).bind(room.parent.map(|parent| parent.room.to_sql()));
     let statement = statement.bind(room.parent.map(|parent| parent.seq.to_sql())).bind(&room.category);
     let statement = statement.bind(room.position).bind(i64::from(room.slow_mode_s)).bind(room.archived);
-    statement.bind(room.created_at.0).bind(room.published)
+    statement.bind(room.created_at.0).bind(room.published).bind(&rows::overwrites_text(&room.overwrites))
 }
 
 fn put_invite(invite: &Invite) -> Statement {
-    let sql = "INSERT INTO invite (code, community_id, made_by, max_uses, uses, expires_at, created_at) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (code) DO UPDATE SET \
+    let sql = "INSERT INTO invite (code, community_id, made_by, max_uses, uses, expires_at, created_at, roles) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (code) DO UPDATE SET roles = excluded.roles, \
                community_id = excluded.community_id, made_by = excluded.made_by, max_uses = excluded.max_uses, \
                uses = excluded.uses, expires_at = excluded.expires_at, created_at = excluded.created_at";
     let statement = Statement::of(sql).bind(invite.code.as_str()).bind(invite.community.to_sql());
     let statement = statement.bind(invite.by.to_sql()).bind(invite.max_uses.map(i64::from));
     let statement = statement.bind(i64::from(invite.uses)).bind(invite.expires_at.map(|at| at.0));
-    statement.bind(invite.created_at.0)
+    statement.bind(invite.created_at.0).bind(&rows::roles_text(&invite.roles))
 }

@@ -31,14 +31,14 @@ fn beginning(prefix: Option<&str>) -> String {
 #[async_trait]
 impl<D: Database> MemberStore for D {
     async fn memberships(&self, users: &[UserId]) -> Result<Vec<Member>, StoreError> {
-        let theirs = among::<D>("member WHERE user_id", users.iter().map(|user| user.to_sql()));
+        let theirs = among::<D>("member m WHERE m.user_id", users.iter().map(|user| user.to_sql()));
         let found =
-            self.read("memberships", selecting(rows::MEMBER, theirs.then(" ORDER BY community_id"))).await?;
+            self.read("memberships", selecting(rows::MEMBER, theirs.then(" ORDER BY m.community_id"))).await?;
         Ok(found.iter().map(rows::member).collect())
     }
 
     async fn member(&self, community: CommunityId, user: UserId) -> Result<Option<Member>, StoreError> {
-        let one = from("member WHERE community_id = $1 AND user_id = $2");
+        let one = from("member m WHERE m.community_id = $1 AND m.user_id = $2");
         let one = selecting(rows::MEMBER, one.bind(community.to_sql()).bind(user.to_sql()));
         let found = self.read("a member", one).await?;
         Ok(found.first().map(rows::member))

@@ -3,8 +3,9 @@
 use super::columns::Columns;
 use crate::facts::{Community, Invite, Member, ResumeState, Room, Session, User};
 use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, RoomId, Seq, SessionId, UserId},
+    ids::{CommunityId, DeviceId, RoleId, RoomId, Seq, SessionId, UserId},
     permissions::Permissions,
+    roles::{Overwrite, SubjectKind},
     room::{Parent, RoomKind},
     time::Timestamp,
 };
@@ -19,14 +20,16 @@ pub(crate) const SESSION: &str = "id, user_id, device, refresh_hash, previous_ha
 pub(crate) const COMMUNITY: &str =
     "c.id, c.name, c.description, c.owner, c.public, c.member_permissions, c.created_at";
 /// Columns of a membership, in the order of [`member`].
-pub(crate) const MEMBER: &str = "community_id, user_id, extra_permissions, joined_at, timed_out_until";
+pub(crate) const MEMBER: &str = "m.community_id, m.user_id, m.extra_permissions, m.joined_at, m.timed_out_until, \
+     m.invite, (SELECT string_agg(CAST(held.role_id AS text), ',') FROM member_role held \
+     WHERE held.community_id = m.community_id AND held.user_id = m.user_id)";
 /// The number of columns in [`MEMBER`].
-pub(crate) const MEMBER_COLUMNS: usize = 5;
+pub(crate) const MEMBER_COLUMNS: usize = 7;
 /// Columns of an invite, in the order of [`invite`].
-pub(crate) const INVITE: &str = "code, community_id, made_by, max_uses, uses, expires_at, created_at";
+pub(crate) const INVITE: &str = "code, community_id, made_by, max_uses, uses, expires_at, created_at, roles";
 /// Columns of a room, in the order of [`room`].
 pub(crate) const ROOM: &str = "r.id, r.community_id, r.kind, r.name, r.topic, r.private, r.parent_room, \
-     r.parent_seq, r.category, r.position, r.slow_mode_s, r.archived, r.created_at, r.published";
+     r.parent_seq, r.category, r.position, r.slow_mode_s, r.archived, r.created_at, r.published, r.overwrites";
 
 pub(crate) fn user(row: &impl Columns, at: usize) -> User {
     User {
@@ -86,14 +89,44 @@ pub(crate) fn member(row: &impl Columns) -> Member {
         extra_permissions: Permissions(row.number(2).cast_unsigned()),
         joined_at: Timestamp(row.number(3)),
         timed_out_until: row.maybe_number(4).map(Timestamp),
+        invite: row.maybe_text(5),
+        roles: roles(&row.text(6)),
     }
+}
+
+/// Role ids as a list with commas; `None` for no roles.
+pub(crate) fn roles_text(roles: &[RoleId]) -> Option<String> {
+    let numbers: Vec<String> = roles.iter().map(|role| role.to_sql().to_string()).collect();
+    (!roles.is_empty()).then(|| numbers.join(","))
+}
+
+fn roles(text: &str) -> Vec<RoleId> {
+    let mut roles: Vec<RoleId> = text.split(',').filter_map(|id| id.parse().ok()).map(RoleId::from_sql).collect();
+    roles.sort_unstable();
+    roles
+}
+
+/// Overwrites as JSON; `None` for no overwrites.
+pub(crate) fn overwrites_text(overwrites: &[Overwrite]) -> Option<String> {
+    (!overwrites.is_empty()).then(|| serde_json::json!(overwrites).to_string())
+}
+
+/// Unreadable overwrites hide the room rather than open it.
+fn overwrites(text: Option<String>, community: Option<CommunityId>) -> Vec<Overwrite> {
+    let (Some(text), Some(community)) = (text, community) else { return Vec::new() };
+    serde_json::from_str(&text).unwrap_or_else(|error| {
+        tracing::error!(community.id = %community, %error, "a room's overwrites are damaged: set them again");
+        let (id, kind) = (community.everyone().into(), SubjectKind::Role);
+        vec![Overwrite { id, kind, allow: Permissions::NONE, deny: Permissions::VIEW }]
+    })
 }
 
 pub(crate) fn room(row: &impl Columns) -> Room {
     let parent = row.maybe_number(6).zip(row.maybe_number(7));
+    let community = row.maybe_number(1).map(CommunityId::from_sql);
     Room {
         id: RoomId::from_sql(row.number(0)),
-        community: row.maybe_number(1).map(CommunityId::from_sql),
+        community,
         kind: RoomKind::from_name(&row.text(2)).unwrap_or(RoomKind::Text),
         name: row.text(3),
         topic: row.text(4),
@@ -105,6 +138,7 @@ pub(crate) fn room(row: &impl Columns) -> Room {
         archived: row.flag(11),
         created_at: Timestamp(row.number(12)),
         published: row.flag(13),
+        overwrites: overwrites(row.maybe_text(14), community),
     }
 }
 
@@ -116,6 +150,7 @@ pub(crate) fn invite(row: &impl Columns) -> Invite {
         max_uses: row.maybe_number(3).map(small),
         uses: small(row.number(4)),
         expires_at: row.maybe_number(5).map(Timestamp),
+        roles: roles(&row.text(7)),
         created_at: Timestamp(row.number(6)),
     }
 }

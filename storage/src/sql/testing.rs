@@ -1,22 +1,13 @@
 //! What the tests of both SQL stores use: messages of one room, every statement that runs often, and an
 //! ear for what the driver sends.
 
-use std::{
-    collections::BTreeSet,
-    fmt::Debug,
-    sync::{Arc, Mutex},
-};
+use std::{collections::BTreeSet, fmt::Debug, sync::{Arc, Mutex}};
 
-use hubbub_protocol::{
-    event::{Event as RoomEvent, EventBody, MessageContent},
-    ids::{CommunityId, DeviceId, Epoch, MessageKey, RoomId, Seq, SessionId, ShardSeq, UserId},
-    shard::ShardId,
-    time::Timestamp,
-};
+use hubbub_protocol::{event::{Event as RoomEvent, EventBody, MessageContent}, ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, RoleId, RoomId, Seq, SessionId, ShardSeq, UserId}, shard::ShardId, time::Timestamp};
 use tracing::{Event, Metadata, Subscriber, field, span};
 use uuid::Uuid;
 
-use crate::{AppendBatch, Effect, NewEvent, ShardAppend, Store, Window, effect::ImportKind};
+use crate::{AppendBatch, AuditFilter, Effect, ModerationEffect, NewEvent, ShardAppend, Store, Window, effect::ImportKind, facts::SanctionKind};
 
 pub(crate) const ROOM: RoomId = RoomId::from_raw(5_000);
 pub(crate) const ADA: UserId = UserId::from_raw(101);
@@ -46,6 +37,7 @@ pub(crate) fn messages(head: u64, events: u64) -> AppendBatch {
 pub(crate) async fn run_all(store: &impl Store) {
     read_the_log(store).await;
     read_the_facts(store).await;
+    moderate(store).await;
     change_the_facts(store).await;
 }
 
@@ -159,6 +151,31 @@ async fn read_the_facts(store: &impl Store) {
         store.imported(community, kind, &names).await.expect("a read");
         store.imported_names(community, kind, &ids).await.expect("a read");
     }
+}
+
+async fn moderate(store: &impl Store) {
+    let (community, role, id) = (CommunityId::from_raw(1), RoleId::from_raw(2), EntryId::from_raw(3));
+    store.policy(community).await.expect("a read");
+    store.sanctions_of(community, ADA).await.expect("a read");
+    store.sanctions(community, SanctionKind::Ban, Timestamp(0), None, 5).await.expect("a read");
+    store.audit_entries(community, &AuditFilter::default(), None, 5).await.expect("a read");
+    store.reports(community, None, None, 5).await.expect("a read");
+    store.report(community, id).await.expect("a read");
+    store.report_count(community, None).await.expect("a read");
+    store.messages_by(ROOM, ADA, Seq(1), Seq(20)).await.expect("a read");
+    store.blocked_by(ADA, None, 5).await.expect("a read");
+    store.blockers(&[ADA], ADA).await.expect("a read");
+    store.has_block(ROOM).await.expect("a read");
+    store.set_block(ADA, ADA, false).await.expect("a write");
+    let effects = [
+        ModerationEffect::PutOverwrites(vec![ROOM], Vec::new()),
+        ModerationEffect::RemoveRole(ADA, role),
+        ModerationEffect::ClearRole(role),
+        ModerationEffect::DeleteSanction(SanctionKind::Timeout, ADA),
+        ModerationEffect::DeleteInvitesBy(ADA),
+        ModerationEffect::DeleteReport(id),
+    ];
+    store.apply(&effects.map(|effect| effect.of(community))).await.expect("a write");
 }
 
 async fn change_the_facts(store: &impl Store) {

@@ -9,6 +9,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0005_accounts.sql"),
     include_str!("schema/0006_published.sql"),
     include_str!("schema/0007_levels.sql"),
+    include_str!("schema/0008_moderation.sql"),
 ];
 
 /// The schema this program writes.

@@ -107,6 +107,7 @@ pub(super) const TABLES: &[Table] = &[
             ("extra_permissions", Number),
             ("joined_at", Number),
             ("timed_out_until", Number),
+("invite", Text),
         ],
     ),
     table(
@@ -126,6 +127,7 @@ pub(super) const TABLES: &[Table] = &[
             ("archived", Flag),
             ("created_at", Number),
             ("published", Flag),
+("overwrites", Text),
         ],
     ),
     table("room_member", &[("room_id", Number), ("user_id", Number)]),
@@ -139,6 +141,7 @@ pub(super) const TABLES: &[Table] = &[
             ("uses", Number),
             ("expires_at", Number),
             ("created_at", Number),
+            ("roles", Text),
         ],
     ),
     table("user_room", &[("user_id", Number), ("room_id", Number), ("read_seq", Number)]),
@@ -149,6 +152,12 @@ pub(super) const TABLES: &[Table] = &[
         "imported",
         &[("community_id", Number), ("kind", Number), ("ext", Text), ("id", Number), ("seq", Number)],
     ),
+    table("policy", &[("community_id", Number), ("body", Text)]),
+    table("member_role", &[("community_id", Number), ("user_id", Number), ("role_id", Number)]),
+    table("sanction", &[("community_id", Number), ("kind", Number), ("user_id", Number), ("made_by", Number), ("reason", Text), ("created_at", Number), ("ends_at", Number)]),
+    table("audit_entry", &[("community_id", Number), ("id", Number), ("ts", Number), ("made_by", Number), ("action", Text), ("target", Text), ("name", Text), ("reason", Text), ("changes", Text)]),
+    table("report", &[("community_id", Number), ("id", Number), ("reporter", Number), ("user_id", Number), ("room_id", Number), ("seq", Number), ("reason", Text), ("excerpt", Text), ("created_at", Number)]),
+    table("user_block", &[("user_id", Number), ("blocked_id", Number)]),
 ];
 
 /// A row that can also return its UUID keys.

@@ -32,7 +32,7 @@ impl Notifier {
                     let (notifier, event) = (self.clone(), event.clone());
                     tokio::spawn(async move {
                         let reasons = notifier.reasons(&event, conversation).await;
-                        notifier.notify(event.room, event.seq, reasons).await;
+                        notifier.notify(event.room, event.seq, event.by, reasons).await;
                     });
                 }
             }
@@ -40,8 +40,8 @@ impl Notifier {
                 let named = mention_change.map(MentionChange::newly_named).unwrap_or_default();
                 if !named.is_empty() {
                     let reasons = named.into_iter().map(|user| (user, NotifyReason::Mention)).collect();
-                    let (notifier, room, target) = (self.clone(), event.room, *target);
-                    tokio::spawn(async move { notifier.notify(room, target, reasons).await });
+                    let (notifier, room, target, by) = (self.clone(), event.room, *target, event.by);
+                    tokio::spawn(async move { notifier.notify(room, target, by, reasons).await });
                 }
             }
             _ => {}
@@ -72,8 +72,17 @@ impl Notifier {
         reasons
     }
 
-    /// Tells people of a message, if the room is theirs to see.
-    async fn notify(&self, room: RoomId, seq: Seq, reasons: Reasons) {
+    /// Notifies people of a message, unless they cannot see the room or have blocked its author.
+    async fn notify(&self, room: RoomId, seq: Seq, author: UserId, mut reasons: Reasons) {
+        // In a direct conversation a block has already prevented the message.
+        let is_direct = self.directory.cached_room(room).is_some_and(|room| room.kind == RoomKind::Dm);
+        if !is_direct && !reasons.is_empty() {
+            let users: Vec<UserId> = reasons.keys().copied().collect();
+            match self.env.store.blockers(&users, author).await {
+                Ok(blockers) => reasons.retain(|user, _| !blockers.contains(user)),
+                Err(error) => tracing::warn!(error = %ErrorChain(&error), "could not read who has blocked an author"),
+            }
+        }
         for (user, reason) in reasons {
             if self.directory.access(user, room).await.is_ok() {
                 self.push(&[user], &Push::Notify { room, seq, reason }, None);

@@ -1,26 +1,13 @@
 //! Requests about a message. If its state is unknown, they wait until it has been read.
 
-use std::collections::BTreeSet;
+use std::{borrow::Cow, collections::BTreeSet};
 
-use hubbub_protocol::{
-    error::Refusal,
-    event::{Event, EventBody},
-    ids::{Seq, UserId},
-    message::MessageState,
-    thread_title,
-};
-use hubbub_storage::{Effect, ErrorChain, StoreError};
+use hubbub_protocol::{error::Refusal, event::{Event, EventBody}, ids::{Seq, UserId}, message::MessageState, thread_title};
+use hubbub_storage::{Effect, ErrorChain, ModerationEffect, StoreError};
+use serde_json::json;
 
+use crate::{answer::unavailable, directory::Access, room::{change::{self, Verdict}, core::apply_to_pins, message::MessageRead, request::{Change, NewThread, RoomReply, RoomRequest}}};
 use super::{QueuedRequest, RoomMessage, RoomState, posting::Accepted};
-use crate::{
-    answer::unavailable,
-    room::{
-        change::{self, Verdict},
-        core::apply_to_pins,
-        message::MessageRead,
-        request::{Change, NewThread, RoomReply, RoomRequest},
-    },
-};
 
 /// Messages whose state is cached for changes: enough for a page of history that everyone reacts to.
 const MESSAGES_MAX: usize = 256;
@@ -98,19 +85,22 @@ impl RoomState {
         match &pending.request {
             RoomRequest::Change { caller, change, .. } => {
                 let author = caller.user;
-                let rights = pending
-                    .access
-                    .as_ref()
-                    .and_then(|access| self.deps.directory.current_permissions(access, author));
-                let Some(rights) = rights else {
+                let access = pending.access.as_ref().and_then(|access| self.deps.directory.current(access, author));
+                let Some(access) = access.map(Cow::into_owned) else {
                     self.read_access_for_change(author, (permit, pending));
                     return;
                 };
-                match change::decide(change, author, rights, message, core.pins()) {
+                match change::decide(change, author, access.permissions, message, core.pins()) {
                     Ok(Verdict::Store(body)) => {
+                        if let (Some(screening), Change::Edit(text)) = (&access.screening, change)
+                            && let Err(refusal) = self.screen(screening, seq, text, 1)
+                        {
+                            return pending.refuse(refusal);
+                        }
+                        let audited = self.audit_deletion(&access, author, change, message);
                         let event = core.event(author, None, body, now);
                         let reply = Some((pending.answer, RoomReply::Changed(Some(event.seq))));
-                        self.append(permit.since(), vec![Accepted { event, reply }], Vec::new());
+                        self.append(permit.since(), vec![Accepted { event, reply }], audited.into_iter().collect());
                     }
                     Ok(Verdict::Repeat) => pending.answer.give(Ok(RoomReply::Changed(None))),
                     Err(refusal) => pending.refuse(refusal),
@@ -122,6 +112,12 @@ impl RoomState {
                 None => match thread.clone().open() {
                     Ok(thread) => {
                         let NewThread { room: mut thread, is_untitled } = *thread;
+                        if let Some(screening) = pending.access.as_ref().and_then(|access| access.screening.as_ref())
+                            && !is_untitled
+                            && let Err(refusal) = self.screen_title(screening, &thread.name)
+                        {
+                            return pending.refuse(refusal);
+                        }
                         if is_untitled && !thread_title::is_beginning_of(&thread.name, &message.text) {
                             let name = |named| self.deps.directory.cached_name(self.room, named);
                             thread.name = thread_title::title_of(&message.text, name);
@@ -141,6 +137,16 @@ impl RoomState {
             | RoomRequest::Import { .. }
             | RoomRequest::ImportNext(_) => pending.refuse(unavailable()),
         }
+    }
+
+    /// The entry for the audit log, if a moderator deletes somebody else's message. It never holds the text.
+    fn audit_deletion(&self, access: &Access, by: UserId, change: &Change, message: &MessageState) -> Option<Effect> {
+        let (Change::Delete(reason), Some(community)) = (change, access.room.community) else { return None };
+        (by != message.by).then(|| {
+            let entry = self.deps.env.audit_entry(Some(by), "message.deleted", reason.clone()).about_user(message.by);
+            let entry = entry.with_values(&json!({"room": message.room, "seq": message.seq}));
+            ModerationEffect::AddAuditEntry(entry).of(community)
+        })
     }
 
     /// Reloads permissions that are no longer cached, and resubmits the change.

@@ -57,14 +57,19 @@ impl RoomState {
             return;
         }
         let author = caller.user;
-        let rights =
-            pending.access.as_ref().and_then(|access| self.deps.directory.current_permissions(access, author));
-        let Some(rights) = rights else {
+        let access = pending.access.as_ref().and_then(|access| self.deps.directory.current(access, author));
+        let Some((rights, screening)) = access.map(|access| (access.permissions, access.screening.clone())) else {
             self.read_access(author, (permit, pending), key_searched);
             return;
         };
         match core.decide_post(author, rights, post, self.deps.env.now(), key_searched) {
             Ok(Decision::Accept(event)) => {
+                if let Some(screening) = screening {
+                    let repeats = self.repeats.count(author, &post.text, event.ts);
+                    if let Err(refusal) = self.screen(&screening, event.seq, &post.text, repeats) {
+                        return pending.refuse(refusal);
+                    }
+                }
                 let reply = RoomReply::Sent { seq: event.seq, ts: event.ts, repeat: false };
                 let accepted = Accepted { event: *event, reply: Some((pending.answer, reply)) };
                 self.append(permit.since(), vec![accepted], Vec::new());

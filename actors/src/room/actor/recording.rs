@@ -1,23 +1,10 @@
 //! Events that were validated elsewhere: changes to communities and rooms, and archives.
 
-use hubbub_protocol::{
-    error::Refusal,
-    event::{Event, EventBody},
-    ids::Seq,
-};
-use hubbub_storage::Effect;
+use hubbub_protocol::{error::Refusal, event::{Event, EventBody}, ids::Seq};
+use hubbub_storage::{Effect, ModerationEffect};
 
+use crate::{answer::{Answer, busy}, meter::Stamp, room::{core::RoomCore, json::Json, message::PendingRequest, request::{ImportedEvent, Record, RoomReply, RoomRequest}}};
 use super::{RoomState, posting::Accepted};
-use crate::{
-    answer::{Answer, busy},
-    meter::Stamp,
-    room::{
-        core::RoomCore,
-        json::Json,
-        message::PendingRequest,
-        request::{ImportedEvent, Record, RoomReply, RoomRequest},
-    },
-};
 
 impl RoomState {
     /// Stores events that have already been validated.
@@ -49,9 +36,10 @@ impl RoomState {
         }
     }
 
-    fn record_one(&mut self, record: Record, effects: Vec<Effect>, answer: Answer<RoomReply>) {
+    fn record_one(&mut self, record: Record, mut effects: Vec<Effect>, answer: Answer<RoomReply>) {
         let Some(core) = &self.core else { return };
-        let changes_rooms = changes_rooms(&record.body);
+        let changes_rooms = changes_rooms(&record.body, &effects);
+        effects.extend(record.audit.map(|entry| ModerationEffect::AddAuditEntry(*entry).of(self.room.as_community())));
         let event = core.event(record.by, None, record.body, self.deps.env.now());
         let reply = Some((answer, RoomReply::Seq(event.seq)));
         self.append(Stamp::NONE, vec![Accepted { event, reply }], effects);
@@ -88,13 +76,19 @@ fn open(record: Json<Record>, effects: Json<Vec<Effect>>) -> Result<(Record, Vec
     Ok((record.open()?, effects.open()?))
 }
 
-/// Whether an event of a community's log changes its rooms, or the community itself.
-const fn changes_rooms(body: &EventBody) -> bool {
-    matches!(
-        body,
-        EventBody::RoomCreated { .. }
-            | EventBody::RoomUpdated { .. }
-            | EventBody::RoomDeleted { .. }
-            | EventBody::CommunityUpdated { .. }
-    )
+/// Whether an event of a community's log changes something that other decisions rest on: the community, its rooms,
+/// or who may do what. Joining and leaving do not, so that they never hold each other up.
+fn changes_rooms(body: &EventBody, effects: &[Effect]) -> bool {
+    let moderates = effects.iter().any(|effect| matches!(effect, Effect::Moderation(..)));
+    moderates
+        || matches!(
+            body,
+            EventBody::RoomCreated { .. }
+                | EventBody::RoomUpdated { .. }
+                | EventBody::RoomDeleted { .. }
+                | EventBody::CommunityUpdated { .. }
+                | EventBody::RoleUpdated { .. }
+                | EventBody::MemberRemoved { .. }
+                | EventBody::InviteUpdated { revoked: true, .. }
+        )
 }

@@ -3,20 +3,8 @@
 use std::collections::{BTreeMap, HashMap};
 
 use async_trait::async_trait;
-use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId},
-    message::MessageState,
-    notification::NotificationLevel,
-    shard::ShardId,
-    time::Timestamp,
-};
-use hubbub_storage::{
-    AccountStore, Activation, AppendBatch, AppendOutcome, BackupSource, CommunityStore, Effect, EffectStore,
-    ImportStore, InviteStore, LogStore, MemberStore, MessagePage, NewestMessage, NotificationStore, ReadStateStore,
-    RecentKey, ResumeStore, RoomStore, SecretStore, SessionStore, StoreError, StoredEvent, Window,
-    effect::ImportKind,
-    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, Session, User},
-};
+use hubbub_protocol::{audit::AuditEntry, ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId}, message::MessageState, notification::NotificationLevel, shard::ShardId, time::Timestamp};
+use hubbub_storage::{AccountStore, Activation, AppendBatch, AppendOutcome, AuditFilter, BackupSource, BlockStore, CommunityStore, Effect, EffectStore, ImportStore, InviteStore, LogStore, MemberStore, MessagePage, ModerationStore, NewestMessage, NotificationStore, ReadStateStore, RecentKey, ResumeStore, RoomStore, SecretStore, SessionStore, StoreError, StoredEvent, Window, effect::ImportKind, facts::{Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind, Session, User}};
 
 use super::{EndlessStore, facts_of};
 
@@ -165,6 +153,26 @@ part! {
     NotificationStore {}
     notification_levels(UserId, Option<RoomId>, usize) -> Vec<(RoomId, NotificationLevel)>;
     set_notification_level(UserId, RoomId, Option<NotificationLevel>) -> ();
+}
+
+part! {
+    ModerationStore {}
+    policies(&[CommunityId]) -> Vec<(CommunityId, Policy)>;
+    sanctions_of(CommunityId, UserId) -> Vec<Sanction>;
+    sanctions(CommunityId, SanctionKind, Timestamp, Option<UserId>, usize) -> Vec<Sanction>;
+    audit_entries(CommunityId, &AuditFilter, Option<EntryId>, usize) -> Vec<AuditEntry>;
+    reports(CommunityId, Option<UserId>, Option<EntryId>, usize) -> Vec<Report>;
+    report(CommunityId, EntryId) -> Option<Report>;
+    report_count(CommunityId, Option<UserId>) -> u64;
+    messages_by(RoomId, UserId, Seq, Seq) -> Vec<(Seq, Timestamp)>;
+}
+
+part! {
+    BlockStore {}
+    set_block(UserId, UserId, bool) -> ();
+    blocked_by(UserId, Option<UserId>, usize) -> Vec<UserId>;
+    blockers(&[UserId], UserId) -> Vec<UserId>;
+    has_block(RoomId) -> bool;
 }
 
 part! {

@@ -51,6 +51,12 @@ const FILL: &str = "
     INSERT INTO imported SELECT g % 9, 2, 'e' || g, g, 0 FROM generate_series(1, 20000) g;
     INSERT INTO room_tally SELECT g, 1, 1, 1 FROM generate_series(10000, 30000) g;
     INSERT INTO notification_level SELECT g % 900, g, 'all' FROM generate_series(10000, 30000) g;
+    INSERT INTO policy SELECT g, '{}' FROM generate_series(1000, 5000) g;
+    INSERT INTO member_role SELECT g % 400, g, g % 900 FROM generate_series(1000, 20000) g;
+    INSERT INTO sanction SELECT g % 400, 1 + g % 2, g, NULL, NULL, g, NULL FROM generate_series(1000, 20000) g;
+    INSERT INTO audit_entry SELECT g % 400, g, g, g, 'a', NULL, NULL, NULL, '{}' FROM generate_series(1000, 20000) g;
+    INSERT INTO report SELECT g % 400, g, g, g, 0, 0, 'r', NULL, g FROM generate_series(1000, 20000) g;
+    INSERT INTO user_block SELECT g % 4000, g FROM generate_series(1000, 20000) g;
     INSERT INTO shard_fence SELECT g, 1, 1, 0 FROM generate_series(100, 4000) g;
     INSERT INTO message SELECT 6000 + g / 100, g % 100, g, 101, g, CASE WHEN g % 5 = 0 THEN g % 100 - 1 END,
         100 + g % 50, 1 + g % 9, NULL, '\\x01' FROM generate_series(0, 59999) g;

@@ -1,0 +1,71 @@
+//! Answers what a user may do in a room or a community, and why.
+
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, RoomId, UserId},
+    permissions::Permissions,
+    rest::{DecidingRule, Explained, RightDecision},
+    room::RoomKind,
+};
+
+use super::Communities;
+use crate::{
+    caller::Caller,
+    rights::{explain_conversation, in_conversation},
+};
+
+impl Communities {
+    /// What a user may do in a room, and why. Asking about others needs `manage_roles` there.
+    ///
+    /// # Errors
+    /// `not_found`, `forbidden`, `unavailable`.
+    pub async fn explain(&self, caller: Caller, room: RoomId, user: UserId) -> Result<Explained, Refusal> {
+        let (_, rights) = self.room_facts(caller, room).await?;
+        if user != caller.user && !rights.has(Permissions::MANAGE_ROLES) {
+            return Err(Refusal::forbidden("see the rights of others"));
+        }
+        self.explain_for_operator(room, user).await
+    }
+
+    /// The same without a check of who asks.
+    ///
+    /// # Errors
+    /// `not_found`, `unavailable`.
+    pub async fn explain_for_operator(&self, room: RoomId, user: UserId) -> Result<Explained, Refusal> {
+        let (directory, missing) = (&self.deps.directory, || Refusal::not_found("room"));
+        let room = directory.room(room).await?.filter(|room| room.kind != RoomKind::Community).ok_or_else(missing)?;
+        let above = directory.above(&room).await?;
+        let is_listed = directory.room_member(above.id, user).await?;
+        let Some(community) = room.community else {
+            let is_blocked = directory.is_blocked(&room).await?;
+            return Ok(explained(in_conversation(is_listed, is_blocked), explain_conversation(is_listed, is_blocked)));
+        };
+        let context = directory.context(user, community).await?.ok_or_else(missing)?;
+        Ok(explained(context.in_room(room.kind, &above, is_listed), context.explain_room(room.kind, &above, is_listed)))
+    }
+
+    /// What a user may do in a community as a whole, and why.
+    ///
+    /// # Errors
+    /// `not_found`, `forbidden`, `unavailable`.
+    pub async fn explain_community(&self, caller: Caller, id: CommunityId, user: UserId) -> Result<Explained, Refusal> {
+        let right = if user == caller.user { Permissions::NONE } else { Permissions::MANAGE_ROLES };
+        self.require(caller, id, right, "see the rights of others").await?;
+        let context = self.deps.directory.context(user, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
+        Ok(explained(context.in_community(), context.explain_community()))
+    }
+}
+
+fn explained(permissions: Permissions, decisions: Vec<RightDecision>) -> Explained {
+    let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
+    for decision in decisions.iter().filter(|decision| decision.rule != DecidingRule::NotGranted) {
+        let heading = format!("{} ({})", if decision.allowed { "allowed" } else { "denied" }, decision.reason());
+        match groups.iter_mut().find(|(known, _)| *known == heading) {
+            Some((_, rights)) => rights.push(&decision.right),
+            None => groups.push((heading, vec![&decision.right])),
+        }
+    }
+    let because = groups.iter().map(|(heading, rights)| format!("{heading}: {}", rights.join(", "))).collect();
+    let names = decisions.iter().filter(|decision| decision.allowed).map(|decision| decision.right.clone()).collect();
+    Explained { permissions, names, because, decisions }
+}

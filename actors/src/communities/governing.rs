@@ -1,0 +1,239 @@
+//! The steps that all changes of roles and all moderation share: read, decide, commit, enforce.
+//!
+//! A decision is a pure function of a [`State`] that is read from the store, not from the cache, and it is serialised
+//! as in [`super::changing`]. A moderator who has just lost a role therefore cannot use it, on any node.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use hubbub_protocol::{
+    audit::AuditEntry,
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, RoomId, UserId},
+    permissions::Permissions,
+    push::Push,
+    roles::Overwrite,
+};
+use hubbub_storage::{
+    Effect, ModerationEffect,
+    facts::{Policy, Room, Sanction, SanctionKind},
+};
+use serde_json::{Map, json};
+
+use super::{Action, Communities, changing::TRIES_MAX};
+use crate::{
+    answer::{OrUnavailable as _, busy},
+    peers::Fact,
+    rights::MemberContext,
+    room::request::Record,
+};
+
+/// The largest policy as JSON: a quarter of what a message between nodes may hold.
+const POLICY_BYTES_MAX: usize = 256 * 1024;
+
+/// Everything that a decision may rest on.
+pub(super) struct State {
+    /// Who acts.
+    pub(super) actor: MemberContext,
+    /// The user whom the action concerns, or else the actor again.
+    pub(super) subject: MemberContext,
+    /// The subject's sanctions that apply now.
+    sanctions: Vec<Sanction>,
+    /// The community's rooms, with its threads and its log.
+    pub(super) rooms: Vec<Arc<Room>>,
+    audit: AuditEntry,
+}
+
+/// Whose permissions a decision changes.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Audience {
+    Nobody,
+    Member(UserId),
+    /// A user who is no longer a member.
+    Removed(UserId),
+    /// All members; `may_hide` says whether some may lose a room.
+    Members { may_hide: bool },
+}
+
+/// A change to store and enforce.
+pub(super) struct Decision {
+    pub(super) body: EventBody,
+    pub(super) audit: Option<AuditEntry>,
+    pub(super) effects: Vec<Effect>,
+    pub(super) audience: Audience,
+}
+
+/// Decides on a change; `None` means that everything is already as requested.
+pub(super) type Decide<'a> = dyn Fn(&State) -> Result<Option<Decision>, Refusal> + Sync + 'a;
+
+impl State {
+    pub(super) fn id(&self) -> CommunityId {
+        self.actor.community.id
+    }
+
+    pub(super) fn policy(&self) -> &Policy {
+        &self.actor.policy
+    }
+
+    /// The subject, who must be a member.
+    pub(super) fn member(&self) -> Result<&MemberContext, Refusal> {
+        Some(&self.subject).filter(|subject| subject.is_member()).ok_or_else(|| Refusal::not_found("member"))
+    }
+
+    pub(super) fn sanction(&self, kind: SanctionKind) -> Option<&Sanction> {
+        self.sanctions.iter().find(|sanction| sanction.kind == kind)
+    }
+
+    /// An entry for the audit log, with the actor and the reason.
+    pub(super) fn audit(&self, action: &str) -> AuditEntry {
+        AuditEntry { action: action.to_owned(), ..self.audit.clone() }
+    }
+
+    /// The effect that replaces the policy.
+    pub(super) fn put_policy(&self, policy: Policy) -> Result<Effect, Refusal> {
+        if json!(policy).to_string().len() > POLICY_BYTES_MAX {
+            let message = "this community's roles, categories and automod rules are too large: remove some first";
+            return Err(Refusal::new(ErrorCode::Conflict, message));
+        }
+        Ok(ModerationEffect::PutPolicy(policy).of(self.id()))
+    }
+
+    /// The effects that remove the subject. Personal allowances in rooms go too, so that joining again does not bring
+    /// them back; denials stay.
+    pub(super) fn removal(&self) -> Vec<Effect> {
+        let (community, user) = (self.id(), self.subject.user);
+        let has_allowance = |list: &[Overwrite]| Overwrite::find(list, user).is_some_and(|own| own.allow != Permissions::NONE);
+        let without_allowance = |list: &[Overwrite]| {
+            let own = |one: &Overwrite| Overwrite { allow: if one.id == user.into() { Permissions::NONE } else { one.allow }, ..*one };
+            list.iter().map(own).filter(|one| one.allow | one.deny != Permissions::NONE).collect()
+        };
+        let rooms = self.rooms.iter().filter(|room| has_allowance(&room.overwrites));
+        let mut changes: Vec<ModerationEffect> =
+            rooms.map(|room| ModerationEffect::PutOverwrites(vec![room.id], without_allowance(&room.overwrites))).collect();
+        if self.policy().categories.iter().any(|category| has_allowance(&category.overwrites)) {
+            let mut policy = self.policy().clone();
+            policy.categories.iter_mut().for_each(|category| category.overwrites = without_allowance(&category.overwrites));
+            changes.push(ModerationEffect::PutPolicy(policy));
+        }
+        changes.into_iter().map(|change| change.of(community)).chain([Effect::RemoveMember { community, user }]).collect()
+    }
+}
+
+impl Communities {
+    /// Decides on a change that concerns `subject`, stores it, and returns once every node enforces it. The result is
+    /// the state that it was decided on.
+    ///
+    /// # Errors
+    /// Those of `decide`, `not_found`, `busy`, `unavailable`.
+    pub(super) async fn govern(&self, action: &Action, subject: UserId, decide: &Decide<'_>) -> Result<State, Refusal> {
+        // Turns outsiders away from the cache, before anything large is read.
+        self.context(action.by, action.community).await?;
+        for _ in 0..TRIES_MAX {
+            let as_of = self.as_of(action.community).await?;
+            let state = self.state(action, subject).await?;
+            let Some(Decision { body, audit, effects, audience }) = decide(&state)? else { return Ok(state) };
+            let facts = effects.iter().flat_map(changed_facts).collect();
+            let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new) };
+            if self.record_as_of(action.community, record, effects).await? {
+                self.deps.invalidator.facts_changed(facts).await;
+                self.enforce(action.community, audience, &state.rooms).await;
+                return Ok(state);
+            }
+        }
+        Err(busy())
+    }
+
+    async fn state(&self, action: &Action, subject: UserId) -> Result<State, Refusal> {
+        let (store, id, now) = (&self.deps.env.store, action.community, self.deps.env.now());
+        let community = store.community(id).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("community"))?;
+        let (community, policy) = (Arc::new(community), Arc::new(store.policy(id).await.or_unavailable()?));
+        let member = store.member(id, action.by).await.or_unavailable()?.map(Arc::new);
+        let actor = MemberContext { community, policy, user: action.by, member, now };
+        let member = store.member(id, subject).await.or_unavailable()?.map(Arc::new);
+        let mut sanctions = store.sanctions_of(id, subject).await.or_unavailable()?;
+        sanctions.retain(|sanction| sanction.is_active(now));
+        Ok(State {
+            subject: MemberContext { user: subject, member, ..actor.clone() },
+            actor,
+            sanctions,
+            rooms: self.stored_rooms(id).await?,
+            audit: self.deps.env.audit_entry(Some(action.by), "", action.reason.clone()),
+        })
+    }
+
+    async fn stored_rooms(&self, id: CommunityId) -> Result<Vec<Arc<Room>>, Refusal> {
+        Ok(self.deps.env.store.rooms_of(id, true).await.or_unavailable()?.into_iter().map(Arc::new).collect())
+    }
+
+    /// Takes users out of the rooms that they have lost, and tells their devices. `known` stands in for the
+    /// community's rooms if these cannot be read again.
+    async fn enforce(&self, id: CommunityId, audience: Audience, known: &[Arc<Room>]) {
+        let rooms = || async { self.stored_rooms(id).await.unwrap_or_else(|_| known.to_vec()) };
+        let mut changed = Map::from_iter([("permissions_changed".to_owned(), true.into())]);
+        let (users, may_hide) = match audience {
+            Audience::Nobody => return,
+            Audience::Removed(user) => {
+                let rooms: Vec<RoomId> = rooms().await.iter().map(|room| room.id).collect();
+                self.deps.invalidator.facts_changed(vec![Fact::RoomsOfMember { rooms: rooms.clone(), user }]).await;
+                return self.deps.invalidator.revoke(vec![user], rooms, Some(id)).await;
+            }
+            Audience::Member(user) => (vec![user], true),
+            Audience::Members { may_hide } => {
+                changed.insert("roles_changed".to_owned(), true.into());
+                (self.deps.notifier.connected_users(Some(id)).await, may_hide)
+            }
+        };
+        if may_hide {
+            self.revoke_hidden(id, &users, rooms().await).await;
+        }
+        // Older clients know only this field, which makes them read the room list again.
+        changed.insert("rooms".to_owned(), json!([]));
+        self.deps.notifier.push(&users, &Push::Community { community: id, removed: false, changed }, None);
+    }
+
+    /// Revokes every room that a user cannot see now, not only those that this change has hidden: with two concurrent
+    /// changes, each could otherwise leave a room to the other. A user whose facts cannot be read loses all rooms.
+    async fn revoke_hidden(&self, id: CommunityId, users: &[UserId], rooms: Vec<Arc<Room>>) {
+        let (threads, rooms): (Vec<_>, Vec<_>) = rooms.into_iter().partition(|room| room.parent.is_some());
+        let mut groups: BTreeMap<Vec<RoomId>, Vec<UserId>> = BTreeMap::new();
+        self.deps.directory.read_ahead(users).await;
+        for user in users {
+            let hidden = self.deps.directory.hidden_rooms(*user, id, &rooms).await;
+            groups.entry(hidden.unwrap_or_else(|_| rooms.iter().map(|room| room.id).collect())).or_default().push(*user);
+            tokio::task::coop::consume_budget().await;
+        }
+        for (hidden, users) in groups {
+            let below = threads.iter().filter(|thread| thread.parent.is_some_and(|parent| hidden.contains(&parent.room)));
+            let lost = below.map(|thread| thread.id).chain(hidden.iter().copied()).collect();
+            self.deps.invalidator.revoke(users, lost, None).await;
+        }
+    }
+}
+
+/// The cached facts that an effect makes stale.
+fn changed_facts(effect: &Effect) -> Vec<Fact> {
+    let of_member = |user: &UserId| vec![Fact::RoomsOfMember { rooms: Vec::new(), user: *user }];
+    let (community, change) = match effect {
+        Effect::Moderation(community, change) => (*community, &**change),
+        Effect::PutCommunity(community) => return vec![Fact::Community(community.id)],
+        Effect::RemoveMember { community, user } => return vec![Fact::Member { community: *community, user: *user }],
+        _ => return Vec::new(),
+    };
+    match change {
+        ModerationEffect::PutPolicy(_) => vec![Fact::Community(community)],
+        ModerationEffect::PutOverwrites(rooms, _) => {
+            rooms.iter().map(|room| Fact::Room { room: *room, community: Some(community) }).collect()
+        }
+        ModerationEffect::AddRole(user, _)
+        | ModerationEffect::RemoveRole(user, _)
+        | ModerationEffect::PutPersonalPermissions(user, _)
+        | ModerationEffect::DeleteSanction(_, user)
+        | ModerationEffect::PutSanction(Sanction { user, .. }) => of_member(user),
+        // Cached members may keep the id of a deleted role, which neither the policy nor an overwrite names any more.
+        ModerationEffect::ClearRole(_)
+        | ModerationEffect::DeleteInvitesBy(_)
+        | ModerationEffect::AddAuditEntry(_)
+        | ModerationEffect::AddReport(_)
+        | ModerationEffect::DeleteReport(_) => Vec::new(),
+    }
+}

@@ -1,0 +1,90 @@
+//! The members of a community: listing them, leaving, and removing them.
+
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, UserId},
+    permissions::Permissions,
+    rest,
+    time::Timestamp,
+};
+use hubbub_storage::facts;
+
+use super::{
+    Action, Communities,
+    governing::{Audience, Decision, State},
+};
+use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller};
+
+impl Communities {
+    /// Up to `limit` members whose names begin with `prefix`, ordered by user id and starting after `after`.
+    ///
+    /// # Errors
+    /// `not_found`, `forbidden`, `unavailable`.
+    pub async fn members(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        after: Option<UserId>,
+        limit: usize,
+        prefix: Option<&str>,
+    ) -> Result<Vec<rest::Member>, Refusal> {
+        self.require(caller, id, Permissions::NONE, "see the members").await?;
+        let read = self.deps.env.store.members(id, after, limit, prefix).await;
+        let members = read.or_unavailable()?;
+        Ok(members.iter().map(|(member, user)| rest_member(Some(member), user, self.deps.env.now())).collect())
+    }
+
+    /// One member.
+    ///
+    /// # Errors
+    /// `not_found`, `forbidden`, `unavailable`.
+    pub async fn member(&self, caller: Caller, id: CommunityId, user: UserId) -> Result<rest::Member, Refusal> {
+        self.require(caller, id, Permissions::NONE, "see the members").await?;
+        let member = self.deps.directory.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
+        let user = self.deps.directory.user(user).await?.ok_or_else(|| Refusal::not_found("member"))?;
+        Ok(rest_member(Some(&member), &user, self.deps.env.now()))
+    }
+
+    /// Removes a member: either the caller or someone with a lower role.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn remove_member(
+        &self,
+        caller: Caller,
+        community: CommunityId,
+        user: UserId,
+        reason: Option<String>,
+    ) -> Result<(), Refusal> {
+        let action = Action { by: caller.user, community, reason };
+        let decide = |state: &State| {
+            if state.member()?.is_owner() {
+                let message = "the owner cannot leave: hand the community over first, or delete it";
+                return Err(Refusal::new(ErrorCode::Forbidden, message));
+            }
+            let (body, audit) = if user == action.by {
+                (EventBody::MemberLeft { user }, None)
+            } else {
+                state.actor.require(Permissions::KICK, "remove this member")?;
+                state.actor.check_outranks(&state.subject, Permissions::KICK)?;
+                let body = EventBody::MemberRemoved { user, reason: action.reason.clone(), by: action.by };
+                (body, Some(state.audit("member.kicked").about_user(user)))
+            };
+            Ok(Some(Decision { body, audit, effects: state.removal(), audience: Audience::Removed(user) }))
+        };
+        self.govern(&action, user, &decide).await.map(drop)
+    }
+}
+
+/// A user in a list of members; participants of conversations have no `member`.
+pub(super) fn rest_member(member: Option<&facts::Member>, user: &facts::User, now: Timestamp) -> rest::Member {
+    rest::Member {
+        user: user_brief(user),
+        joined_at: member.map(|member| member.joined_at),
+        roles: member.iter().flat_map(|member| &member.roles).map(ToString::to_string).collect(),
+        personal_permissions: member.map(|member| member.extra_permissions).filter(|own| *own != Permissions::NONE),
+        timed_out_until: member.and_then(|member| member.timed_out_until).filter(|until| *until > now),
+        imported: user.imported,
+    }
+}

@@ -1,0 +1,85 @@
+//! Deletes the recent messages of a banned user: one `messages.purged` event in each room where they wrote.
+//!
+//! The mentions in these messages, and thread titles taken from them, go in the same transaction.
+
+use hubbub_protocol::{
+    error::Refusal,
+    event::{Event, EventBody},
+    ids::{RoomId, Seq, UserId},
+    time::Timestamp,
+};
+use hubbub_storage::Effect;
+
+use super::{Action, Communities};
+use crate::{answer::OrUnavailable as _, peers::Fact, room::side_effects::SideEffects};
+
+/// The first and the largest stretch of a log that is searched at once, in events. Most rooms are quiet.
+const STRETCH_MIN: u64 = 64;
+const STRETCH_MAX: u64 = 32_768;
+/// Past so many messages or effects, a room's purge continues with another event. The effects of one event must fit
+/// into a message between nodes.
+const BATCH_MAX: usize = 4_000;
+
+/// Messages that one event deletes.
+#[derive(Default)]
+struct Batch {
+    seqs: Vec<Seq>,
+    effects: Vec<Effect>,
+    side_effects: Vec<SideEffects>,
+}
+
+impl Communities {
+    /// Deletes what `user` has sent to any room of the community at `since` or later.
+    pub(super) async fn purge(&self, action: &Action, user: UserId, since: Timestamp) -> Result<(), Refusal> {
+        let store = &self.deps.env.store;
+        let rooms = self.all_rooms(action.community).await?;
+        for (room, head) in rooms.iter().copied().zip(store.heads(&rooms).await.or_unavailable()?) {
+            let mut batch = Batch::default();
+            for seq in self.sent_since(room, head, user, since).await? {
+                let Some(message) = store.message(room, seq).await.or_unavailable()?.filter(|found| !found.deleted) else { continue };
+                let body = EventBody::MessageDeleted { target: seq, reason: None };
+                let deletion = Event { room, seq: head.next(), ts: since, by: action.by, key: None, body };
+                let side_effects = SideEffects::of(&deletion, Some(&message), |named| self.deps.directory.cached_name(room, named));
+                batch.seqs.push(seq);
+                batch.effects.extend(side_effects.to_store());
+                batch.side_effects.push(side_effects);
+                if batch.seqs.len().max(batch.effects.len()) >= BATCH_MAX {
+                    self.delete_batch(action, user, room, std::mem::take(&mut batch)).await?;
+                }
+            }
+            self.delete_batch(action, user, room, batch).await?;
+        }
+        Ok(())
+    }
+
+    /// The user's messages in a room since a time, newest first. The log is searched backwards from `head`.
+    async fn sent_since(&self, room: RoomId, head: Seq, user: UserId, since: Timestamp) -> Result<Vec<Seq>, Refusal> {
+        let store = &self.deps.env.store;
+        let (mut found, mut until, mut stretch) = (Vec::new(), head, STRETCH_MIN);
+        while until > Seq(0) {
+            let after = Seq(until.0.saturating_sub(stretch));
+            let theirs = store.messages_by(room, user, after, until).await.or_unavailable()?;
+            found.extend(theirs.iter().rev().filter(|(_, ts)| *ts >= since).map(|(seq, _)| *seq));
+            if store.events(room, after, 1).await.or_unavailable()?.first().is_none_or(|first| first.ts < since) {
+                break;
+            }
+            (until, stretch) = (after, STRETCH_MAX.min(stretch * 8));
+        }
+        Ok(found)
+    }
+
+    async fn delete_batch(&self, action: &Action, user: UserId, room: RoomId, batch: Batch) -> Result<(), Refusal> {
+        let (Some(to), Some(from)) = (batch.seqs.first(), batch.seqs.last()) else { return Ok(()) };
+        let body = EventBody::MessagesPurged { user: Some(user), from: *from, to: *to };
+        let seq = self.deps.rooms.record(room, action.by, body, batch.effects).await?;
+        let mut renamed = Vec::new();
+        for SideEffects { mention_change, renamed_thread, .. } in batch.side_effects {
+            mention_change.iter().for_each(|change| self.deps.notifier.mentions_withdrawn(change, seq));
+            renamed.extend(renamed_thread.map(|renamed| Fact::Room { room: renamed.thread, community: Some(action.community) }));
+        }
+        if !renamed.is_empty() {
+            self.deps.invalidator.facts_changed(renamed).await;
+        }
+        Ok(())
+    }
+}

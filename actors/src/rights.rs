@@ -1,0 +1,203 @@
+//! Computes a member's permissions from facts alone.
+//!
+//! In a room they are decided in this order; a later step overrides an earlier one:
+//!
+//! 1. The role of everyone, the member's other roles and the member's personal permissions are added up. The owner
+//!    and administrators have every permission, and the remaining steps do not apply to them.
+//! 2. The room's overwrite for everyone.
+//! 3. In a private room, `view` is granted to those on its member list and taken from all others.
+//! 4. The overwrites for the member's roles: all denials, then all allowances.
+//! 5. The overwrite for the member.
+//! 6. The kind of room, then a timeout or raid mode. Without `view`, nothing is left.
+//!
+//! `explain` takes the same steps and records which one decided; `hierarchy` says who may manage whom.
+
+mod explain;
+mod hierarchy;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use hubbub_protocol::{
+    ids::{RoleId, UserId},
+    permissions::Permissions,
+    roles::{Overwrite, Role},
+    room::RoomKind,
+    time::Timestamp,
+};
+use hubbub_storage::facts::{Community, Member, Policy, Room};
+
+pub use self::explain::explain_conversation;
+
+/// The facts that decide a user's permissions in a community, at one moment.
+#[derive(Debug, Clone)]
+pub struct MemberContext {
+    /// The community.
+    pub community: Arc<Community>,
+    /// Its roles and rules.
+    pub policy: Arc<Policy>,
+    /// The user.
+    pub user: UserId,
+    /// The membership, if there is one.
+    pub member: Option<Arc<Member>>,
+    /// The moment.
+    pub now: Timestamp,
+}
+
+impl MemberContext {
+    /// Whether the user owns the community.
+    #[must_use]
+    pub fn is_owner(&self) -> bool {
+        self.community.owner == self.user
+    }
+
+    /// Whether the user belongs to the community.
+    #[must_use]
+    pub fn is_member(&self) -> bool {
+        self.member.is_some() || self.is_owner()
+    }
+
+    fn role_ids(&self) -> &[RoleId] {
+        self.member.as_ref().map_or(&[], |member| &member.roles)
+    }
+
+    /// The member's roles, without that of everyone.
+    pub fn roles(&self) -> impl Iterator<Item = &Role> {
+        of_roles(&self.policy.roles, self.role_ids(), |role| role.id.raw())
+    }
+
+    /// The overwrites of a room for these roles.
+    fn role_overwrites<'a>(&'a self, room: &'a Room) -> impl Iterator<Item = &'a Overwrite> {
+        of_roles(&room.overwrites, self.role_ids(), |overwrite| overwrite.id.raw())
+    }
+
+    /// What the user is granted in the community, regardless of a timeout or raid mode.
+    #[must_use]
+    pub fn granted(&self) -> Permissions {
+        match &self.member {
+            _ if self.is_owner() => Permissions::ALL,
+            Some(member) => {
+                let base = self.community.member_permissions | member.extra_permissions;
+                self.roles().fold(base, |sum, role| sum | role.permissions)
+            }
+            None => Permissions::NONE,
+        }
+    }
+
+    /// The end of the member's timeout, if it is still ahead.
+    #[must_use]
+    pub fn timed_out_until(&self) -> Option<Timestamp> {
+        self.member.as_ref()?.timed_out_until.filter(|until| *until > self.now)
+    }
+
+    /// The end of raid mode, if it is on and the member is a newcomer.
+    fn newcomer_until(&self) -> Option<Timestamp> {
+        let until = self.policy.raid_mode_until(self.now)?;
+        let member = self.member.as_ref()?;
+        (member.roles.is_empty() && Some(member.joined_at) > self.policy.raid_mode.joined_after).then_some(until)
+    }
+
+    /// Until when the member may only read. At that time the permissions change although no fact does.
+    #[must_use]
+    pub fn restricted_until(&self) -> Option<Timestamp> {
+        self.timed_out_until().max(self.newcomer_until())
+    }
+
+    fn restricted(&self, rights: Permissions) -> Permissions {
+        let applies = self.restricted_until().is_some() && !rights.has(Permissions::ADMINISTRATOR);
+        if applies { rights.within(Permissions::TIMED_OUT) } else { rights }
+    }
+
+    /// The user's permissions in the community as a whole.
+    #[must_use]
+    pub fn in_community(&self) -> Permissions {
+        self.restricted(self.granted())
+    }
+
+    /// The user's permissions in a room of this `kind`. `room` is that room or, for a thread, its parent;
+    /// `is_listed` says whether the user is on its member list, if it has one.
+    #[must_use]
+    pub fn in_room(&self, kind: RoomKind, room: &Room, is_listed: bool) -> Permissions {
+        if kind == RoomKind::Community {
+            let may_read = self.in_community().has(Permissions::VIEW_AUDIT);
+            return if may_read { Permissions::VIEW | Permissions::HISTORY } else { Permissions::NONE };
+        }
+        let granted = self.granted();
+        if granted.has(Permissions::ADMINISTRATOR) {
+            return for_kind(kind, granted);
+        }
+        if self.member.is_none() {
+            return Permissions::NONE;
+        }
+        let mut rights = with_everyone_overwrite(granted, &self.community, room);
+        if room.private {
+            rights = if is_listed { rights | Permissions::VIEW } else { rights.without(Permissions::VIEW) };
+        }
+        let add = |(allow, deny), overwrite: &Overwrite| (allow | overwrite.allow, deny | overwrite.deny);
+        let (allow, deny) = self.role_overwrites(room).fold((Permissions::NONE, Permissions::NONE), add);
+        rights = rights.without(deny) | allow;
+        rights = Overwrite::find(&room.overwrites, self.user).map_or(rights, |own| own.apply(rights));
+        if rights.has(Permissions::VIEW) { self.restricted(for_kind(kind, rights)) } else { Permissions::NONE }
+    }
+
+    /// Whether the user sees a room that is not a thread, in the community's room list.
+    #[must_use]
+    pub fn sees(&self, room: &Room, is_listed: bool) -> bool {
+        room.kind != RoomKind::Community && self.in_room(room.kind, room, is_listed).has(Permissions::VIEW)
+    }
+}
+
+/// The items that belong to one of `roles`. Both lists are sorted by id, so one pass over each is enough.
+fn of_roles<'a, T>(items: &'a [T], mut roles: &'a [RoleId], id: impl Fn(&T) -> u64) -> impl Iterator<Item = &'a T> {
+    let items = if roles.is_empty() { &[] } else { items };
+    items.iter().filter(move |item| {
+        let id = id(item);
+        while let [first, rest @ ..] = roles {
+            if first.raw() >= id {
+                return first.raw() == id;
+            }
+            roles = rest;
+        }
+        false
+    })
+}
+
+fn with_everyone_overwrite(rights: Permissions, community: &Community, room: &Room) -> Permissions {
+    Overwrite::find(&room.overwrites, community.id.everyone()).map_or(rights, |overwrite| overwrite.apply(rights))
+}
+
+/// Adjusts `send` to the kind of room.
+fn for_kind(kind: RoomKind, rights: Permissions) -> Permissions {
+    match kind {
+        RoomKind::Announcement if !rights.has(Permissions::PUBLISH) => rights.without(Permissions::SEND),
+        RoomKind::Thread if rights.has(Permissions::SEND_IN_THREADS) => rights | Permissions::SEND,
+        RoomKind::Thread => rights.without(Permissions::SEND),
+        _ => rights,
+    }
+}
+
+/// The permissions in a conversation. A block leaves only reading to both sides.
+#[must_use]
+pub const fn in_conversation(is_participant: bool, is_blocked: bool) -> Permissions {
+    match (is_participant, is_blocked) {
+        (false, _) => Permissions::NONE,
+        (true, true) => Permissions::TIMED_OUT,
+        (true, false) => Permissions::CONVERSATION,
+    }
+}
+
+/// Whether a member without roles or overwrites has the `wanted` permissions in a room that is not a thread.
+#[must_use]
+pub fn is_open(room: &Room, community: &Community, wanted: Permissions) -> bool {
+    let rights = with_everyone_overwrite(community.member_permissions, community, room);
+    !room.private && rights.has(wanted | Permissions::VIEW)
+}
+
+/// Whether a room is publicly readable on the web. A setting that hides it from new members also hides it there.
+#[must_use]
+pub fn is_published(room: &Room, community: &Community) -> bool {
+    let is_readable = community.public && !room.archived && is_open(room, community, Permissions::HISTORY);
+    let can_be_listed = matches!(room.kind, RoomKind::Text | RoomKind::Announcement | RoomKind::Forum);
+    room.published && is_readable && can_be_listed && room.community == Some(community.id)
+}

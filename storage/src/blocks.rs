@@ -1,0 +1,21 @@
+//! The users that a user has blocked.
+
+use std::fmt::Debug;
+
+use async_trait::async_trait;
+use hubbub_protocol::ids::{RoomId, UserId};
+
+use crate::error::StoreError;
+
+/// The users that a user has blocked.
+#[async_trait]
+pub trait BlockStore: Send + Sync + Debug {
+    /// Records whether `user` blocks `other`.
+    async fn set_block(&self, user: UserId, other: UserId, is_blocked: bool) -> Result<(), StoreError>;
+    /// Those whom `user` has blocked, by id after `after`, at most `limit`.
+    async fn blocked_by(&self, user: UserId, after: Option<UserId>, limit: usize) -> Result<Vec<UserId>, StoreError>;
+    /// Those among `users` who have blocked `blocked`, by id.
+    async fn blockers(&self, users: &[UserId], blocked: UserId) -> Result<Vec<UserId>, StoreError>;
+    /// Whether one member of a conversation has blocked another.
+    async fn has_block(&self, room: RoomId) -> Result<bool, StoreError>;
+}

@@ -1,0 +1,179 @@
+//! Roles, overwrites, sanctions, the audit log, reports and blocks.
+
+use std::sync::Arc;
+
+use hubbub_protocol::{
+    audit::AuditEntry,
+    event::EventBody,
+    ids::{EntryId, RoleId, Seq, UserId},
+    permissions::Permissions,
+    roles::{Overwrite, Role, SubjectKind},
+    room::RoomKind,
+    time::Timestamp,
+};
+use serde_json::json;
+
+use super::{
+    fixtures::{CATS, OWLS, apply, room},
+    world::{ADA, BOB, DAWN, EVE, OTHER_ROOM, Owner, ROOM, SHARD},
+};
+use crate::{
+    AuditFilter, Effect,
+    ModerationEffect::{self, AddAuditEntry, AddReport, AddRole, ClearRole, DeleteInvitesBy, DeleteReport, DeleteSanction, PutOverwrites, PutPersonalPermissions, PutPolicy, PutSanction, RemoveRole},
+    Store,
+    facts::{
+        Invite, Member, Policy, Report, Room, Sanction,
+        SanctionKind::{Ban, Timeout},
+    },
+};
+
+const LOW: RoleId = RoleId::from_raw(9);
+const HIGH: RoleId = RoleId::from_raw(10);
+
+async fn moderate(store: &Arc<dyn Store>, effects: Vec<ModerationEffect>) {
+    apply(store, &effects.into_iter().map(|effect| effect.of(OWLS)).collect::<Vec<_>>()).await;
+}
+
+async fn join(store: &Arc<dyn Store>, user: UserId) {
+    apply(store, &[Effect::PutMember(Member::new(OWLS, user, DAWN))]).await;
+}
+
+async fn member(store: &Arc<dyn Store>, user: UserId) -> Member {
+    store.member(OWLS, user).await.expect("a read").expect("a member")
+}
+
+fn entry(id: u64, by: Option<UserId>, action: &str, user: UserId) -> AuditEntry {
+    let entry = AuditEntry::new(EntryId::from_raw(id), DAWN, by, action).about_user(user);
+    AuditEntry { reason: Some("why".into()), ..entry }.with_values(&json!({"until": 5}))
+}
+
+fn report(id: u64, reporter: Option<UserId>, user: UserId) -> Report {
+    Report { reporter, ..Report::new(OWLS, EntryId::from_raw(id), user, "spam".into(), DAWN) }
+}
+
+pub async fn roles_belong_to_a_membership_and_end_with_it(store: Arc<dyn Store>) {
+    let ada = Member { roles: vec![HIGH], invite: Some("code".into()), ..Member::new(OWLS, ADA, DAWN) };
+    apply(&store, &[Effect::PutMember(ada.clone()), Effect::PutMember(Member::new(CATS, ADA, DAWN))]).await;
+    moderate(&store, vec![AddRole(ADA, LOW), AddRole(ADA, LOW), AddRole(BOB, LOW)]).await;
+    let both = store.memberships(&[ADA]).await.expect("a read");
+    assert_eq!(both, [Member::new(CATS, ADA, DAWN), Member { roles: vec![LOW, HIGH], ..ada }]);
+    join(&store, BOB).await;
+    assert_eq!(member(&store, BOB).await.roles, [], "he was no member when he got it");
+    moderate(&store, vec![AddRole(BOB, LOW), AddRole(BOB, HIGH), RemoveRole(ADA, HIGH), ClearRole(LOW)]).await;
+    moderate(&store, vec![PutPersonalPermissions(BOB, Permissions::PIN)]).await;
+    let (ada, bob) = (member(&store, ADA).await, member(&store, BOB).await);
+    assert_eq!((ada.roles, bob.roles, bob.extra_permissions), (vec![], vec![HIGH], Permissions::PIN));
+    apply(&store, &[Effect::RemoveMember { community: OWLS, user: BOB }]).await;
+    join(&store, BOB).await;
+    assert_eq!(member(&store, BOB).await.roles, []);
+}
+
+pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn Store>) {
+    let role = Role { id: LOW, name: "\"mod\" ö".into(), permissions: Permissions::ALL, colour: None, position: 1 };
+    let policy = Policy { roles: vec![role], ..Policy::default() };
+    moderate(&store, vec![PutPolicy(Policy::default()), PutPolicy(policy.clone())]).await;
+    assert_eq!(store.policies(&[CATS, OWLS]).await.expect("a read"), [(OWLS, policy)]);
+
+    let denial = |deny| vec![Overwrite { id: LOW.into(), kind: SubjectKind::Role, allow: Permissions::PIN, deny }];
+    let (own, foreign) = (room(ROOM, Some(OWLS), RoomKind::Text), room(OTHER_ROOM, Some(CATS), RoomKind::Text));
+    let created = Room { overwrites: denial(Permissions::SEND), ..own.clone() };
+    apply(&store, &[Effect::PutRoom(Box::new(created.clone())), Effect::PutRoom(Box::new(foreign.clone()))]).await;
+    assert_eq!(store.room(ROOM).await.expect("a read"), Some(created));
+    moderate(&store, vec![PutOverwrites(vec![ROOM, OTHER_ROOM], denial(Permissions::VIEW))]).await;
+    apply(&store, &[Effect::PutRoom(Box::new(own.clone()))]).await;
+    assert_eq!(store.room(ROOM).await.expect("a read"), Some(Room { overwrites: denial(Permissions::VIEW), ..own }));
+    assert_eq!(store.room(OTHER_ROOM).await.expect("a read"), Some(foreign));
+}
+
+pub async fn a_sanction_outlasts_the_membership_until_it_ends_or_is_lifted(store: Arc<dyn Store>) {
+    let end = DAWN.plus_ms(5);
+    let timeout = Sanction { until: Some(end), by: Some(ADA), ..Sanction::new(OWLS, Timeout, BOB, DAWN) };
+    let ban = Sanction { reason: Some("spam".into()), ..Sanction::new(OWLS, Ban, BOB, DAWN) };
+    let short_ban = Sanction { until: Some(end), ..Sanction::new(OWLS, Ban, EVE, DAWN) };
+    let invite = |code, by| Invite { roles: vec![LOW, HIGH], ..Invite::new(code, OWLS, by, DAWN) };
+    apply(&store, &[invite("a", ADA), invite("b", BOB)].map(|invite| Effect::PutInvite(Box::new(invite)))).await;
+    join(&store, BOB).await;
+    moderate(&store, [&timeout, &ban, &short_ban].map(|one| PutSanction(one.clone())).to_vec()).await;
+    assert_eq!(member(&store, BOB).await.timed_out_until, Some(end));
+    moderate(&store, vec![DeleteSanction(Timeout, BOB), DeleteInvitesBy(BOB)]).await;
+    assert_eq!(member(&store, BOB).await.timed_out_until, None);
+    assert_eq!(store.invites(OWLS, None, None, 9).await.expect("a read"), [invite("a", ADA)]);
+
+    moderate(&store, vec![PutSanction(timeout.clone())]).await;
+    apply(&store, &[Effect::RemoveMember { community: OWLS, user: BOB }]).await;
+    assert_eq!(store.sanctions_of(OWLS, BOB).await.expect("a read"), [ban.clone(), timeout]);
+    let bans = [ban, short_ban];
+    assert_eq!(store.sanctions(OWLS, Ban, DAWN, None, 9).await.expect("a read"), bans);
+    assert_eq!(store.sanctions(OWLS, Ban, DAWN, Some(BOB), 9).await.expect("a read"), bans[1..]);
+    assert_eq!(store.sanctions(OWLS, Ban, end, None, 9).await.expect("a read"), bans[..1]);
+}
+
+pub async fn the_audit_log_is_read_newest_first_and_filtered(store: Arc<dyn Store>) {
+    let all = [entry(3, None, "timeout", EVE), entry(2, Some(ADA), "ban", EVE), entry(1, Some(ADA), "ban", BOB)];
+    moderate(&store, all.iter().chain(&all).cloned().map(AddAuditEntry).collect()).await;
+    let any = AuditFilter::default;
+    for (filter, before, limit, expected) in [
+        (any(), None, 9, &all[..]),
+        (any(), Some(all[0].id), 1, &all[1..2]),
+        (AuditFilter { by: Some(ADA), ..any() }, None, 9, &all[1..]),
+        (AuditFilter { action: Some("timeout".into()), ..any() }, None, 9, &all[..1]),
+        (AuditFilter { target: Some(EVE.to_string()), ..any() }, None, 9, &all[..2]),
+    ] {
+        assert_eq!(store.audit_entries(OWLS, &filter, before, limit).await.expect("a read"), expected, "{filter:?}");
+    }
+    assert_eq!(store.audit_entries(CATS, &any(), None, 9).await.expect("a read"), []);
+}
+
+pub async fn a_reporter_reports_the_same_thing_once(store: Arc<dyn Store>) {
+    let message = Report { room: Some(ROOM), seq: Some(Seq(4)), ..report(2, Some(ADA), EVE) };
+    let all = [report(1, Some(ADA), EVE), message, Report { excerpt: Some("buy".into()), ..report(3, None, BOB) }];
+    let again = [report(4, Some(ADA), EVE), report(5, None, BOB)];
+    moderate(&store, all.iter().chain(&again).cloned().map(AddReport).collect()).await;
+    assert_eq!(store.reports(OWLS, None, None, 9).await.expect("a read"), all);
+    assert_eq!(store.reports(OWLS, Some(BOB), Some(all[0].id), 9).await.expect("a read"), all[1..2]);
+    assert_eq!(store.report_count(OWLS, Some(ADA)).await.expect("a read"), 2);
+    assert_eq!(store.report_count(OWLS, None).await.expect("a read"), 1);
+    assert_eq!(store.report(CATS, all[0].id).await.expect("a read"), None);
+    assert_eq!(store.report(OWLS, all[0].id).await.expect("a read").as_ref(), all.first());
+    moderate(&store, vec![DeleteReport(all[0].id)]).await;
+    assert_eq!(store.reports(OWLS, None, None, 9).await.expect("a read"), all[1..]);
+}
+
+pub async fn a_deleted_community_leaves_no_moderation_behind(store: Arc<dyn Store>) {
+    let ban = PutSanction(Sanction::new(OWLS, Ban, BOB, DAWN));
+    let audited = AddAuditEntry(entry(1, None, "ban", BOB));
+    moderate(&store, vec![PutPolicy(Policy::default()), ban, audited, AddReport(report(1, None, BOB))]).await;
+    apply(&store, &[Effect::DeleteCommunity(OWLS)]).await;
+    assert_eq!(store.policies(&[OWLS]).await.expect("a read"), []);
+    assert_eq!(store.sanctions_of(OWLS, BOB).await.expect("a read"), []);
+    assert_eq!(store.audit_entries(OWLS, &AuditFilter::default(), None, 9).await.expect("a read"), []);
+    assert_eq!(store.report_count(OWLS, None).await.expect("a read"), 0);
+}
+
+pub async fn the_messages_of_one_author_are_found_in_a_range(store: Arc<dyn Store>) {
+    let mut owner = Owner::of(&store, SHARD).await;
+    for by in [BOB, BOB, ADA, BOB, BOB] {
+        owner.now = owner.now.plus_ms(1);
+        owner.stage(ROOM, by, EventBody::MessageCreated(Box::default()));
+    }
+    owner.stage(OTHER_ROOM, BOB, EventBody::MessageCreated(Box::default()));
+    owner.put(ROOM, BOB, EventBody::MessagePinned { target: Seq(1) }).await;
+    let at = |seq: u8| -> (Seq, Timestamp) { (Seq(seq.into()), DAWN.plus_ms(seq.into())) };
+    assert_eq!(store.messages_by(ROOM, BOB, Seq(1), Seq(4)).await.expect("a read"), [at(2), at(4)]);
+    assert_eq!(store.messages_by(ROOM, BOB, Seq(4), Seq(9)).await.expect("a read"), [at(5)]);
+}
+
+pub async fn a_block_has_a_direction_and_shows_in_a_conversation(store: Arc<dyn Store>) {
+    let members = [(ROOM, ADA), (ROOM, BOB), (OTHER_ROOM, BOB), (OTHER_ROOM, EVE)];
+    apply(&store, &members.map(|(room, user)| Effect::PutRoomMember { room, user })).await;
+    for other in [BOB, BOB, EVE] {
+        store.set_block(ADA, other, true).await.expect("a write");
+    }
+    assert_eq!(store.blocked_by(ADA, None, 9).await.expect("a read"), [BOB, EVE]);
+    assert_eq!(store.blocked_by(ADA, Some(BOB), 9).await.expect("a read"), [EVE]);
+    assert_eq!(store.blockers(&[ADA, EVE], BOB).await.expect("a read"), [ADA]);
+    assert_eq!(store.blockers(&[BOB], ADA).await.expect("a read"), []);
+    assert!(store.has_block(ROOM).await.expect("a read") && !store.has_block(OTHER_ROOM).await.expect("a read"));
+    store.set_block(ADA, BOB, false).await.expect("a write");
+    assert!(!store.has_block(ROOM).await.expect("a read"));
+}

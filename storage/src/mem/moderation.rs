@@ -1,0 +1,101 @@
+//! [`ModerationStore`] in memory.
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    audit::AuditEntry,
+    event::EventKind,
+    ids::{CommunityId, EntryId, RoomId, Seq, UserId},
+    time::Timestamp,
+};
+
+use super::{MemStore, facts::distinct};
+use crate::{
+    error::StoreError,
+    facts::{Policy, Report, Sanction, SanctionKind},
+    moderation::{AuditFilter, ModerationStore},
+};
+
+fn matches(entry: &AuditEntry, filter: &AuditFilter) -> bool {
+    (filter.by.is_none() || filter.by == entry.by)
+        && filter.action.as_ref().is_none_or(|action| *action == entry.action)
+        && (filter.target.is_none() || filter.target == entry.target)
+}
+
+#[async_trait]
+impl ModerationStore for MemStore {
+    async fn policies(&self, communities: &[CommunityId]) -> Result<Vec<(CommunityId, Policy)>, StoreError> {
+        let all = &self.read("roles").await?.facts.moderation;
+        Ok(distinct(communities).filter_map(|id| Some((*id, all.get(id)?.policy.clone()?))).collect())
+    }
+
+    async fn sanctions_of(&self, community: CommunityId, user: UserId) -> Result<Vec<Sanction>, StoreError> {
+        let all = &self.read("sanctions").await?.facts.moderation;
+        let sanctions = all.get(&community).into_iter().flat_map(|facts| facts.sanctions.values());
+        Ok(sanctions.filter(|sanction| sanction.user == user).cloned().collect())
+    }
+
+    async fn sanctions(
+        &self,
+        community: CommunityId,
+        kind: SanctionKind,
+        now: Timestamp,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<Sanction>, StoreError> {
+        let all = &self.read("sanctions").await?.facts.moderation;
+        let sanctions = all.get(&community).into_iter().flat_map(|facts| facts.sanctions.values());
+        let wanted = sanctions.filter(|one| one.kind == kind && one.is_active(now) && Some(one.user) > after);
+        Ok(wanted.take(limit).cloned().collect())
+    }
+
+    async fn audit_entries(
+        &self,
+        community: CommunityId,
+        filter: &AuditFilter,
+        before: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<AuditEntry>, StoreError> {
+        let all = &self.read("the audit log").await?.facts.moderation;
+        let entries = all.get(&community).into_iter().flat_map(|facts| facts.audit_log.values().rev());
+        let wanted = entries.filter(|entry| before.is_none_or(|before| entry.id < before) && matches(entry, filter));
+        Ok(wanted.take(limit).cloned().collect())
+    }
+
+    async fn reports(
+        &self,
+        community: CommunityId,
+        except: Option<UserId>,
+        after: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<Report>, StoreError> {
+        let all = &self.read("reports").await?.facts.moderation;
+        let reports = all.get(&community).into_iter().flat_map(|facts| facts.reports.values());
+        let wanted = reports.filter(|report| Some(report.id) > after && Some(report.user) != except);
+        Ok(wanted.take(limit).cloned().collect())
+    }
+
+    async fn report(&self, community: CommunityId, id: EntryId) -> Result<Option<Report>, StoreError> {
+        let all = &self.read("a report").await?.facts.moderation;
+        Ok(all.get(&community).and_then(|facts| facts.reports.get(&id)).cloned())
+    }
+
+    async fn report_count(&self, community: CommunityId, reporter: Option<UserId>) -> Result<u64, StoreError> {
+        let all = &self.read("reports").await?.facts.moderation;
+        let reports = all.get(&community).into_iter().flat_map(|facts| facts.reports.values());
+        Ok(reports.filter(|report| report.reporter == reporter).count() as u64)
+    }
+
+    async fn messages_by(
+        &self,
+        room: RoomId,
+        user: UserId,
+        after: Seq,
+        until: Seq,
+    ) -> Result<Vec<(Seq, Timestamp)>, StoreError> {
+        let state = self.read("messages").await?;
+        let count = usize::try_from(until.0.saturating_sub(after.0)).unwrap_or(usize::MAX);
+        let events = state.log.rooms.get(&room).map_or_else(Vec::new, |log| log.after(after, count));
+        let theirs = events.iter().filter(|event| event.by == user && event.kind == EventKind::MessageCreated);
+        Ok(theirs.map(|event| (event.seq, event.ts)).collect())
+    }
+}

@@ -1,0 +1,42 @@
+//! [`BlockStore`] for the SQL databases.
+
+use async_trait::async_trait;
+use hubbub_protocol::ids::{RoomId, UserId};
+
+use super::{
+    Database,
+    columns::Columns as _,
+    limit_of,
+    select::{after_of, among, count, from},
+};
+use crate::{blocks::BlockStore, error::StoreError};
+
+#[async_trait]
+impl<D: Database> BlockStore for D {
+    async fn set_block(&self, user: UserId, other: UserId, is_blocked: bool) -> Result<(), StoreError> {
+        let sql = if is_blocked {
+            "INSERT INTO user_block (user_id, blocked_id) VALUES ($1, $2) ON CONFLICT DO NOTHING"
+        } else {
+            "DELETE FROM user_block WHERE user_id = $1 AND blocked_id = $2"
+        };
+        self.write("a block", vec![from(sql).bind(user.to_sql()).bind(other.to_sql())]).await.map(drop)
+    }
+
+    async fn blocked_by(&self, user: UserId, after: Option<UserId>, limit: usize) -> Result<Vec<UserId>, StoreError> {
+        let sql = "SELECT blocked_id FROM user_block WHERE user_id = $1 AND blocked_id > $2 ORDER BY blocked_id LIMIT $3";
+        let page = from(sql).bind(user.to_sql()).bind(after_of(after)).bind(limit_of(limit));
+        Ok(self.read("blocks", page).await?.iter().map(|row| UserId::from_sql(row.number(0))).collect())
+    }
+
+    async fn blockers(&self, users: &[UserId], blocked: UserId) -> Result<Vec<UserId>, StoreError> {
+        let theirs = among::<D>("SELECT user_id FROM user_block WHERE user_id", users.iter().map(|id| id.to_sql()));
+        let theirs = theirs.then(" AND blocked_id = $2 ORDER BY user_id").bind(blocked.to_sql());
+        Ok(self.read("blocks", theirs).await?.iter().map(|row| UserId::from_sql(row.number(0))).collect())
+    }
+
+    async fn has_block(&self, room: RoomId) -> Result<bool, StoreError> {
+        let sql = "SELECT count(*) FROM room_member a JOIN room_member b ON b.room_id = a.room_id \
+                   JOIN user_block k ON k.user_id = a.user_id AND k.blocked_id = b.user_id WHERE a.room_id = $1";
+        Ok(count(self, from(sql).bind(room.to_sql())).await? > 0)
+    }
+}
