@@ -25,6 +25,8 @@ const CHUNKS = {
         "features/rooms/menus.ts",
         "parts/composer/composer-tools.tsx",
         "parts/markdown/code-tools.tsx",
+        "parts/moderation/why-closed.tsx",
+        "parts/roles/role-name.tsx",
         "ui/tooltips.tsx",
         "../packages/sdk/src/notices.ts",
         "../packages/sdk/src/notification-levels.ts",

@@ -65,6 +65,11 @@ function screensOf(community, rooms) {
             "Shortcuts",
         ]),
         ...sections(`/communities/${community}/settings`, ["Overview", "Rooms", "Members", "Invites", "Ownership"]),
+        ...sections(`/communities/${community}/settings`, ["Roles", "Permissions", "Explain", "Reports", "Automod"]),
+        [`/communities/${community}/settings/sanctions`, "Bans and timeouts"],
+        [`/communities/${community}/settings/raid`, "Raid mode"],
+        [`/communities/${community}/settings/audit`, "Audit log"],
+        ["/settings/blocks", "Blocked people"],
         ...sections("/operator", ["Overview", "Nodes", "Rooms", "Accounts", "Backups"]),
     ];
 }

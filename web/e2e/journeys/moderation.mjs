@@ -22,7 +22,7 @@ export default async function moderation({ node, open, community: { community, r
     await write(gull, "And slow!");
     await sees(ana, "And slow!");
     await ana.getByRole("article").getByRole("button", { name: "Gull", exact: true }).last().click();
-    await dialog.getByRole("button", { name: "Remove from Rivermouth" }).click();
+    await dialog.getByRole("button", { name: "Remove…" }).click();
     await dialog.getByRole("button", { name: "Remove", exact: true }).click();
     await gull.getByText("You cannot see this room, or it is not there any more.").waitFor();
     await roomLink(gull, /^general/).waitFor({ state: "detached" });

@@ -2,7 +2,10 @@
 
 import { lazy, useEffect } from "react";
 import { useValue } from "@/lib/client.ts";
+import { followBlocks } from "@/parts/moderation/blocks.ts";
+import { followRestrictions } from "@/parts/moderation/restrictions.ts";
 import { shownPerson } from "@/parts/person/show-person.ts";
+import { followRoles } from "@/parts/roles/use-roles.ts";
 import { followLevels } from "@/parts/room/sync-levels.ts";
 import { Part } from "@/ui/part.tsx";
 import { useNotifications } from "./notifications.ts";
@@ -17,6 +20,9 @@ export default function Later() {
     useShortcuts();
     useNotifications();
     useEffect(followLevels, []);
+    useEffect(followRoles, []);
+    useEffect(followBlocks, []);
+    useEffect(followRestrictions, []);
     const person = useValue(shownPerson);
     return (
         <>

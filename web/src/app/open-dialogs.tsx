@@ -24,6 +24,9 @@ const dialogs = {
     invite: lazy(() => import("@/features/rooms/invite-dialog.tsx")),
     "room-settings": lazy(() => import("@/features/community/room-settings-dialog.tsx")),
     leave: lazy(() => import("@/features/rooms/leave-dialog.tsx")),
+    roles: lazy(() => import("@/parts/roles/member-roles-dialog.tsx")),
+    sanction: lazy(() => import("@/parts/moderation/sanction-dialog.tsx")),
+    report: lazy(() => import("@/parts/moderation/report-dialog.tsx")),
 } as const;
 
 const close = () => openDialog(null);

@@ -27,6 +27,7 @@ export function timeOf(ts: Timestamp, tag = locale()): string {
     return format(ts, "time", { timeStyle: "short" });
 }
 export const momentOf = (ts: Timestamp) => format(ts, "moment", { dateStyle: "full", timeStyle: "short" });
+export const shortMomentOf = (ts: Timestamp) => format(ts, "shortMoment", { dateStyle: "medium", timeStyle: "short" });
 export const shortDateOf = (ts: Timestamp) => format(ts, "short", { dateStyle: "medium" });
 
 /** A date, with the year only if it is not the current one. */

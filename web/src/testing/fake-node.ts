@@ -1,6 +1,6 @@
 /** A node in memory with one community, "Sea", whose room "general" (`r`) has a log. Tests add the REST routes they need. */
 
-import type { Room, RoomEvent, Seq, User } from "@hubbub/sdk";
+import type { Push, Room, Seq, User } from "@hubbub/sdk";
 import { FakeSocket, type Frame, HELLO } from "../../packages/sdk/test/fakes.ts";
 import { Log } from "../../packages/sdk/test/log.ts";
 
@@ -58,7 +58,7 @@ export class FakeNode {
         return calls;
     }
 
-    push(event: RoomEvent): RoomEvent {
+    push<P extends Push>(event: P): P {
         this.socket?.say(event);
         return event;
     }

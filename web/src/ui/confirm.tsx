@@ -11,6 +11,7 @@ interface ConfirmProps {
     /** The button that does it, named by what it does. */
     action: string;
     isDanger?: boolean;
+    size?: "small" | "medium";
     /** What cannot be taken back is confirmed by typing this. */
     typed?: string;
     /** What will happen, and fields for what has to be known for it. */
@@ -21,7 +22,7 @@ interface ConfirmProps {
 }
 
 /** Asks once more, says what will happen, and stays open when it does not work. */
-export function Confirm({ title, action, isDanger, typed, children, run, onClose }: ConfirmProps) {
+export function Confirm({ title, action, isDanger, size = "small", typed, children, run, onClose }: ConfirmProps) {
     const id = useId();
     const [name, setName] = useState("");
     const form = useForm({
@@ -44,7 +45,7 @@ export function Confirm({ title, action, isDanger, typed, children, run, onClose
     return (
         <Dialog
             title={title}
-            size="small"
+            size={size}
             onClose={onClose}
             actions={
                 <>

@@ -6,14 +6,15 @@ interface SegmentsProps<T extends string> {
     label: string;
     value: T;
     options: readonly { value: T; label: ReactNode }[];
+    disabled?: boolean;
     onChange: (value: T) => void;
 }
 
 /** One of a few, side by side. */
-export function Segments<T extends string>({ label, value, options, onChange }: SegmentsProps<T>) {
+export function Segments<T extends string>({ label, value, options, disabled, onChange }: SegmentsProps<T>) {
     const name = useId();
     return (
-        <fieldset className={css.segments}>
+        <fieldset className={css.segments} disabled={disabled}>
             <legend className="visually-hidden">{label}</legend>
             {options.map((option) => (
                 <label key={option.value}>

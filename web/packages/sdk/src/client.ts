@@ -89,7 +89,7 @@ export class Client extends Emitter<ClientEvents> {
         });
         this.markers = new ReadMarkers(this.state, connection, timers);
         this.directory = new Directory(this.state, this.api, connection, isOpen, this.people);
-        this.pushes = new Pushes(this.state, this.people, this.timelines, this.directory, (room) =>
+        this.pushes = new Pushes(this.state, this.people, this.timelines, this.directory, timers, (room) =>
             this.threads.news(room),
         );
         const { state, api, timelines, outbox, markers, clock } = this;

@@ -4,6 +4,8 @@ export * from "./api/admin-cluster.ts";
 export * from "./api/admin-users.ts";
 export * from "./api/communities.ts";
 export * from "./api/messages.ts";
+export * from "./api/moderation.ts";
+export * from "./api/roles.ts";
 export * from "./api/rooms.ts";
 export * from "./api/search.ts";
 export { Api, type ApiOptions, type CallOptions } from "./api.ts";

@@ -6,7 +6,11 @@ import type { People } from "./people.ts";
 import { isConversation, withHead, withRead } from "./rooms.ts";
 import type { State } from "./state.ts";
 import type { Timelines } from "./timelines.ts";
-import type { Push, RoomEvent, RoomId } from "./types.ts";
+import type { Timers } from "./timers.ts";
+import type { CommunityId, Push, RoomEvent, RoomId } from "./types.ts";
+
+/** A change of roles reaches all members at once, so their reads are spread over this time. */
+const SPREAD_MS = 2_000;
 
 export class Pushes {
     constructor(
@@ -14,6 +18,7 @@ export class Pushes {
         private readonly people: People,
         private readonly timelines: Timelines,
         private readonly directory: Directory,
+        private readonly timers: Timers,
         private readonly inThread: (room: RoomId) => void,
     ) {}
 
@@ -40,6 +45,9 @@ export class Pushes {
                 this.state.changeRoom(push.room, (room) => withRead(room, push.seq));
                 break;
             case "user": {
+                if (push.conversation) void this.directory.read(null);
+                // These are signals, not fields of the account.
+                if (push.conversation || push.blocks_changed) break;
                 const { ev: _, ...changed } = push;
                 const me = this.state.me.get();
                 if (me) this.state.me.set({ ...me, ...changed });
@@ -48,7 +56,10 @@ export class Pushes {
             }
             case "community":
                 if (push.removed) this.directory.forget(push.community);
-                else void this.directory.read(push.community);
+                else if (push.roles_changed)
+                    this.timers.set(() => this.readRights(push.community), Math.random() * SPREAD_MS);
+                else if (push.permissions_changed) void this.readRights(push.community);
+                else if (!push.reports) void this.directory.read(push.community);
                 break;
             case "notify":
                 // It also comes for a room that a new session does not follow yet.
@@ -56,6 +67,16 @@ export class Pushes {
                 // In a thread, or in a conversation that somebody has just begun.
                 void this.directory.find(push.room);
                 break;
+        }
+    }
+
+    /** An open room may have become visible or readable again, and must then catch up. */
+    private async readRights(community: CommunityId): Promise<void> {
+        // The person may have left or signed out during the delay.
+        if (!this.state.communities.get().has(community)) return;
+        await this.directory.read(community);
+        for (const room of this.state.rooms.get().values()) {
+            if (room.community === community && this.timelines.isOpen(room.id)) void this.timelines.enter(room.id);
         }
     }
 

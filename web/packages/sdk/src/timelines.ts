@@ -12,6 +12,7 @@ import type { Api } from "./api.ts";
 import { patiently } from "./backoff.ts";
 import type { Connection } from "./connection.ts";
 import { asRefusal } from "./refusal.ts";
+import { can } from "./rights.ts";
 import { withHead } from "./rooms.ts";
 import type { State } from "./state.ts";
 import { reduceTimeline, type Timeline, type TimelineAction } from "./timeline.ts";
@@ -38,6 +39,8 @@ export class Timelines {
     private readonly views = new Map<RoomId, number>();
     /** Rooms that were closed while disconnected, and are still subscribed live. */
     private readonly left = new Set<RoomId>();
+    /** Rooms whose history was refused, and which therefore show only new messages. */
+    private readonly withheld = new Set<RoomId>();
     private readonly healing = new Set<RoomId>();
     private readonly loading = new Map<string, Promise<void>>();
     /** The window being loaded, by room. */
@@ -146,7 +149,8 @@ export class Timelines {
             await shown;
             this.state.failures.set(room, null);
             const known = this.get(room);
-            if (line.loaded && (gap || known.stale || head < line.applied)) await this.readAnew(room);
+            const isRegained = can(BigInt(permissions), "history") && this.withheld.delete(room);
+            if (isRegained || (line.loaded && (gap || known.stale || head < line.applied))) await this.readAnew(room);
             else if (!line.loaded && head > known.applied) this.gap(room, head);
             else if (line.messages.some((message) => message.thread)) await this.countReplies(room);
         } catch (error) {
@@ -247,7 +251,17 @@ export class Timelines {
         });
     }
 
-    private async history(room: RoomId, where: Where): Promise<History> {
+    /** Without the right `history`, a room is empty and begins at its head. */
+    private history(room: RoomId, where: Where): Promise<History> {
+        return this.readPage(room, where).catch((error) => {
+            if (asRefusal(error).code !== "forbidden") throw error;
+            this.withheld.add(room);
+            const head = this.state.rooms.get().get(room)?.head ?? 0;
+            return { head, messages: [], users: [], more_before: false, more_after: false };
+        });
+    }
+
+    private async readPage(room: RoomId, where: Where): Promise<History> {
         const fields = { limit: PAGE, ...where };
         const connection = this.connection();
         if (connection?.isReady) {

@@ -129,7 +129,14 @@ export type RoomEvent = {
 
 /** Two pushes carry whatever fields have changed. */
 type Changed =
-    | ({ ev: "user" } & Partial<Me>)
-    | (Extract<server.Push, { ev: "community" }> & { room?: RoomId; rooms?: RoomId[]; deleted?: boolean });
+    | ({ ev: "user"; blocks_changed?: boolean; conversation?: RoomId } & Partial<Me>)
+    | (Extract<server.Push, { ev: "community" }> & {
+          room?: RoomId;
+          rooms?: RoomId[];
+          deleted?: boolean;
+          permissions_changed?: boolean;
+          roles_changed?: boolean;
+          reports?: boolean;
+      });
 
 export type Push = RoomEvent | Changed | Exclude<server.Push, { ev: "user" | "community" }>;

@@ -1,5 +1,19 @@
-import type { CommunityId } from "@hubbub/sdk";
-import { Crown, DoorOpen, Link2, SlidersHorizontal, UsersRound } from "lucide-react";
+import type { CommunityId, RoomEntry } from "@hubbub/sdk";
+import {
+    Bot,
+    CircleHelp,
+    Crown,
+    DoorOpen,
+    Flag,
+    Gavel,
+    KeyRound,
+    Link2,
+    ScrollText,
+    Shield,
+    Siren,
+    SlidersHorizontal,
+    UsersRound,
+} from "lucide-react";
 import type { ComponentType, ReactNode } from "react";
 import { useCommunities, useConnection, useMe } from "@/lib/client.ts";
 import { useRights } from "@/lib/rights.ts";
@@ -10,15 +24,24 @@ import { Avatar } from "@/ui/avatar.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";
 import { Invites } from "./invites.tsx";
 import { Members } from "./members.tsx";
+import { AuditLog } from "./moderation/audit-log.tsx";
+import { Automod } from "./moderation/automod.tsx";
+import { Raid } from "./moderation/raid.tsx";
+import { Reports } from "./moderation/reports.tsx";
+import { Sanctions } from "./moderation/sanctions.tsx";
 import { Overview } from "./overview.tsx";
 import { Ownership } from "./ownership.tsx";
+import { Explain } from "./roles/explain.tsx";
+import { hasEditablePermissions, Permissions } from "./roles/permissions.tsx";
+import { Roles } from "./roles/roles.tsx";
 import { Rooms } from "./rooms.tsx";
 import type { CommunityRights, SectionProps } from "./section-props.ts";
+import { useCommunityRooms } from "./use-community-rooms.ts";
 
 interface Section {
     view: ComponentType<SectionProps>;
     icon: ReactNode;
-    isFor: (rights: CommunityRights) => boolean;
+    isFor: (rights: CommunityRights, rooms: readonly RoomEntry[]) => boolean;
 }
 
 const SECTIONS = {
@@ -27,8 +50,25 @@ const SECTIONS = {
     members: { view: Members, icon: <UsersRound />, isFor: () => true },
     invites: { view: Invites, icon: <Link2 />, isFor: ({ may }) => may("invite") || may("manageInvites") },
     ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
+    roles: { view: Roles, icon: <Shield />, isFor: ({ may }) => may("manageRoles") },
+    permissions: {
+        view: Permissions,
+        icon: <KeyRound />,
+        isFor: ({ may }, rooms) => may("manageRoles") || rooms.some(hasEditablePermissions),
+    },
+    explain: { view: Explain, icon: <CircleHelp />, isFor: () => true },
+    reports: { view: Reports, icon: <Flag />, isFor: ({ may }) => may("manageMessages") },
+    sanctions: { view: Sanctions, icon: <Gavel />, isFor: ({ may }) => may("ban") || may("timeout") },
+    automod: { view: Automod, icon: <Bot />, isFor: ({ may }) => may("manageCommunity") },
+    raid: { view: Raid, icon: <Siren />, isFor: ({ may }) => may("ban") },
+    audit: { view: AuditLog, icon: <ScrollText />, isFor: ({ may }) => may("viewAudit") },
 } satisfies Record<string, Section>;
-const NAMES = Object.keys(SECTIONS) as (keyof typeof SECTIONS)[];
+
+const GROUPS = [
+    { title: null, names: ["overview", "rooms", "members", "invites", "ownership"] },
+    { title: "community.access", names: ["roles", "permissions", "explain"] },
+    { title: "community.moderation", names: ["reports", "sanctions", "automod", "raid", "audit"] },
+] as const;
 
 /** A community's settings, limited to the sections that the person has the rights for. */
 export default function CommunitySettings({ id, section: asked }: { id: CommunityId; section: string }) {
@@ -36,9 +76,13 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
     const { phase } = useConnection();
     const me = useMe()?.id;
     const rights = { isOwner: community?.owner === me, may: useRights({ community: id }) };
+    const rooms = useCommunityRooms(id);
     if (!community) return phase === "ready" ? <Empty title={text("community.gone")} /> : <Loading />;
-    const offered = NAMES.filter((section) => SECTIONS[section].isFor(rights));
-    const name = offered.find((section) => section === asked) ?? "overview";
+    const groups = GROUPS.map(({ title, names }) => ({
+        title,
+        offered: names.filter((section) => SECTIONS[section].isFor(rights, rooms)),
+    })).filter(({ offered }) => offered.length);
+    const name = groups.flatMap(({ offered }) => offered).find((section) => section === asked) ?? "overview";
     const View = SECTIONS[name].view;
     return (
         <SidePage
@@ -47,15 +91,14 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
             root={routes.communitySettings(id)}
             section={name}
             lead={text(`community.${name}Lead`)}
-            groups={[
-                {
-                    items: offered.map((section) => ({
-                        section,
-                        icon: SECTIONS[section].icon,
-                        label: text(`community.${section}`),
-                    })),
-                },
-            ]}
+            groups={groups.map(({ title, offered }) => ({
+                ...(title && { title: text(title) }),
+                items: offered.map((section) => ({
+                    section,
+                    icon: SECTIONS[section].icon,
+                    label: text(`community.${section}`),
+                })),
+            }))}
         >
             <View key={`${id} ${name}`} id={id} rights={rights} />
         </SidePage>

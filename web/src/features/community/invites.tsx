@@ -1,4 +1,4 @@
-import { type Invite, listInvites, revokeInvite } from "@hubbub/sdk";
+import { type CommunityId, type Invite, listInvites, revokeInvite } from "@hubbub/sdk";
 import { Copy, Plus } from "lucide-react";
 import { useEffect, useState } from "react";
 import { Aging } from "@/lib/aging.ts";
@@ -8,6 +8,7 @@ import { copy } from "@/lib/copy.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { RoleBadges } from "@/parts/roles/role-badges.tsx";
 import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -37,7 +38,7 @@ export function Invites({ id }: SectionProps) {
                 }
             >
                 {invites?.map((invite) => (
-                    <InviteRow key={invite.code} invite={invite} onRevoke={() => ask(invite)} />
+                    <InviteRow key={invite.code} community={id} invite={invite} onRevoke={() => ask(invite)} />
                 ))}
                 {invites?.length === 0 && <Row title="" hint={text("invites.none")} />}
                 {!invites && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
@@ -60,12 +61,17 @@ export function Invites({ id }: SectionProps) {
     );
 }
 
-function InviteRow({ invite, onRevoke }: { invite: Invite; onRevoke: () => void }) {
+function InviteRow({ community, invite, onRevoke }: { community: CommunityId; invite: Invite; onRevoke: () => void }) {
     const by = useUser(invite.by)?.display ?? text("common.someone");
     const link = location.origin + routes.invite(invite.code);
     return (
         <Row
-            title={<span className={css.code}>{invite.code}</span>}
+            title={
+                <>
+                    <span className={css.code}>{invite.code}</span>
+                    <RoleBadges community={community} ids={invite.roles} />
+                </>
+            }
             hint={<Aging words={() => [usesOf(invite), endOf(invite), text("invites.by", { name: by })].join(" · ")} />}
         >
             <IconButton

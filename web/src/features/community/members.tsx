@@ -1,30 +1,72 @@
-import { listMembers, type Member, type Page, removeMember } from "@hubbub/sdk";
-import { useDeferredValue, useState } from "react";
-import { client, useCommunities, useMe } from "@/lib/client.ts";
+import { listMembers, type Member, readMember, type UserId } from "@hubbub/sdk";
+import { Ellipsis } from "lucide-react";
+import { useDeferredValue, useRef, useState } from "react";
+import { client, useCommunities } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
-import { useLoaded } from "@/lib/use-loaded.ts";
+import { usePaged } from "@/lib/use-paged.ts";
+import { useMemberActions } from "@/parts/moderation/use-member-actions.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
-import { attempt } from "@/ui/attempt.ts";
-import { Button } from "@/ui/button.tsx";
-import { Confirm } from "@/ui/confirm.tsx";
+import { RoleBadges } from "@/parts/roles/role-badges.tsx";
+import { IconButton } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
+import { Menu } from "@/ui/menu.tsx";
 import { Badge, Panel, Row } from "@/ui/panel.tsx";
-import { Failed, Loading } from "@/ui/states.tsx";
-import { toast } from "@/ui/toasts.tsx";
-import css from "./community.module.css";
+import { PagedRows } from "./paged-rows.tsx";
 import type { SectionProps } from "./section-props.ts";
+import { useAfterDialog } from "./use-after-dialog.ts";
 
-export function Members({ id, rights }: SectionProps) {
-    const me = useMe()?.id;
+export function Members({ id }: SectionProps) {
     const owner = useCommunities().get(id)?.owner;
     const [typed, setTyped] = useState("");
     const q = useDeferredValue(typed.trim());
-    const { value, refusal, reload, change } = useLoaded<Page<Member>>(q, () => listMembers(client.api, id, { q }));
-    const [asked, ask] = useState<Member | null>(null);
-    const more = async () => {
-        const next = await listMembers(client.api, id, { q, cursor: value?.next ?? null });
-        change((known) => ({ ...next, items: [...known.items, ...next.items] }));
+    const list = usePaged<Member>(q, (cursor) => listMembers(client.api, id, { q, cursor }));
+    const actionsOn = useMemberActions(id);
+    const managed = useRef<UserId | null>(null);
+    // Only this member is read again, so that a long list keeps its pages.
+    useAfterDialog(async () => {
+        const user = managed.current;
+        if (!user) return;
+        const now = await readMember(client.api, id, user).catch(({ status }) => (status === 404 ? [] : null));
+        list.change((known) => ({
+            ...known,
+            items: known.items.flatMap((member) => (member.user.id === user && now) || member),
+        }));
+    });
+    const row = (member: Member) => {
+        const { user } = member;
+        const items = actionsOn(member).map((item) => ({
+            ...item,
+            run: () => {
+                managed.current = user.id;
+                item.run();
+            },
+        }));
+        const label = text("members.manage", { name: user.display });
+        return (
+            <Row
+                key={user.id}
+                icon={<PersonAvatar id={user.id} size={36} />}
+                title={
+                    <>
+                        {user.display}
+                        {user.id === owner && <Badge kind="accent">{text("members.owner")}</Badge>}
+                        <RoleBadges community={id} ids={member.roles} />
+                        {member.personal_permissions && <Badge>{text("roles.personal")}</Badge>}
+                        {member.timed_out_until && <Badge kind="warn">{text("members.timedOut")}</Badge>}
+                    </>
+                }
+                hint={factsOf(member)}
+            >
+                {items.length > 0 && (
+                    <Menu
+                        label={label}
+                        items={items}
+                        trigger={(props) => <IconButton label={label} icon={<Ellipsis size={18} />} {...props} />}
+                    />
+                )}
+            </Row>
+        );
     };
     return (
         <>
@@ -36,62 +78,10 @@ export function Members({ id, rights }: SectionProps) {
                 autoComplete="off"
             />
             <Panel>
-                {value?.items.map((member) => (
-                    <Row
-                        key={member.user.id}
-                        icon={<PersonAvatar id={member.user.id} size={36} />}
-                        title={
-                            <>
-                                {member.user.display}
-                                {member.user.id === owner && <Badge kind="accent">{text("members.owner")}</Badge>}
-                            </>
-                        }
-                        hint={factsOf(member)}
-                    >
-                        {rights.may("kick") && member.user.id !== owner && member.user.id !== me && (
-                            <Button
-                                kind="quiet"
-                                aria-label={text("members.removeOf", { name: member.user.display })}
-                                onClick={() => ask(member)}
-                            >
-                                {text("members.remove")}
-                            </Button>
-                        )}
-                    </Row>
-                ))}
-                {value?.items.length === 0 && <Row title="" hint={text("members.none")} />}
-                {!value && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
+                <PagedRows list={list} none={text("members.none")}>
+                    {row}
+                </PagedRows>
             </Panel>
-            {value?.next && (
-                <Button className={css.more ?? ""} onClick={() => attempt(more())}>
-                    {text("forms.more")}
-                </Button>
-            )}
-            {asked && (
-                <Confirm
-                    title={text("members.removeOf", { name: asked.user.display })}
-                    action={text("members.remove")}
-                    isDanger
-                    run={async ({ reason = "" }) => {
-                        await removeMember(client.api, id, asked.user.id, reason.trim());
-                        change((known) => ({
-                            ...known,
-                            items: known.items.filter(({ user }) => user.id !== asked.user.id),
-                        }));
-                        toast(text("members.removed", { name: asked.user.display }));
-                    }}
-                    onClose={() => ask(null)}
-                >
-                    <p>{text("members.removeAsk", { name: asked.user.display })}</p>
-                    <Field
-                        name="reason"
-                        label={text("members.reason")}
-                        hint={text("members.reasonHint")}
-                        maxLength={512}
-                        autoComplete="off"
-                    />
-                </Confirm>
-            )}
         </>
     );
 }

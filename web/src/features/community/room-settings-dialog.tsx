@@ -2,8 +2,8 @@ import { deleteRoom, type RoomEntry, type RoomId, updateRoom } from "@hubbub/sdk
 import { useId, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client, useCommunities, useMe, useRoom, useRooms } from "@/lib/client.ts";
+import { durationOf } from "@/lib/duration.ts";
 import { routes } from "@/lib/routes.ts";
-import { locale } from "@/lib/text/language.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { Button } from "@/ui/button.tsx";
@@ -128,7 +128,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                         .sort((one, other) => one - other)
                         .map((seconds) => (
                             <option key={seconds} value={seconds}>
-                                {seconds ? timeOf(seconds) : text("room.off")}
+                                {seconds ? durationOf(seconds) : text("room.off")}
                             </option>
                         ))}
                 </Select>
@@ -157,14 +157,4 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
             </form>
         </Dialog>
     );
-}
-
-function timeOf(seconds: number): string {
-    const [value, unit] =
-        seconds % 3_600 === 0
-            ? [seconds / 3_600, "hour"]
-            : seconds % 60 === 0
-              ? [seconds / 60, "minute"]
-              : [seconds, "second"];
-    return new Intl.NumberFormat(locale(), { style: "unit", unit, unitDisplay: "long" }).format(value);
 }

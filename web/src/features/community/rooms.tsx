@@ -11,6 +11,7 @@ import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { toast } from "@/ui/toasts.tsx";
+import { renameCategory } from "./rename-category.ts";
 import { RoomOrder } from "./room-order-list.tsx";
 import type { SectionProps } from "./section-props.ts";
 
@@ -58,13 +59,7 @@ export function Rooms({ id }: SectionProps) {
                 <Confirm
                     title={text("community.renameCategory", { category: renamed })}
                     action={text("community.rename")}
-                    run={async ({ category = "" }) => {
-                        const members = rooms.filter((room) => room.category === renamed);
-                        await Promise.all(
-                            members.map((room) => updateRoom(client.api, room.id, { category: category.trim() })),
-                        );
-                        await client.directory.read(id);
-                    }}
+                    run={({ category = "" }) => renameCategory(id, renamed, category.trim())}
                     onClose={() => rename(null)}
                 >
                     <Field

@@ -1,6 +1,7 @@
 /** The parts of a message list that load together, right after the first paint. */
 
 export { Announcer } from "./announcer.tsx";
+export { BlockedNote } from "./blocked-note.tsx";
 export { DayPill } from "./day-pill.tsx";
 export { LastReply } from "./last-reply.tsx";
 export { RoomNotices } from "./notices.tsx";

@@ -1,6 +1,7 @@
 import type { Message, RoomId, Seq } from "@hubbub/sdk";
 import {
     Copy,
+    Flag,
     History,
     Link,
     MessagesSquare,
@@ -19,6 +20,7 @@ import { startEditing } from "@/lib/editing.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
+import { openDialog } from "@/parts/room/open-dialog.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Floating } from "@/ui/floating.tsx";
 import menu from "@/ui/menu.module.css";
@@ -137,6 +139,7 @@ function copyWords(words: string): void {
 function itemsFor(message: Message, list: RoomId): (Item | null)[] {
     const { room, seq, pinned, thread, reactions, edited_at, deleted } = message;
     const allowed = allowedOn(message);
+    const community = client.state.rooms.get().get(room)?.community;
     const size = 16;
     const open = (kind: "delete" | "edits" | "reactions") => () => openedTool.set({ kind, room, seq });
     const groups: (Item | false | null)[][] = [
@@ -181,6 +184,13 @@ function itemsFor(message: Message, list: RoomId): (Item | null)[] {
                 !deleted && { label: text("messages.edits"), icon: <History size={size} />, run: open("edits") },
         ],
         [
+            !!community &&
+                !deleted &&
+                message.by !== client.state.me.get()?.id && {
+                    label: text("reports.report"),
+                    icon: <Flag size={size} />,
+                    run: () => openDialog({ kind: "report", community, user: message.by, message: { room, seq } }),
+                },
             allowed.delete && {
                 label: text("messages.delete"),
                 icon: <Trash2 size={size} />,

@@ -1,6 +1,7 @@
 import type { Outgoing, RoomId, TimelineMessage, UserId } from "@hubbub/sdk";
 import { Pin } from "lucide-react";
-import { lazy, memo, type ReactNode } from "react";
+import { lazy, memo, type ReactNode, useState } from "react";
+import { blockedPeople } from "@/lib/blocked.ts";
 import { client, useUser, useValue } from "@/lib/client.ts";
 import { stopEditing } from "@/lib/editing.ts";
 import { focusComposer } from "@/lib/focus-writing.ts";
@@ -20,6 +21,7 @@ import { Separator } from "./separator.tsx";
 import { ThreadSummary } from "./thread-summary.tsx";
 
 const OutgoingNote = lazy(() => import("./later.ts").then((later) => ({ default: later.OutgoingNote })));
+const BlockedNote = lazy(() => import("./later.ts").then((later) => ({ default: later.BlockedNote })));
 const MessageEditor = lazy(() => import("@/parts/composer/message-editor.tsx"));
 
 interface MessageRowProps {
@@ -121,6 +123,15 @@ function AuthorPicture({ id, name = "", room }: { id: UserId; name: string | und
 
 function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowProps & { message: TimelineMessage }) {
     const { seq, deleted, edited_at, pinned, reactions, thread } = message;
+    const isBlocked = useValue(blockedPeople).includes(message.by);
+    const [isShown, setShown] = useState(false);
+    if (isBlocked && !isShown && !deleted) {
+        return (
+            <Part instead={null}>
+                <BlockedNote onShow={() => setShown(true)} />
+            </Part>
+        );
+    }
     const close = (end?: "delete" | "saved") => {
         stopEditing(room, seq);
         if (end === "delete") openedTool.set({ kind: end, room, seq });

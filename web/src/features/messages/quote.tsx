@@ -1,5 +1,6 @@
 import type { Message, RoomId, Seq } from "@hubbub/sdk";
-import { useUser } from "@/lib/client.ts";
+import { blockedPeople } from "@/lib/blocked.ts";
+import { useUser, useValue } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
 import { text } from "@/lib/text/core.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
@@ -19,6 +20,7 @@ export function Quote({ room, seq }: { room: RoomId; seq: Seq }) {
 
 function Quoted({ message }: { message: Message }) {
     const name = useUser(message.by)?.display;
+    const isBlocked = useValue(blockedPeople).includes(message.by);
     return (
         <button type="button" className={css.quote} onClick={() => jumpTo(message.room, message.seq)}>
             <span className="visually-hidden">{text("messages.answerTo")} </span>
@@ -26,9 +28,7 @@ function Quoted({ message }: { message: Message }) {
             <b>
                 <Name name={name} />
             </b>{" "}
-            <span className={css.words}>
-                <Markdown text={message.text} inline />
-            </span>
+            <span className={css.words}>{isBlocked ? "…" : <Markdown text={message.text} inline />}</span>
         </button>
     );
 }

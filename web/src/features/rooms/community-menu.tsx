@@ -1,10 +1,11 @@
 import { isUnread } from "@hubbub/sdk";
-import { CheckCheck, ChevronDown, LogOut, Plus, Settings, UserPlus } from "lucide-react";
+import { CheckCheck, ChevronDown, Flag, LogOut, Plus, Settings, UserPlus } from "lucide-react";
 import { useLocation } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
 import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { useReports } from "@/parts/moderation/use-reports.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
 import css from "./community-menu.module.css";
@@ -14,14 +15,22 @@ export function CommunityMenu({ id }: { id: string }) {
     const community = useCommunities().get(id);
     const may = useRights({ community: id });
     const [, navigate] = useLocation();
+    const reports = useReports(id).value?.items.length ?? 0;
     if (!community) return null;
     const { name } = community;
+    const waiting = text("reports.waiting", { count: reports });
     const markRead = () => {
         for (const room of client.state.rooms.get().values()) {
             if (room.community === id && isUnread(room)) client.read(room.id, room.head);
         }
     };
     const items: (MenuItem | null | false)[] = [
+        reports > 0 && {
+            label: text("community.reports"),
+            note: waiting,
+            icon: <Flag size={16} />,
+            run: () => navigate(routes.communitySettings(id, "reports")),
+        },
         may("invite") && {
             label: text("rooms.invite"),
             icon: <UserPlus size={16} />,
@@ -53,8 +62,18 @@ export function CommunityMenu({ id }: { id: string }) {
             items={items.filter((item) => item !== false)}
             trigger={(props) => (
                 <h2 className={css.heading}>
-                    <button type="button" className={css.name} aria-label={text("rooms.menu", { name })} {...props}>
+                    <button
+                        type="button"
+                        className={css.name}
+                        aria-label={text("rooms.menu", { name }) + (reports ? `, ${waiting}` : "")}
+                        {...props}
+                    >
                         <span>{name}</span>
+                        {reports > 0 && (
+                            <b className={css.reports}>
+                                <Flag size={12} />
+                            </b>
+                        )}
                         <ChevronDown size={16} />
                     </button>
                 </h2>

@@ -5,16 +5,18 @@ import { useAging } from "@/lib/aging.ts";
 import { agoOf } from "@/lib/ago.ts";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
+import { DAY, durationOf, HOUR } from "@/lib/duration.ts";
+import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { Choices } from "@/parts/roles/choices.tsx";
+import { useRank } from "@/parts/roles/use-roles.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import { Field, Select } from "@/ui/field.tsx";
 import { Failed } from "@/ui/states.tsx";
 import css from "./dialogs.module.css";
 
-const HOUR = 3_600;
-const DAY = 24 * HOUR;
 const ENDS = [HOUR, DAY, 7 * DAY, 30 * DAY] as const;
 const USES = [1, 5, 25, 100] as const;
 const COPIED_MS = 2_000;
@@ -25,6 +27,8 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
     const { invite, refusal, make } = useInvite(id);
     const [end, setEnd] = useState(String(7 * DAY));
     const [uses, setUses] = useState("");
+    const [roles, setRoles] = useState<string[]>([]);
+    const may = useRights({ community: id });
     const [isCopied, setCopied] = useState(false);
     const link = invite ? location.origin + routes.invite(invite.code) : "";
     const copyLink = async () => {
@@ -32,7 +36,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
         setCopied(true);
         setTimeout(() => setCopied(false), COPIED_MS);
     };
-    const makeAsChosen = () => void make(Number(end), Number(uses));
+    const makeAsChosen = () => void make(Number(end), Number(uses), roles);
     const left = invite?.max_uses ? invite.max_uses - invite.uses : null;
     const when = useAging(() => (invite?.expires_at ? agoOf(invite.expires_at) : ""));
     const hint = when ? text("dialogs.expiresIn", { when }) : invite && text("dialogs.neverEnds");
@@ -45,7 +49,13 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
                 <div className={css.link}>
                     <Field
                         label={text("dialogs.inviteLink")}
-                        hint={[hint, left && text("dialogs.usesLeft", { count: left })].filter(Boolean).join(" ")}
+                        hint={[
+                            hint,
+                            left && text("dialogs.usesLeft", { count: left }),
+                            !!invite?.roles?.length && text("invites.givesRoles", { count: invite.roles.length }),
+                        ]
+                            .filter(Boolean)
+                            .join(" ")}
                         value={link}
                         onFocus={(event) => event.currentTarget.select()}
                         readOnly
@@ -80,7 +90,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
                 >
                     {ENDS.map((seconds) => (
                         <option key={seconds} value={seconds}>
-                            {lengthOf(seconds)}
+                            {durationOf(seconds)}
                         </option>
                     ))}
                     <option value="">{text("dialogs.never")}</option>
@@ -97,26 +107,35 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
                         </option>
                     ))}
                 </Select>
+                {may("manageRoles") && <RoleChoices community={id} chosen={roles} onChange={setRoles} />}
                 <Button onClick={makeAsChosen}>{text("dialogs.newLink")}</Button>
             </div>
         </Dialog>
     );
 }
 
-function lengthOf(seconds: number): string {
-    const [value, unit] = seconds < DAY ? [seconds / HOUR, "hour"] : [seconds / DAY, "day"];
-    const style = { style: "unit", unit, unitDisplay: "long" } as const;
-    return new Intl.NumberFormat(document.documentElement.lang, style).format(value);
+interface RoleChoicesProps {
+    community: CommunityId;
+    chosen: string[];
+    onChange: (roles: string[]) => void;
 }
 
-/** Reuses one of the person's invites that is valid for most of a day, or creates a new one. */
+function RoleChoices({ community, ...props }: RoleChoicesProps) {
+    return <Choices label={text("invites.roles")} options={useRank(community).lowerRoles} {...props} />;
+}
+
+/** Reuses one of the person's invites that gives no roles and is valid for most of a day, or creates a new one. */
 function useInvite(community: CommunityId) {
     const me = useMe()?.id;
     const [invite, setInvite] = useState<Invite | null>(null);
     const [refusal, setRefusal] = useState<Refusal | null>(null);
     const make = useCallback(
-        async (seconds = 7 * DAY, uses = 0) => {
-            const body = { ...(seconds ? { expires_in_s: seconds } : {}), ...(uses ? { max_uses: uses } : {}) };
+        async (seconds = 7 * DAY, uses = 0, roles: string[] = []) => {
+            const body = {
+                ...(seconds ? { expires_in_s: seconds } : {}),
+                ...(uses ? { max_uses: uses } : {}),
+                ...(roles.length ? { roles } : {}),
+            };
             try {
                 setInvite(await createInvite(client.api, community, body));
                 setRefusal(null);
@@ -129,8 +148,8 @@ function useInvite(community: CommunityId) {
     const begin = useCallback(async () => {
         const known = await listInvites(client.api, community).catch(() => []);
         const tomorrow = Date.now() + (DAY / 2) * 1_000;
-        const isGood = ({ by, max_uses, expires_at }: Invite) =>
-            by === me && !max_uses && expires_at !== null && Date.parse(expires_at) > tomorrow;
+        const isGood = ({ by, max_uses, expires_at, roles }: Invite) =>
+            by === me && !max_uses && !roles?.length && expires_at !== null && Date.parse(expires_at) > tomorrow;
         const found = known.find(isGood);
         if (found) setInvite(found);
         else await make();

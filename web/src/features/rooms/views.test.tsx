@@ -11,7 +11,7 @@ describe("InviteDialog", () => {
 
     function invite(code: string, fields: Partial<Invite> = {}): Invite {
         const times = { created_at: inHours(-1), expires_at: inHours(72) };
-        return { code, by: "me", community: "c", max_uses: null, uses: 0, ...times, ...fields };
+        return { code, roles: [], by: "me", community: "c", max_uses: null, uses: 0, ...times, ...fields };
     }
 
     const showDialog = () => show(<InviteDialog community="c" onClose={() => {}} />);

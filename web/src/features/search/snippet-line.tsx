@@ -32,7 +32,7 @@ function draw({ kind, text, isFound }: Piece): ReactNode {
         case "room":
             return marked(<RoomMention id={text} isQuiet />);
         case "role":
-            return <RoleMention />;
+            return <RoleMention id={text} />;
         case "emoji":
             return <EmojiName name={text} />;
     }

@@ -1,4 +1,5 @@
 import {
+    Ban,
     Bell,
     Keyboard,
     KeyRound,
@@ -18,6 +19,7 @@ import { text } from "@/lib/text/text.ts";
 import { forgetDrafts } from "@/lib/use-form-draft.ts";
 import { type SideItem, SidePage } from "@/parts/side-page/side-page.tsx";
 import { Appearance } from "./appearance.tsx";
+import { Blocks } from "./blocks.tsx";
 import { Devices } from "./devices.tsx";
 import { Notifications } from "./notifications.tsx";
 import { Password } from "./password.tsx";
@@ -31,6 +33,7 @@ const SECTIONS = {
     password: Password,
     devices: Devices,
     tokens: Tokens,
+    blocks: Blocks,
     appearance: Appearance,
     notifications: Notifications,
     shortcuts: Shortcuts,
@@ -61,6 +64,7 @@ export default function Settings({ section: asked }: { section: string }) {
                         item("password", <KeyRound />),
                         item("devices", <MonitorSmartphone />),
                         item("tokens", <Terminal />),
+                        item("blocks", <Ban />),
                     ],
                 },
                 {

@@ -15,6 +15,7 @@ import { DraftArea } from "./draft-area.tsx";
 import { useClosed } from "./use-closed.ts";
 
 const LazyTools = soon(() => import("./composer-tools.tsx"));
+const WhyClosed = soon(() => import("@/parts/moderation/why-closed.tsx"));
 
 interface ComposerProps {
     room: RoomId;
@@ -28,7 +29,15 @@ export function Composer(props: ComposerProps) {
     const closed = useClosed(props.room);
     return (
         <div className={css.composer} data-composer={props.room}>
-            {closed ? <p className={css.closed}>{closed}</p> : <Form {...props} />}
+            {closed ? (
+                <p className={css.closed}>
+                    <Part instead={closed}>
+                        <WhyClosed room={props.room} otherwise={closed} />
+                    </Part>
+                </p>
+            ) : (
+                <Form {...props} />
+            )}
         </div>
     );
 }

@@ -105,7 +105,7 @@ function mark(node: Exclude<Inline, string>, isQuiet: boolean): ReactNode {
         case "user":
             return <PersonMention id={node.id} isQuiet={isQuiet} />;
         case "role":
-            return <RoleMention />;
+            return <RoleMention id={node.id} />;
         case "room":
             return <RoomMention id={node.id} isQuiet={isQuiet} />;
         case "everyone":

@@ -2,9 +2,13 @@ import { Link } from "wouter";
 import { useMe, useUser } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
+import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
+import { Part } from "@/ui/part.tsx";
 import css from "./markdown.module.css";
+
+const RoleName = soon(() => import("@/parts/roles/role-name.tsx"));
 
 /** A mentioned person; a click opens their card. */
 export function PersonMention({ id, isQuiet }: { id: string; isQuiet: boolean }) {
@@ -18,9 +22,14 @@ export function PersonMention({ id, isQuiet }: { id: string; isQuiet: boolean })
     );
 }
 
-/** The server does not provide role names yet. */
-export function RoleMention() {
-    return <span className={css.mention}>{text("markdown.role")}</span>;
+export function RoleMention({ id }: { id: string }) {
+    return (
+        <span className={css.mention}>
+            <Part instead={text("markdown.role")}>
+                <RoleName id={id} />
+            </Part>
+        </span>
+    );
 }
 
 export function RoomMention({ id, isQuiet }: { id: string; isQuiet: boolean }) {

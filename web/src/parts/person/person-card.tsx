@@ -1,4 +1,4 @@
-import { asRefusal, readMember, removeMember, removeRoomMember, type Timestamp } from "@hubbub/sdk";
+import { asRefusal, type Member, readMember, removeRoomMember } from "@hubbub/sdk";
 import { Crown, MessageCircle, Pencil } from "lucide-react";
 import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { useLocation } from "wouter";
@@ -9,10 +9,13 @@ import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
+import { RoleBadges } from "@/parts/roles/role-badges.tsx";
 import { Avatar, hueOf } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
+import { Badge } from "@/ui/panel.tsx";
 import { place } from "@/ui/place.ts";
 import { toast } from "@/ui/toasts.tsx";
+import { BlockButton, MemberActions } from "./member-actions.tsx";
 import css from "./person-card.module.css";
 import { type ShownPerson, shownPerson } from "./show-person.ts";
 
@@ -24,20 +27,27 @@ export default function PersonCard({ user: id, opener, room: roomId }: ShownPers
     const me = useMe();
     const room = useRoomFacts(roomId ?? "");
     const community = useCommunities().get(room?.community ?? "");
-    const [joinedAt, setJoinedAt] = useState<Timestamp | null>(null);
+    const [member, setMember] = useState<Member | null>(null);
+    const joinedAt = member?.joined_at;
     const [, navigate] = useLocation();
     const isMe = id === me?.id;
 
     useLayoutEffect(() => {
-        card.current?.showPopover?.();
-        if (card.current) place(card.current, opener.getBoundingClientRect(), "beside");
-        card.current?.focus();
+        const element = card.current;
+        if (!element) return;
+        element.showPopover?.();
+        const at = opener.getBoundingClientRect();
+        place(element, at, "beside");
+        element.focus();
+        // The card grows when the member's roles and the actions on them arrive.
+        const observer = new ResizeObserver(() => place(element, at, "beside"));
+        observer.observe(element);
+        return () => observer.disconnect();
     }, [opener]);
     const communityId = community?.id;
     useEffect(() => {
         if (!communityId) return;
-        const read = readMember(client.api, communityId, id);
-        read.then((member) => setJoinedAt(member.joined_at ?? null)).catch(() => setJoinedAt(null));
+        readMember(client.api, communityId, id).then(setMember, () => setMember(null));
     }, [communityId, id]);
 
     const close = () => {
@@ -89,6 +99,12 @@ export default function PersonCard({ user: id, opener, room: roomId }: ShownPers
                     ? text("people.memberSince", { date: shortDateOf(joinedAt) })
                     : user && text("people.accountSince", { date: shortDateOf(user.created_at) })}
             </p>
+            {community && member && (
+                <p className={css.roles}>
+                    <RoleBadges community={community.id} ids={member.roles} />
+                    {member.timed_out_until && <Badge kind="warn">{text("members.timedOut")}</Badge>}
+                </p>
+            )}
             <div className={css.actions}>
                 {isMe ? (
                     <Button
@@ -106,6 +122,10 @@ export default function PersonCard({ user: id, opener, room: roomId }: ShownPers
                         {text("people.message")}
                     </Button>
                 )}
+                <div className={css.more}>
+                    {!isMe && <BlockButton user={id} />}
+                    {community && member && <MemberActions community={community.id} member={member} onChosen={close} />}
+                </div>
                 {!isMe && <Remove id={id} name={name} roomId={roomId ?? ""} onDone={close} />}
             </div>
         </div>
@@ -119,23 +139,20 @@ interface RemoveProps {
     onDone: () => void;
 }
 
-/** Removes a person from a private room, or else from the community, if the reader has the right. */
+/** Removes a person from a private room, if the reader has the right. */
 function Remove({ id, name, roomId, onDone }: RemoveProps) {
     const [isAsking, ask] = useState(false);
     const [busy, setBusy] = useState(false);
     const may = useRights({ room: roomId });
     const room = useRoomFacts(roomId);
     const community = useCommunities().get(room?.community ?? "");
-    const mayInCommunity = useRights({ community: room?.community ?? "" });
-    if (!room || !community || community.owner === id) return null;
-    const isOfRoom = room.private && may("manageRoom");
-    if (!isOfRoom && !mayInCommunity("kick")) return null;
+    if (!room?.private || !community || community.owner === id || !may("manageRoom")) return null;
 
-    const place = isOfRoom ? `#${room.name}` : community.name;
+    const place = `#${room.name}`;
     const remove = async () => {
         setBusy(true);
         try {
-            await (isOfRoom ? removeRoomMember(client.api, roomId, id) : removeMember(client.api, community.id, id));
+            await removeRoomMember(client.api, roomId, id);
             toast(text("people.removed", { name }));
             onDone();
         } catch (error) {

@@ -1,6 +1,6 @@
 /** The dialog that is open over everything else, opened from wherever it is offered. */
 
-import type { CommunityId, RoomId } from "@hubbub/sdk";
+import type { CommunityId, Member, RoomId, Seq, UserId } from "@hubbub/sdk";
 import { createStore } from "@/lib/store.ts";
 import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 
@@ -8,7 +8,10 @@ export type OpenDialog =
     | { kind: "new-community" | "join" | "directory" | "new-direct" | "status" | "switcher" | "help" }
     | { kind: "new-room"; community: CommunityId; category?: string }
     | { kind: "invite" | "leave"; community: CommunityId }
-    | { kind: "room-settings" | "add-people"; room: RoomId };
+    | { kind: "room-settings" | "add-people"; room: RoomId }
+    | { kind: "roles"; community: CommunityId; member: Member }
+    | { kind: "sanction"; community: CommunityId; user: UserId; action: "timeout" | "kick" | "ban" }
+    | { kind: "report"; community: CommunityId; user: UserId; message?: { room: RoomId; seq: Seq } };
 
 export const openedDialog = createStore<OpenDialog | null>(null);
 

@@ -17,7 +17,7 @@ function drawn(content: ReactNode): NodeView {
 }
 
 function mention({ attrs: { kind, id } }: Node): NodeView {
-    if (kind === "role") return drawn(<RoleMention />);
+    if (kind === "role") return drawn(<RoleMention id={id} />);
     return drawn(kind === "room" ? <RoomMention id={id} isQuiet /> : <PersonMention id={id} isQuiet />);
 }
 

@@ -1,0 +1,174 @@
+import {
+    type AutomodRule,
+    type AutomodSettings,
+    type CommunityId,
+    createAutomodRule,
+    replaceAutomodRule,
+} from "@hubbub/sdk";
+import { useState } from "react";
+import { client } from "@/lib/client.ts";
+import { durationOf, MINUTE } from "@/lib/duration.ts";
+import { text } from "@/lib/text/text.ts";
+import { TIMEOUTS } from "@/parts/moderation/sanction-dialog.tsx";
+import { Choices } from "@/parts/roles/choices.tsx";
+import { useRoles } from "@/parts/roles/use-roles.ts";
+import { Confirm } from "@/ui/confirm.tsx";
+import { Field, Select, TextArea } from "@/ui/field.tsx";
+import { Switch } from "@/ui/switch.tsx";
+import css from "../community.module.css";
+import { useCommunityRooms } from "../use-community-rooms.ts";
+import { Trial } from "./automod-trial.tsx";
+
+const ACTIONS = ["alert", "block", "timeout"] as const;
+const NEW_RULE: Required<AutomodSettings> = {
+    name: "",
+    enabled: false,
+    words: [],
+    patterns: [],
+    allowed_words: [],
+    mentions_max: null,
+    repeats_max: null,
+    links: false,
+    allowed_domains: [],
+    action: "block",
+    timeout_s: null,
+    exempt_roles: [],
+    exempt_rooms: [],
+};
+
+interface AutomodDialogProps {
+    community: CommunityId;
+    /** `null` creates one. */
+    rule: AutomodRule | null;
+    onSaved: () => Promise<void>;
+    onClose: () => void;
+}
+
+export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDialogProps) {
+    const [initial] = useState({ ...NEW_RULE, ...rule?.settings });
+    const [settings, setSettings] = useState(initial);
+    const change = (changes: Partial<typeof settings>) => setSettings((before) => ({ ...before, ...changes }));
+    const roles = useRoles(community)?.filter(({ id }) => id !== community) ?? [];
+    const rooms = useCommunityRooms(community).map(({ id, name }) => ({ id, name: `#${name}` }));
+    const save = async () => {
+        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings });
+        else await createAutomodRule(client.api, community, settings);
+        await onSaved();
+    };
+    const lines = (field: "words" | "patterns" | "allowed_words" | "allowed_domains") => (
+        <TextArea
+            label={text(`automod.${field}`)}
+            hint={text(`automod.${field}Hint`)}
+            defaultValue={initial[field].join("\n")}
+            rows={field === "words" ? 4 : 2}
+            spellCheck={false}
+            autoCapitalize="none"
+            onChange={({ currentTarget }) => change({ [field]: linesOf(currentTarget.value) })}
+        />
+    );
+    const limit = (field: "mentions_max" | "repeats_max") => (
+        <Field
+            type="number"
+            min={0}
+            className={css.grows ?? ""}
+            label={text(`automod.${field}`)}
+            placeholder={text("automod.noLimit")}
+            defaultValue={initial[field] ?? ""}
+            onChange={({ currentTarget: { value } }) => change({ [field]: value ? Number(value) : null })}
+        />
+    );
+    return (
+        <Confirm
+            title={rule ? text("forms.editOf", { name: initial.name }) : text("automod.new")}
+            action={text("common.save")}
+            size="medium"
+            run={save}
+            onClose={onClose}
+        >
+            {(mistakes) => (
+                <>
+                    <Field
+                        name="name"
+                        label={text("community.name")}
+                        hint={text("automod.nameHint")}
+                        error={mistakes.name}
+                        defaultValue={initial.name}
+                        onChange={(event) => change({ name: event.currentTarget.value.trim() })}
+                        maxLength={100}
+                        autoComplete="off"
+                        required
+                    />
+                    {lines("words")}
+                    {lines("patterns")}
+                    {lines("allowed_words")}
+                    <div className={css.bar}>
+                        {limit("mentions_max")}
+                        {limit("repeats_max")}
+                    </div>
+                    <div data-form="">
+                        <Switch
+                            label={text("automod.links")}
+                            hint={text("automod.linksHint")}
+                            checked={settings.links}
+                            onChange={(event) => change({ links: event.currentTarget.checked })}
+                        />
+                    </div>
+                    <div hidden={!settings.links}>{lines("allowed_domains")}</div>
+                    <Select
+                        label={text("automod.action")}
+                        value={settings.action}
+                        onChange={(event) => {
+                            const action = event.currentTarget.value as (typeof ACTIONS)[number];
+                            change({ action, timeout_s: action === "timeout" ? 10 * MINUTE : null });
+                        }}
+                    >
+                        {ACTIONS.map((action) => (
+                            <option key={action} value={action}>
+                                {text(`automod.${action}`)}
+                            </option>
+                        ))}
+                    </Select>
+                    {settings.timeout_s !== null && (
+                        <Select
+                            label={text("moderation.duration")}
+                            value={settings.timeout_s}
+                            onChange={(event) => change({ timeout_s: Number(event.currentTarget.value) })}
+                        >
+                            {[...new Set([...TIMEOUTS, settings.timeout_s])].map((seconds) => (
+                                <option key={seconds} value={seconds}>
+                                    {durationOf(seconds)}
+                                </option>
+                            ))}
+                        </Select>
+                    )}
+                    <Choices
+                        label={text("automod.exempt_roles")}
+                        options={roles}
+                        chosen={settings.exempt_roles}
+                        onChange={(exempt_roles) => change({ exempt_roles })}
+                    />
+                    <Choices
+                        label={text("automod.exempt_rooms")}
+                        options={rooms}
+                        chosen={settings.exempt_rooms}
+                        onChange={(exempt_rooms) => change({ exempt_rooms })}
+                    />
+                    <Trial community={community} settings={settings} />
+                    <div data-form="">
+                        <Switch
+                            label={text("automod.enabled")}
+                            checked={settings.enabled}
+                            onChange={(event) => change({ enabled: event.currentTarget.checked })}
+                        />
+                    </div>
+                </>
+            )}
+        </Confirm>
+    );
+}
+
+const linesOf = (typed: string): string[] =>
+    typed
+        .split("\n")
+        .map((line) => line.trim())
+        .filter(Boolean);

@@ -1,0 +1,76 @@
+import { type CommunityId, liftSanction, listSanctions, type Sanction, type SanctionKind } from "@hubbub/sdk";
+import { useState } from "react";
+import { client } from "@/lib/client.ts";
+import { shortMomentOf } from "@/lib/format.ts";
+import { text } from "@/lib/text/text.ts";
+import { usePaged } from "@/lib/use-paged.ts";
+import { ReasonField } from "@/parts/moderation/fields.tsx";
+import { Avatar } from "@/ui/avatar.tsx";
+import { Button } from "@/ui/button.tsx";
+import { Confirm } from "@/ui/confirm.tsx";
+import { Panel, Row } from "@/ui/panel.tsx";
+import css from "../community.module.css";
+import { PagedRows } from "../paged-rows.tsx";
+import type { SectionProps } from "../section-props.ts";
+import { Actor } from "./actor.tsx";
+
+export function Sanctions({ id, rights }: SectionProps) {
+    return (
+        <>
+            {rights.may("timeout") && <SanctionList community={id} kind="timeouts" />}
+            {rights.may("ban") && <SanctionList community={id} kind="bans" />}
+        </>
+    );
+}
+
+function SanctionList({ community, kind }: { community: CommunityId; kind: SanctionKind }) {
+    const list = usePaged(kind, (cursor) => listSanctions(client.api, community, kind, cursor));
+    const [asked, ask] = useState<Sanction | null>(null);
+    const liftLabel = ({ user }: Sanction) => text(`sanctions.${kind}Lift`, { name: user.display });
+    const row = (sanction: Sanction) => {
+        const { user, by, reason, until } = sanction;
+        return (
+            <Row
+                key={user.id}
+                icon={<Avatar id={user.id} name={user.display} size={36} />}
+                title={<bdi>{user.display}</bdi>}
+                hint={
+                    <>
+                        @{user.name} ·{" "}
+                        {until
+                            ? text("sanctions.until", { until: shortMomentOf(until) })
+                            : text("moderation.permanent")}{" "}
+                        · {text("sanctions.by")} <Actor id={by} />
+                        {reason && <span className={css.line}>{text("moderation.because", { reason })}</span>}
+                    </>
+                }
+            >
+                <Button kind="quiet" aria-label={liftLabel(sanction)} onClick={() => ask(sanction)}>
+                    {text("sanctions.lift")}
+                </Button>
+            </Row>
+        );
+    };
+    return (
+        <>
+            <Panel title={text(`sanctions.${kind}`)}>
+                <PagedRows list={list} none={text(`sanctions.${kind}None`)}>
+                    {row}
+                </PagedRows>
+            </Panel>
+            {asked && (
+                <Confirm
+                    title={liftLabel(asked)}
+                    action={text("sanctions.lift")}
+                    run={async ({ reason = "" }) => {
+                        await liftSanction(client.api, community, kind, asked.user.id, reason.trim());
+                        list.change((known) => ({ ...known, items: known.items.filter((one) => one !== asked) }));
+                    }}
+                    onClose={() => ask(null)}
+                >
+                    {(mistakes) => <ReasonField mistakes={mistakes} />}
+                </Confirm>
+            )}
+        </>
+    );
+}

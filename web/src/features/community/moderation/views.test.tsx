@@ -1,0 +1,108 @@
+import { fireEvent, screen, waitFor } from "@testing-library/preact";
+import { expect, test } from "vitest";
+import { click, node, page, show, textsOf, type, user } from "@/testing/views.ts";
+import SanctionDialog from "../../../parts/moderation/sanction-dialog.tsx";
+import { bitOf } from "../../../parts/roles/rights.ts";
+import CommunitySettings from "../community-settings.tsx";
+
+const C = "/v1/communities/c";
+const TS = "2030-01-02T03:04:05.000Z";
+
+async function showSection(section: string) {
+    node.people.push(user("Bo"));
+    node.on(`GET ${C}`, () => ({ id: "c", name: "Sea", permissions: String(bitOf("administrator")) }));
+    node.on(`GET ${C}/roles`, () => page([]));
+    await show(<CommunitySettings id="c" section={section} />);
+}
+
+test("a ban is permanent by default, and sends its reason, purge and invite choice", async () => {
+    const bans = node.on(`PUT ${C}/bans/bo`, () => null);
+    await show(<SanctionDialog community="c" user="bo" action="ban" onClose={() => {}} />);
+    type(screen.getByLabelText("Reason"), " Spam ");
+    fireEvent.change(screen.getByLabelText(/Delete their messages/), { target: { value: "3600" } });
+    await click("switch", "Revoke the invite they came with");
+    await click("button", "Ban");
+    await waitFor(() => expect(bans).toHaveLength(1));
+    expect(bans[0]?.body).toEqual({ reason: "Spam", for_s: null, purge_s: 3_600, revoke_invite: true });
+});
+
+test("a ban is lifted with a reason", async () => {
+    node.on(`GET ${C}/timeouts`, () => page([]));
+    node.on(`GET ${C}/bans`, () => page([{ user: user("Bo"), by: null, reason: null, created_at: TS, until: null }]));
+    const lifted = node.on(`DELETE ${C}/bans/bo`, () => null);
+    await showSection("sanctions");
+    await click("button", "Lift the ban of Bo");
+    type(screen.getByLabelText("Reason"), "Appeal");
+    await click("button", "Lift");
+    await screen.findByText("Nobody is banned.");
+    expect(lifted[0]?.query).toEqual({ reason: "Appeal" });
+});
+
+test("a new report appears as plain text without a reload, and leaves the queue when dismissed", async () => {
+    const queue: object[] = [];
+    node.on(`GET ${C}/reports`, () => page(queue));
+    const resolved = node.on(`POST ${C}/reports/1/resolve`, () => void queue.pop());
+    await showSection("reports");
+    await screen.findByText("No reports are waiting.");
+    queue.push({
+        id: "1",
+        reporter: null,
+        user: "bo",
+        room: "r",
+        seq: 4,
+        reason: "Rude",
+        text: "<b>**x**",
+        created_at: TS,
+    });
+    node.push({ ev: "community", community: "c", reports: true });
+    await screen.findByText("<b>**x**");
+    expect(screen.getByRole("link", { name: "#general" }).getAttribute("href")).toBe("/rooms/r/4");
+    await click("button", "Dismiss");
+    fireEvent.submit(screen.getByLabelText("Reason").closest("form") as HTMLFormElement);
+    await screen.findByText("No reports are waiting.");
+    expect(resolved[0]?.body).toEqual({ outcome: "dismissed", reason: null });
+});
+
+test("the result of a trial goes away when the rule is changed", async () => {
+    node.on(`GET ${C}/automod`, () => page([]));
+    const trials = node.on(`POST ${C}/automod/trial`, () => ({ checked: 40, matched: 2, samples: [] }));
+    await showSection("automod");
+    await click("button", "New rule");
+    const words = screen.getByLabelText("Words and phrases");
+    type(words, "barnacle*\n\n bilge rat ");
+    await click("button", /^Try on/);
+    await screen.findByText("Matches 2 of 40 messages.");
+    expect(trials[0]?.body).toMatchObject({ words: ["barnacle*", "bilge rat"], enabled: false });
+    type(words, "other");
+    await waitFor(() => expect(screen.queryByText(/^Matches 2/)).toBeNull());
+});
+
+test("raid mode can be started and ended", async () => {
+    let until: string | null = null;
+    node.on(`GET ${C}/raid-mode`, () => ({ until, joined_after: until }));
+    const started = node.on(`PUT ${C}/raid-mode`, () => {
+        until = TS;
+    });
+    node.on(`DELETE ${C}/raid-mode`, () => {
+        until = null;
+    });
+    await showSection("raid");
+    await click("button", "Start raid mode");
+    await click("button", "End raid mode");
+    await screen.findByRole("button", { name: "Start raid mode" });
+    expect(started[0]?.body).toEqual({ for_s: 3_600, newcomers_s: 3_600, reason: null });
+});
+
+test("the audit log names added and removed rights, and shows unknown actions as they are", async () => {
+    const entry = { ts: TS, by: null, target: "x", name: "Crew", reason: null };
+    const changes = { name: { old: "Hands", new: "Crew" }, permissions: { old: "3", new: String(1n | bitOf("ban")) } };
+    node.on(`GET ${C}/audit-log`, () =>
+        page([
+            { ...entry, id: "2", action: "role.updated", changes },
+            { ...entry, id: "1", action: "sail.hoisted", changes: {} },
+        ]),
+    );
+    await showSection("audit");
+    await screen.findByText("sail.hoisted");
+    expect(textsOf("listitem").slice(-2)).toEqual(["Name: Hands → Crew", "Rights: + Ban members; − Send messages"]);
+});

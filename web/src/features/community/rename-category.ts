@@ -1,0 +1,40 @@
+import {
+    type CommunityId,
+    createCategory,
+    deleteCategory,
+    listCategories,
+    setOverwrite,
+    updateRoom,
+} from "@hubbub/sdk";
+import { client } from "@/lib/client.ts";
+
+/**
+ * A category is known by its name, so renaming moves its rooms. Its overwrites are copied first, which keeps those rooms
+ * synced; if that is refused, no room has moved. Renaming to an existing category merges into it.
+ */
+export async function renameCategory(community: CommunityId, from: string, to: string): Promise<void> {
+    if (from === to) return;
+    const { api, state } = client;
+    const categories = await listCategories(api, community);
+    const overwrites = categories.find(({ name }) => name === from)?.overwrites ?? [];
+    if (to && overwrites.length && !categories.some(({ name }) => name === to)) {
+        await createCategory(api, community, to);
+        try {
+            for (const { id, allow, deny } of overwrites) {
+                await setOverwrite(api, { community, category: to }, id, { allow, deny });
+            }
+        } catch (error) {
+            // Otherwise a second attempt would merge into the half-made copy.
+            await deleteCategory(api, community, to);
+            throw error;
+        }
+    }
+    const rooms = [...state.rooms.get().values()].filter(
+        (room) => room.community === community && room.category === from,
+    );
+    await Promise.all(rooms.map((room) => updateRoom(api, room.id, { category: to })));
+    await deleteCategory(api, community, from).catch(() => {
+        // It has gone with its last room, or still has rooms that this person cannot see.
+    });
+    await client.directory.read(community);
+}

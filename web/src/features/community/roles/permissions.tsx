@@ -1,0 +1,171 @@
+import {
+    type Category,
+    type CommunityId,
+    can,
+    copyOverwrites,
+    createCategory,
+    deleteCategory,
+    listCategories,
+    listOverwrites,
+    type Overwrite,
+    type RoomEntry,
+} from "@hubbub/sdk";
+import { useState } from "react";
+import { client } from "@/lib/client.ts";
+import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
+import { attempt } from "@/ui/attempt.ts";
+import { Button } from "@/ui/button.tsx";
+import { Confirm } from "@/ui/confirm.tsx";
+import { Field, Select } from "@/ui/field.tsx";
+import { Panel, Row } from "@/ui/panel.tsx";
+import { Failed, Loading } from "@/ui/states.tsx";
+import css from "../community.module.css";
+import type { SectionProps } from "../section-props.ts";
+import { useCommunityRooms } from "../use-community-rooms.ts";
+import { Overwrites } from "./overwrites.tsx";
+
+export const hasEditablePermissions = (room: RoomEntry): boolean => can(BigInt(room.permissions ?? 0), "manageRoles");
+
+/** Distinguishes categories from room ids among the choices. */
+const keyOf = (category: string) => `/${category}`;
+
+/** The overwrites of one room or category. */
+export function Permissions({ id, rights: { may } }: SectionProps) {
+    const all = useCommunityRooms(id);
+    const rooms = all.filter(hasEditablePermissions);
+    const mayList = may("manageRoles");
+    const { value: categories = [], reload } = useLoaded(`${id} ${mayList}`, async () =>
+        mayList ? listCategories(client.api, id) : [],
+    );
+    const [chosen, choose] = useState("");
+    const [isCreating, setCreating] = useState(false);
+    const category = categories.find(({ name }) => keyOf(name) === chosen);
+    const room = category ? undefined : (rooms.find((one) => one.id === chosen) ?? rooms[0]);
+    return (
+        <>
+            <div className={css.bar}>
+                <Select
+                    label={text("permissions.place")}
+                    className={css.grows ?? ""}
+                    value={room?.id ?? chosen}
+                    onChange={(event) => choose(event.currentTarget.value)}
+                >
+                    {rooms.map((one) => (
+                        <option key={one.id} value={one.id}>
+                            #{one.name}
+                        </option>
+                    ))}
+                    {categories.map(({ name }) => (
+                        <option key={name} value={keyOf(name)}>
+                            {text("permissions.category", { name })}
+                        </option>
+                    ))}
+                </Select>
+                {mayList && may("manageRoom") && (
+                    <Button onClick={() => setCreating(true)}>{text("permissions.newCategory")}</Button>
+                )}
+            </div>
+            {room && (
+                <RoomPermissions
+                    key={room.id}
+                    community={id}
+                    room={room}
+                    category={categories.find(({ name }) => name === room.category)}
+                />
+            )}
+            {category && (
+                <>
+                    <Overwrites
+                        key={category.name}
+                        community={id}
+                        place={{ community: id, category: category.name }}
+                        hint={text("permissions.categoryHint")}
+                        overwrites={category.overwrites}
+                        onChanged={reload}
+                    />
+                    {may("manageRoom") && !all.some((one) => one.category === category.name) && (
+                        <div className={css.bar}>
+                            <Button onClick={() => attempt(deleteCategory(client.api, id, category.name).then(reload))}>
+                                {text("permissions.deleteCategory")}
+                            </Button>
+                        </div>
+                    )}
+                </>
+            )}
+            {isCreating && (
+                <Confirm
+                    title={text("permissions.newCategory")}
+                    action={text("common.save")}
+                    run={async ({ name = "" }) => {
+                        await createCategory(client.api, id, name.trim());
+                        await reload();
+                        choose(keyOf(name.trim()));
+                    }}
+                    onClose={() => setCreating(false)}
+                >
+                    {(mistakes) => (
+                        <Field
+                            name="name"
+                            label={text("community.categoryName")}
+                            error={mistakes.name}
+                            maxLength={100}
+                            autoComplete="off"
+                            required
+                        />
+                    )}
+                </Confirm>
+            )}
+        </>
+    );
+}
+
+interface RoomPermissionsProps {
+    community: CommunityId;
+    room: RoomEntry;
+    category: Category | undefined;
+}
+
+function RoomPermissions({ community, room, category }: RoomPermissionsProps) {
+    const { value, refusal, reload } = useLoaded(room.id, () => listOverwrites(client.api, room.id));
+    const [isAsking, ask] = useState(false);
+    if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
+    const isSynced = category && summaryOf(category.overwrites) === summaryOf(value);
+    return (
+        <>
+            {category && (
+                <Panel>
+                    <Row
+                        title={text(isSynced ? "permissions.synced" : "permissions.differs", { name: category.name })}
+                        hint={text(isSynced ? "permissions.syncedHint" : "permissions.differsHint")}
+                    >
+                        {!isSynced && <Button onClick={() => ask(true)}>{text("permissions.copy")}</Button>}
+                    </Row>
+                </Panel>
+            )}
+            <Overwrites
+                community={community}
+                place={{ room: room.id }}
+                hint={text(room.private ? "permissions.privateHint" : "permissions.roomHint")}
+                overwrites={value}
+                onChanged={reload}
+            />
+            {isAsking && (
+                <Confirm
+                    title={text("permissions.copy")}
+                    action={text("common.copy")}
+                    run={() => copyOverwrites(client.api, room.id).then(reload)}
+                    onClose={() => ask(false)}
+                >
+                    <p>{text("permissions.copyAsk", { room: room.name })}</p>
+                </Confirm>
+            )}
+        </>
+    );
+}
+
+const summaryOf = (overwrites: readonly Overwrite[]): string =>
+    overwrites
+        .map(({ id, allow, deny }) => `${id} ${allow} ${deny}`)
+        .sort()
+        .join();

@@ -1,0 +1,80 @@
+import { type CommunityId, createRole, type Role, updateRole } from "@hubbub/sdk";
+import { useState } from "react";
+import { client } from "@/lib/client.ts";
+import { useRights } from "@/lib/rights.ts";
+import { text } from "@/lib/text/text.ts";
+import type { Values } from "@/lib/use-form.ts";
+import { RightSwitches } from "@/parts/roles/right-groups.tsx";
+import { readRoles } from "@/parts/roles/use-roles.ts";
+import { attempt } from "@/ui/attempt.ts";
+import { Button } from "@/ui/button.tsx";
+import { Confirm } from "@/ui/confirm.tsx";
+import { Field } from "@/ui/field.tsx";
+import css from "../community.module.css";
+
+/** A colour input cannot be empty. */
+const NO_COLOUR = "#9aa3ad";
+
+interface RoleDialogProps {
+    community: CommunityId;
+    /** `null` creates one. */
+    role: Role | null;
+    onClose: () => void;
+}
+
+export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
+    const may = useRights({ community });
+    const [rights, setRights] = useState(BigInt(role?.permissions ?? 0));
+    const [colour, setColour] = useState(role?.colour ?? "");
+    const isEveryone = role?.id === community;
+    const save = async (values: Values) => {
+        const basics = { name: values.name?.trim() ?? "", permissions: String(rights) };
+        if (!role) await createRole(client.api, community, colour ? { ...basics, colour } : basics);
+        else {
+            const changes = isEveryone ? { permissions: basics.permissions } : { ...basics, colour };
+            await updateRole(client.api, community, role.id, changes);
+        }
+        attempt(readRoles(community));
+    };
+    return (
+        <Confirm
+            title={role ? text("forms.editOf", { name: role.name }) : text("roles.new")}
+            action={text("common.save")}
+            size="medium"
+            run={save}
+            onClose={onClose}
+        >
+            {(mistakes) => (
+                <>
+                    {!isEveryone && (
+                        <>
+                            <Field
+                                name="name"
+                                label={text("community.name")}
+                                error={mistakes.name}
+                                defaultValue={role?.name ?? ""}
+                                maxLength={100}
+                                autoComplete="off"
+                                required
+                            />
+                            <div className={css.bar}>
+                                <label className={css.colour}>
+                                    {text("roles.colour")}
+                                    <input
+                                        type="color"
+                                        value={colour || NO_COLOUR}
+                                        onChange={(event) => setColour(event.currentTarget.value)}
+                                    />
+                                </label>
+                                <Button kind="quiet" disabled={!colour} onClick={() => setColour("")}>
+                                    {text("roles.noColour")}
+                                </Button>
+                            </div>
+                        </>
+                    )}
+                    <RightSwitches value={rights} may={may} onChange={setRights} />
+                </>
+            )}
+        </Confirm>
+    );
+}

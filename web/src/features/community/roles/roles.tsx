@@ -1,0 +1,109 @@
+import { deleteRole, type Role, updateRole } from "@hubbub/sdk";
+import { ArrowDown, ArrowUp, Pencil, Plus, Trash2 } from "lucide-react";
+import { useRef, useState } from "react";
+import { client } from "@/lib/client.ts";
+import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
+import { namesOf } from "@/parts/roles/rights.ts";
+import { RoleDot } from "@/parts/roles/role-badges.tsx";
+import { readRoles, useRank, useRoles } from "@/parts/roles/use-roles.ts";
+import { attempt } from "@/ui/attempt.ts";
+import { Button, IconButton } from "@/ui/button.tsx";
+import { Confirm } from "@/ui/confirm.tsx";
+import { Panel, Row } from "@/ui/panel.tsx";
+import { Failed, Loading } from "@/ui/states.tsx";
+import css from "../community.module.css";
+import type { SectionProps } from "../section-props.ts";
+import { RoleDialog } from "./role-dialog.tsx";
+import { swapped } from "./role-order.ts";
+
+export function Roles({ id }: SectionProps) {
+    const { refusal, reload } = useLoaded(id, () => readRoles(id));
+    const roles = useRoles(id, true);
+    const { lowerRoles } = useRank(id);
+    const [edited, edit] = useState<Role | "new" | null>(null);
+    const [asked, ask] = useState<Role | null>(null);
+    const isMoving = useRef(false);
+    /** Swaps the role at this index with the one below it. */
+    const swap = async (at: number) => {
+        const [upper, lower] = [lowerRoles[at], lowerRoles[at + 1]];
+        if (!upper || !lower || isMoving.current) return;
+        isMoving.current = true;
+        try {
+            for (const [role, position] of swapped(lowerRoles, upper, lower)) {
+                await updateRole(client.api, id, role, { position });
+            }
+        } finally {
+            await reload();
+            isMoving.current = false;
+        }
+    };
+    const row = (role: Role) => {
+        const { name } = role;
+        const at = lowerRoles.indexOf(role);
+        const rights = namesOf(BigInt(role.permissions)) || text("roles.noRights");
+        return (
+            <Row
+                key={role.id}
+                icon={<RoleDot role={role} />}
+                title={<bdi>{name}</bdi>}
+                hint={<span className={css.clamped}>{role.id === id ? text("roles.everyoneHint") : rights}</span>}
+            >
+                {at >= 0 && (
+                    <>
+                        <IconButton
+                            label={text("roles.up", { name })}
+                            icon={<ArrowUp size={16} />}
+                            disabled={at === 0}
+                            onClick={() => attempt(swap(at - 1))}
+                        />
+                        <IconButton
+                            label={text("roles.down", { name })}
+                            icon={<ArrowDown size={16} />}
+                            disabled={at === lowerRoles.length - 1}
+                            onClick={() => attempt(swap(at))}
+                        />
+                        <IconButton
+                            label={text("forms.deleteOf", { name })}
+                            icon={<Trash2 size={16} />}
+                            onClick={() => ask(role)}
+                        />
+                    </>
+                )}
+                {(at >= 0 || role.id === id) && (
+                    <IconButton
+                        label={text("forms.editOf", { name })}
+                        icon={<Pencil size={16} />}
+                        onClick={() => edit(role)}
+                    />
+                )}
+            </Row>
+        );
+    };
+    return (
+        <>
+            <Panel
+                action={
+                    <Button kind="primary" onClick={() => edit("new")}>
+                        <Plus size={16} />
+                        {text("roles.new")}
+                    </Button>
+                }
+            >
+                {roles?.map(row) ?? (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
+            </Panel>
+            {edited && <RoleDialog community={id} role={edited === "new" ? null : edited} onClose={() => edit(null)} />}
+            {asked && (
+                <Confirm
+                    title={text("forms.deleteOf", { name: asked.name })}
+                    action={text("forms.delete")}
+                    isDanger
+                    run={() => deleteRole(client.api, id, asked.id).then(reload)}
+                    onClose={() => ask(null)}
+                >
+                    <p>{text("roles.deleteAsk")}</p>
+                </Confirm>
+            )}
+        </>
+    );
+}

@@ -1,0 +1,32 @@
+import { type CommunityId, listReports, type ModerationReport } from "@hubbub/sdk";
+import { useEffect } from "react";
+import { client } from "@/lib/client.ts";
+import { useRights } from "@/lib/rights.ts";
+import { type Paged, usePaged } from "@/lib/use-paged.ts";
+
+/** A flood of reports causes one read in this time. */
+const GATHER_MS = 500;
+
+/** The open reports of a community, read again when one arrives. Empty for people who may not see them. */
+export function useReports(id: CommunityId): Paged<ModerationReport> {
+    const isModerator = useRights({ community: id })("manageMessages");
+    const reports = usePaged<ModerationReport>(`${id} ${isModerator}`, async (cursor) =>
+        isModerator ? listReports(client.api, id, cursor) : { items: [], next: null },
+    );
+    const { reload } = reports;
+    useEffect(() => {
+        let timer: ReturnType<typeof setTimeout> | undefined;
+        const stop = client.on("push", (push) => {
+            if (push.ev !== "community" || push.community !== id || !push.reports) return;
+            timer ??= setTimeout(() => {
+                timer = undefined;
+                void reload();
+            }, GATHER_MS);
+        });
+        return () => {
+            stop();
+            clearTimeout(timer);
+        };
+    }, [id, reload]);
+    return reports;
+}

@@ -1,0 +1,45 @@
+import { screen, waitFor } from "@testing-library/preact";
+import { expect, onTestFinished, test } from "vitest";
+import { blockedPeople } from "@/lib/blocked.ts";
+import { client } from "@/lib/client.ts";
+import { ME, node, page, show, user } from "@/testing/views.ts";
+import { followBlocks } from "./blocks.ts";
+import { followRestrictions } from "./restrictions.ts";
+import WhyClosed from "./why-closed.tsx";
+
+const C = "/v1/communities/c";
+const READ_ONLY = "5";
+const inMs = (ms: number) => new Date(Date.now() + ms).toISOString();
+
+async function showClosed() {
+    node.on(`GET ${C}`, () => ({ id: "c", name: "Sea", permissions: READ_ONLY }));
+    await show(<WhyClosed room="r" otherwise="No right." />);
+    onTestFinished(followRestrictions());
+}
+
+test("a timeout shows its reason, and the rights are read again when it ends", async () => {
+    node.on(`GET ${C}/timeouts/@me`, () => ({ until: inMs(0), reason: "Cool off" }));
+    await showClosed();
+    await screen.findByText(/You are in a timeout until .* Reason: Cool off/);
+    node.on(`GET ${C}`, () => ({ id: "c", name: "Sea", permissions: "7" }));
+    await screen.findByText("No right.");
+});
+
+test("a newcomer is told about raid mode", async () => {
+    node.on(`GET ${C}/raid-mode`, () => ({ until: inMs(60_000), joined_after: inMs(-60_000) }));
+    node.on(`GET ${C}/members/me`, () => ({ user: ME, roles: [], joined_at: inMs(0) }));
+    await showClosed();
+    await screen.findByText(/^Raid mode is on/);
+});
+
+test("a block from another device is followed, and its signal is not stored in the account", async () => {
+    const blocked: object[] = [];
+    const reads = node.on("GET /v1/users/@me/blocks", () => page(blocked));
+    await show(<p />);
+    onTestFinished(followBlocks());
+    await waitFor(() => expect(reads).toHaveLength(1));
+    blocked.push(user("Bo"));
+    node.push({ ev: "user", blocks_changed: true });
+    await waitFor(() => expect(blockedPeople.get()).toEqual(["bo"]));
+    expect(client.state.me.get()).not.toHaveProperty("blocks_changed");
+});
