@@ -151,6 +151,12 @@ channels:
       RoomDeletedEvent: {$ref: "#/components/messages/RoomDeletedEvent"}
       CommunityUpdatedEvent: {$ref: "#/components/messages/CommunityUpdatedEvent"}
       InviteUpdatedEvent: {$ref: "#/components/messages/InviteUpdatedEvent"}
+      MemberBannedEvent: {$ref: "#/components/messages/MemberBannedEvent"}
+      MemberUnbannedEvent: {$ref: "#/components/messages/MemberUnbannedEvent"}
+      MemberTimedOutEvent: {$ref: "#/components/messages/MemberTimedOutEvent"}
+      RoleUpdatedEvent: {$ref: "#/components/messages/RoleUpdatedEvent"}
+      OverwritesUpdatedEvent: {$ref: "#/components/messages/OverwritesUpdatedEvent"}
+      AutomodUpdatedEvent: {$ref: "#/components/messages/AutomodUpdatedEvent"}
 operations:
   identify:
     action: receive
@@ -393,6 +399,12 @@ operations:
       - {$ref: "#/channels/socket/messages/RoomDeletedEvent"}
       - {$ref: "#/channels/socket/messages/CommunityUpdatedEvent"}
       - {$ref: "#/channels/socket/messages/InviteUpdatedEvent"}
+      - {$ref: "#/channels/socket/messages/MemberBannedEvent"}
+      - {$ref: "#/channels/socket/messages/MemberUnbannedEvent"}
+      - {$ref: "#/channels/socket/messages/MemberTimedOutEvent"}
+      - {$ref: "#/channels/socket/messages/RoleUpdatedEvent"}
+      - {$ref: "#/channels/socket/messages/OverwritesUpdatedEvent"}
+      - {$ref: "#/channels/socket/messages/AutomodUpdatedEvent"}
 components:
   messages:
     IdentifyRequest:
@@ -1213,6 +1225,90 @@ components:
           type: {const: invite.updated}
           by: {"$ref": "#/components/schemas/UserId"}
           data: {type: object, required: [code, revoked], properties: {code: {type: string}, revoked: {type: boolean}}}
+    MemberBannedEvent:
+      name: MemberBannedEvent
+      summary: "A user was banned; in a community's log."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: member.banned}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [user], properties: {user: {"$ref": "#/components/schemas/UserId"}, reason: {type: string}, until: {"$ref": "#/components/schemas/Time"}}}
+    MemberUnbannedEvent:
+      name: MemberUnbannedEvent
+      summary: "A ban was lifted; in a community's log."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: member.unbanned}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [user], properties: {user: {"$ref": "#/components/schemas/UserId"}}}
+    MemberTimedOutEvent:
+      name: MemberTimedOutEvent
+      summary: "A member got a timeout, or without `until` it was lifted; in a community's log."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: member.timed_out}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [user], properties: {user: {"$ref": "#/components/schemas/UserId"}, reason: {type: string}, until: {"$ref": "#/components/schemas/Time"}}}
+    RoleUpdatedEvent:
+      name: RoleUpdatedEvent
+      summary: "A role was created, changed or deleted; in a community's log."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: role.updated}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [role, deleted], properties: {role: {type: string}, deleted: {type: boolean}}}
+    OverwritesUpdatedEvent:
+      name: OverwritesUpdatedEvent
+      summary: "The overwrites of a room or a category changed; in a community's log."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: overwrites.updated}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, properties: {room: {"$ref": "#/components/schemas/RoomId"}, category: {type: string}}}
+    AutomodUpdatedEvent:
+      name: AutomodUpdatedEvent
+      summary: "An automod rule was created, changed or deleted; in a community's log."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: automod.updated}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [rule, deleted], properties: {rule: {type: string}, deleted: {type: boolean}}}
   schemas:
     RoomId: {type: string, description: "A room, a thread or a conversation.", pattern: "^[0-9A-HJKMNP-TV-Z]{13}$"}
     UserId: {type: string, description: "A user.", pattern: "^[0-9A-HJKMNP-TV-Z]{13}$"}

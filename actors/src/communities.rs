@@ -46,12 +46,32 @@ mod trial;
 
 use std::{collections::HashSet, sync::Arc};
 
-use hubbub_protocol::{error::Refusal, event::EventBody, ids::{CommunityId, RoomId, UserId}, limits::TOPIC_CHARS_MAX, names, permissions::Permissions, rest, room::RoomKind, text::optional_line};
+use hubbub_protocol::{
+    error::Refusal,
+    event::EventBody,
+    ids::{CommunityId, RoomId, UserId},
+    limits::TOPIC_CHARS_MAX,
+    names,
+    permissions::Permissions,
+    rest,
+    room::RoomKind,
+    text::optional_line,
+};
 use hubbub_storage::{Effect, facts};
 use parking_lot::Mutex;
 use serde_json::Map;
 
-use crate::{answer::OrUnavailable as _, appender::Appenders, caller::Caller, directory::Directory, env::Env, peers::{Fact, Invalidator, Notifier}, rights::MemberContext, room::Rooms, user_locks::UserLocks};
+use crate::{
+    answer::OrUnavailable as _,
+    appender::Appenders,
+    caller::Caller,
+    directory::Directory,
+    env::Env,
+    peers::{Fact, Invalidator, Notifier},
+    rights::MemberContext,
+    room::Rooms,
+    user_locks::UserLocks,
+};
 
 /// The dependencies of [`Communities`].
 #[derive(Debug)]
@@ -106,7 +126,9 @@ impl Communities {
     /// The facts that decide a member's rights. Others get `not_found`, unless the community is public.
     async fn context(&self, user: UserId, id: CommunityId) -> Result<MemberContext, Refusal> {
         let context = self.deps.directory.context(user, id).await?;
-        context.filter(|context| context.is_member() || context.community.public).ok_or_else(|| Refusal::not_found("community"))
+        context
+            .filter(|context| context.is_member() || context.community.public)
+            .ok_or_else(|| Refusal::not_found("community"))
     }
 
     async fn rights(&self, caller: Caller, id: CommunityId) -> Result<Permissions, Refusal> {
@@ -114,7 +136,13 @@ impl Communities {
     }
 
     /// Checks that the caller is a member with `right`; [`Permissions::NONE`] asks only for membership.
-    async fn require(&self, caller: Caller, id: CommunityId, right: Permissions, what: &str) -> Result<MemberContext, Refusal> {
+    async fn require(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        right: Permissions,
+        what: &str,
+    ) -> Result<MemberContext, Refusal> {
         let context = self.context(caller.user, id).await?;
         context.require(right, what).map(|()| context)
     }

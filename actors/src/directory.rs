@@ -18,13 +18,32 @@ mod names;
 mod newest;
 mod of_user;
 
-use std::{hash::Hash, sync::{Arc, atomic::{AtomicU64, Ordering}}, time::Duration};
+use std::{
+    hash::Hash,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
 
-use hubbub_protocol::{error::Refusal, ids::{CommunityId, RoomId, Seq, UserId}, ports::{Clock, Placement}, room::RoomKind};
-use hubbub_storage::{BatchLoadError, ErrorChain, Store, facts::{Community, Member, Room, User}};
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, RoomId, Seq, UserId},
+    ports::{Clock, Placement},
+    room::RoomKind,
+};
+use hubbub_storage::{
+    BatchLoadError, ErrorChain, Store,
+    facts::{Community, Member, Room, User},
+};
 
-use crate::{answer::{OrUnavailable as _, unavailable}, automod::CompiledPolicy, bounded_cache::BoundedCache};
 use self::{batch_reads::BatchReads, counted_cache::CountedCache, heads::Heads, memberships::Memberships};
+use crate::{
+    answer::{OrUnavailable as _, unavailable},
+    automod::CompiledPolicy,
+    bounded_cache::BoundedCache,
+};
 
 pub use self::{
     access::Access,
@@ -152,7 +171,8 @@ impl Directory {
     /// # Errors
     /// `unavailable`.
     pub async fn policy(&self, id: CommunityId) -> Result<Arc<CompiledPolicy>, Refusal> {
-        let read = || async move { Ok::<_, BatchLoadError>(self.reads.policies.get(id).await?.unwrap_or_default()) };
+        let read =
+            || async move { Ok::<_, BatchLoadError>(self.reads.policies.get(id).await?.unwrap_or_default()) };
         self.cached(&self.policies, id, read).await
     }
 
@@ -161,7 +181,8 @@ impl Directory {
     /// # Errors
     /// `unavailable`.
     pub async fn is_blocked(&self, room: &Room) -> Result<bool, Refusal> {
-        Ok(room.kind == RoomKind::Dm && self.cached(&self.blocks, room.id, || self.store.has_block(room.id)).await?)
+        Ok(room.kind == RoomKind::Dm
+            && self.cached(&self.blocks, room.id, || self.store.has_block(room.id)).await?)
     }
 
     /// A user.

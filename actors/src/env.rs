@@ -1,9 +1,25 @@
 //! What the actors of a node are given as it starts, and what they count.
 
-use std::{fmt, sync::{Arc, OnceLock, atomic::{AtomicU64, Ordering}}, time::Duration};
+use std::{
+    fmt,
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
 
 use bytes::Bytes;
-use hubbub_protocol::{audit::AuditEntry, error::Refusal, ids::{DeviceId, EntryId, NodeId, RoomId, SessionId, TsidGenerator, UserId}, peer::{BoxFuture, PeerBus}, ports::{Clock, Ownership, Placement}, rest::{SearchAnswer, SearchQuestion}, shard::ShardId, time::Timestamp};
+use hubbub_protocol::{
+    audit::AuditEntry,
+    error::Refusal,
+    ids::{DeviceId, EntryId, NodeId, RoomId, SessionId, TsidGenerator, UserId},
+    peer::{BoxFuture, PeerBus},
+    ports::{Clock, Ownership, Placement},
+    rest::{SearchAnswer, SearchQuestion},
+    shard::ShardId,
+    time::Timestamp,
+};
 use hubbub_storage::{HintCache, Store};
 
 use crate::{answer::unavailable, caller::Caller, meter::Meters};

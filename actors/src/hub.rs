@@ -9,15 +9,31 @@ mod placing;
 use std::{sync::Arc, time::Duration};
 
 use futures_util::future::BoxFuture;
-use hubbub_protocol::{ids::{RoomId, SessionId, UserId}, push::Push, time::Timestamp};
+use hubbub_protocol::{
+    ids::{RoomId, SessionId, UserId},
+    push::Push,
+    time::Timestamp,
+};
 use hubbub_storage::{ErrorChain, HintCache, Store, StoreError};
 use parking_lot::Mutex;
 use ractor::Actor;
 use serde::Serialize;
 use tokio::{sync::mpsc, task::JoinHandle};
 
-use crate::{communities::{Communities, VIOLATIONS_MAX}, directory::Directory, env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged}, meter::Meters, notification_levels::NotificationLevels, peers::{Fact, HubInbox}, people::{PeopleActor, PeopleState}, room::Rooms, session::{Sessions, snapshots::KEEP_MS}, shard::ShardActor, tails};
 use self::parts::Parts;
+use crate::{
+    communities::{Communities, VIOLATIONS_MAX},
+    directory::Directory,
+    env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
+    meter::Meters,
+    notification_levels::NotificationLevels,
+    peers::{Fact, HubInbox},
+    people::{PeopleActor, PeopleState},
+    room::Rooms,
+    session::{Sessions, snapshots::KEEP_MS},
+    shard::ShardActor,
+    tails,
+};
 
 pub use self::observing::{RoomObserved, SupervisorsObserved, UserObserved};
 

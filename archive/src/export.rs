@@ -17,17 +17,36 @@ mod rooms;
 pub mod sort;
 mod titles;
 
-use std::{collections::{HashMap, HashSet}, path::PathBuf, sync::Arc};
+use std::{
+    collections::{HashMap, HashSet},
+    path::PathBuf,
+    sync::Arc,
+};
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use hubbub_actors::rights::is_open;
-use hubbub_protocol::{error::{ErrorCode, Refusal}, event::{Event, EventBody}, ids::{CommunityId, RoomId, Seq, UserId}, message::MessageState, permissions::Permissions, room::RoomKind};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::{Event, EventBody},
+    ids::{CommunityId, RoomId, Seq, UserId},
+    message::MessageState,
+    permissions::Permissions,
+    room::RoomKind,
+};
 use hubbub_storage::{Store, effect::ImportKind, facts::Room, log::Window};
 use tokio::sync::mpsc;
 
-use self::{exporter::or_unavailable, reactions::{ImportedReaction, ReactionBy}, sort::{RUN_BYTES_MAX, Sorter}, titles::Titles};
-use super::{export_names, line::{Entry, Line, REACTIONS_MAX, Reaction, RoomLine}};
+use self::{
+    exporter::or_unavailable,
+    reactions::{ImportedReaction, ReactionBy},
+    sort::{RUN_BYTES_MAX, Sorter},
+    titles::Titles,
+};
+use super::{
+    export_names,
+    line::{Entry, Line, REACTIONS_MAX, Reaction, RoomLine},
+};
 
 pub use self::exporter::Exporter;
 

@@ -88,7 +88,8 @@ mod tests {
     #[test]
     fn only_fields_that_differ_are_changes() {
         let entry = AuditEntry::new(EntryId::from_raw(1), Timestamp(0), None, "role.updated");
-        let (before, after) = (json!({"id": 1, "same": 1, "name": "a", "gone": 2}), json!({"same": 1, "name": "b"}));
+        let (before, after) =
+            (json!({"id": 1, "same": 1, "name": "a", "gone": 2}), json!({"same": 1, "name": "b"}));
         assert_eq!(
             json!(entry.with_changes(&before, &after).changes),
             json!({"name": {"old": "a", "new": "b"}, "gone": {"old": 2, "new": null}})

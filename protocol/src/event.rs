@@ -111,7 +111,11 @@ impl Event {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{emoji::Emoji, ids::{EntryId, RoleId}, text::Mentions};
+    use crate::{
+        emoji::Emoji,
+        ids::{EntryId, RoleId},
+        text::Mentions,
+    };
 
     fn event(body: EventBody) -> Event {
         Event {

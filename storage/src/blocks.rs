@@ -13,7 +13,12 @@ pub trait BlockStore: Send + Sync + Debug {
     /// Records whether `user` blocks `other`.
     async fn set_block(&self, user: UserId, other: UserId, is_blocked: bool) -> Result<(), StoreError>;
     /// Those whom `user` has blocked, by id after `after`, at most `limit`.
-    async fn blocked_by(&self, user: UserId, after: Option<UserId>, limit: usize) -> Result<Vec<UserId>, StoreError>;
+    async fn blocked_by(
+        &self,
+        user: UserId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<UserId>, StoreError>;
     /// Those among `users` who have blocked `blocked`, by id.
     async fn blockers(&self, users: &[UserId], blocked: UserId) -> Result<Vec<UserId>, StoreError>;
     /// Whether one member of a conversation has blocked another.

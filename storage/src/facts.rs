@@ -6,9 +6,9 @@
 mod moderation;
 
 use hubbub_protocol::{
-    roles::Overwrite,
     ids::{CommunityId, DeviceId, RoleId, RoomId, Seq, SessionId, UserId},
     permissions::Permissions,
+    roles::Overwrite,
     room::{Parent, RoomKind},
     time::Timestamp,
 };
@@ -176,7 +176,15 @@ impl Member {
     /// A member with the community's default permissions.
     #[must_use]
     pub const fn new(community: CommunityId, user: UserId, joined_at: Timestamp) -> Self {
-        Self { community, user, extra_permissions: Permissions::NONE, joined_at, timed_out_until: None, roles: Vec::new(), invite: None }
+        Self {
+            community,
+            user,
+            extra_permissions: Permissions::NONE,
+            joined_at,
+            timed_out_until: None,
+            roles: Vec::new(),
+            invite: None,
+        }
     }
 }
 
@@ -238,7 +246,7 @@ impl Room {
             slow_mode_s: 0,
             archived: false,
             published: false,
-overwrites: Vec::new(),
+            overwrites: Vec::new(),
             created_at,
         }
     }
@@ -276,7 +284,16 @@ impl Invite {
     /// An unused invite without limit or expiry.
     #[must_use]
     pub fn new(code: impl Into<String>, community: CommunityId, by: UserId, created_at: Timestamp) -> Self {
-        Self { code: code.into(), community, by, max_uses: None, uses: 0, expires_at: None, roles: Vec::new(), created_at }
+        Self {
+            code: code.into(),
+            community,
+            by,
+            max_uses: None,
+            uses: 0,
+            expires_at: None,
+            roles: Vec::new(),
+            created_at,
+        }
     }
 }
 

@@ -1,10 +1,10 @@
 //! All subjects combined: everything a node needs from its database.
 
 use crate::{
-    accounts::AccountStore, blocks::BlockStore, moderation::ModerationStore, communities::CommunityStore, effect::EffectStore, imports::ImportStore,
-    invites::InviteStore, log::LogStore, members::MemberStore, notifications::NotificationStore,
-    read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore, secrets::SecretStore,
-    sessions::SessionStore, transfer::backup::BackupSource,
+    accounts::AccountStore, blocks::BlockStore, communities::CommunityStore, effect::EffectStore,
+    imports::ImportStore, invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
+    notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore,
+    secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
 };
 
 /// A store that keeps both the log and the facts, in one database.
@@ -15,13 +15,15 @@ use crate::{
 pub trait Store:
     AccountStore
     + BackupSource
-    + BlockStore + CommunityStore
+    + BlockStore
+    + CommunityStore
     + EffectStore
     + ImportStore
     + InviteStore
     + LogStore
     + MemberStore
-    + ModerationStore + NotificationStore
+    + ModerationStore
+    + NotificationStore
     + ReadStateStore
     + ResumeStore
     + RoomStore
@@ -33,13 +35,15 @@ pub trait Store:
 impl<T> Store for T where
     T: AccountStore
         + BackupSource
-        + BlockStore + CommunityStore
+        + BlockStore
+        + CommunityStore
         + EffectStore
         + ImportStore
         + InviteStore
         + LogStore
         + MemberStore
-        + ModerationStore + NotificationStore
+        + ModerationStore
+        + NotificationStore
         + ReadStateStore
         + ResumeStore
         + RoomStore

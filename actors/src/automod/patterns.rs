@@ -75,6 +75,8 @@ fn size(pattern: &Hir) -> usize {
             let times = usize::try_from(repeated.max.unwrap_or(repeated.min).max(1)).unwrap_or(usize::MAX);
             size(&repeated.sub).saturating_mul(times)
         }
-        HirKind::Concat(parts) | HirKind::Alternation(parts) => parts.iter().map(size).fold(0, usize::saturating_add),
+        HirKind::Concat(parts) | HirKind::Alternation(parts) => {
+            parts.iter().map(size).fold(0, usize::saturating_add)
+        }
     }
 }

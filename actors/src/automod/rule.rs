@@ -48,7 +48,9 @@ impl<'a> Candidate<'a> {
         visit(self.blocks.get_or_init(|| parse(self.text)), &mut |node| {
             if let Inline::Link { href, .. } = node {
                 let host = host_of(href);
-                let is_within = |domain: &String| host.strip_suffix(domain).is_some_and(|sub| sub.is_empty() || sub.ends_with('.'));
+                let is_within = |domain: &String| {
+                    host.strip_suffix(domain).is_some_and(|sub| sub.is_empty() || sub.ends_with('.'))
+                };
                 found |= !domains.iter().any(is_within);
             }
         });
@@ -127,7 +129,10 @@ impl CompiledRule {
         if self.words.as_ref().is_some_and(|words| words.is_in(&text)) {
             return Some(AutomodCondition::Words);
         }
-        self.patterns.as_ref().is_some_and(|patterns| patterns.is_match(&text)).then_some(AutomodCondition::Patterns)
+        self.patterns
+            .as_ref()
+            .is_some_and(|patterns| patterns.is_match(&text))
+            .then_some(AutomodCondition::Patterns)
     }
 }
 
@@ -139,11 +144,17 @@ fn check_numbers(settings: &AutomodSettings) -> Result<(), Refusal> {
         return Err(Refusal::field("repeats_max", "`repeats_max` must be at least 1"));
     }
     if settings.allowed_domains.len() > DOMAINS_MAX {
-        return Err(Refusal::field("allowed_domains", format!("`allowed_domains` has at most {DOMAINS_MAX} entries")));
+        return Err(Refusal::field(
+            "allowed_domains",
+            format!("`allowed_domains` has at most {DOMAINS_MAX} entries"),
+        ));
     }
     let has_length = settings.timeout_s.is_some_and(|seconds| (1..=TIMEOUT_S_MAX).contains(&seconds));
     if settings.action == AutomodAction::Timeout && !has_length {
-        return Err(Refusal::field("timeout_s", format!("the action `timeout` needs `timeout_s`, from 1 to {TIMEOUT_S_MAX}")));
+        return Err(Refusal::field(
+            "timeout_s",
+            format!("the action `timeout` needs `timeout_s`, from 1 to {TIMEOUT_S_MAX}"),
+        ));
     }
     Ok(())
 }

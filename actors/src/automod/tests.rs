@@ -66,7 +66,8 @@ fn mentions_are_counted_once_each() {
 #[test]
 fn a_run_of_repeats_ends_with_another_text_or_a_pause() {
     let (mut repeats, ada, bob) = (Repeats::default(), UserId::from_raw(1), UserId::from_raw(2));
-    let sends = [(ada, "hi", 0), (bob, "hi", 1), (ada, "HI ", 59), (ada, "hi", 100), (ada, "hi", 160), (ada, "ho", 161)];
+    let sends =
+        [(ada, "hi", 0), (bob, "hi", 1), (ada, "HI ", 59), (ada, "hi", 100), (ada, "hi", 160), (ada, "ho", 161)];
     let counts = sends.map(|(by, text, second)| repeats.count(by, text, Timestamp(second * 1_000)));
     assert_eq!(counts, [1, 1, 2, 3, 1, 1]);
 }

@@ -31,7 +31,10 @@ impl Words {
             }
             let stem = folded(entry.trim_matches('*'));
             if stem.is_empty() {
-                return Err(Refusal::field(field, format!("`{entry}` would match every message: add some letters")));
+                return Err(Refusal::field(
+                    field,
+                    format!("`{entry}` would match every message: add some letters"),
+                ));
             }
             stems.push(stem);
             wildcards.push((entry.starts_with('*'), entry.ends_with('*')));
@@ -47,7 +50,8 @@ impl Words {
     fn places<'a>(&'a self, text: &'a str) -> impl Iterator<Item = Range<usize>> + 'a {
         self.finder.find_overlapping_iter(text).filter_map(|found| {
             let (open_start, open_end) = self.wildcards[found.pattern().as_usize()];
-            let is_whole = (open_start || is_boundary(text, found.start())) && (open_end || is_boundary(text, found.end()));
+            let is_whole =
+                (open_start || is_boundary(text, found.start())) && (open_end || is_boundary(text, found.end()));
             is_whole.then(|| found.range())
         })
     }
@@ -74,7 +78,9 @@ fn is_boundary(text: &str, at: usize) -> bool {
 
 /// Scripts that are written without spaces have a possible word boundary at every character.
 fn continues_word(character: char) -> bool {
-    let thai_lao_myanmar_khmer = matches!(character, '\u{e00}'..='\u{eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}');
-    let kana_han = matches!(character, '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{323af}');
+    let thai_lao_myanmar_khmer =
+        matches!(character, '\u{e00}'..='\u{eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}');
+    let kana_han =
+        matches!(character, '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{323af}');
     character.is_alphanumeric() && !thai_lao_myanmar_khmer && !kana_han
 }

@@ -41,7 +41,12 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `conflict` past a limit, `forbidden`, `not_found`, `unavailable`.
-    pub async fn put_automod_rule(&self, action: &Action, id: Option<EntryId>, settings: AutomodSettings) -> Result<AutomodRule, Refusal> {
+    pub async fn put_automod_rule(
+        &self,
+        action: &Action,
+        id: Option<EntryId>,
+        settings: AutomodSettings,
+    ) -> Result<AutomodRule, Refusal> {
         let context = self.context(action.by, action.community).await?;
         context.require(RIGHT, WHAT)?;
         if settings.action == AutomodAction::Timeout {
@@ -69,7 +74,8 @@ impl Communities {
     /// Files the reports and imposes the timeouts that violations call for, until the node stops.
     pub(crate) async fn enforce_automod(self, mut violations: mpsc::Receiver<Violation>) {
         while let Some(violation) = violations.recv().await {
-            let (timed_out, reported) = (self.time_out_for(&violation).await, self.report_violation(&violation).await);
+            let (timed_out, reported) =
+                (self.time_out_for(&violation).await, self.report_violation(&violation).await);
             if let Err(refusal) = timed_out.and(reported) {
                 tracing::warn!(community.id = %violation.community, %refusal, "an automod violation got no report or timeout");
             }
@@ -78,13 +84,16 @@ impl Communities {
 
     async fn report_violation(&self, violation: &Violation) -> Result<(), Refusal> {
         let Violation { community, user, room, seq, excerpt, rule, .. } = violation.clone();
-        let report = Report::new(community, EntryId::from_raw(self.deps.env.next_id()), user, rule, self.deps.env.now());
+        let report =
+            Report::new(community, EntryId::from_raw(self.deps.env.next_id()), user, rule, self.deps.env.now());
         self.add_report(Report { room: Some(room), seq, excerpt, ..report }).await
     }
 
     /// An event needs an actor, so the community's log names the member; the audit log names nobody.
     async fn time_out_for(&self, violation: &Violation) -> Result<(), Refusal> {
-        let Some(seconds) = violation.timeout_s.filter(|_| violation.action == AutomodAction::Timeout) else { return Ok(()) };
+        let Some(seconds) = violation.timeout_s.filter(|_| violation.action == AutomodAction::Timeout) else {
+            return Ok(());
+        };
         let ms = milliseconds("timeout_s", seconds, 1, TIMEOUT_S_MAX)?;
         let reason = Some(format!("automod: {}", violation.rule));
         let action = Action { by: violation.user, community: violation.community, reason };
@@ -98,22 +107,36 @@ impl Communities {
 
 fn check_exemptions(state: &State, settings: &AutomodSettings) -> Result<(), Refusal> {
     if settings.exempt_roles.iter().any(|role| state.policy().role(*role).is_none()) {
-        return Err(Refusal::field("exempt_roles", "`exempt_roles` names a role that this community does not have"));
+        return Err(Refusal::field(
+            "exempt_roles",
+            "`exempt_roles` names a role that this community does not have",
+        ));
     }
     // A room that was deleted since may stay in the list.
     let listed = state.policy().automod.iter().flat_map(|rule| &rule.settings.exempt_rooms);
-    let known: Vec<_> = state.rooms.iter().filter(|room| room.parent.is_none()).map(|room| &room.id).chain(listed).collect();
+    let known: Vec<_> =
+        state.rooms.iter().filter(|room| room.parent.is_none()).map(|room| &room.id).chain(listed).collect();
     if settings.exempt_rooms.iter().any(|room| !known.contains(&room)) {
-        return Err(Refusal::field("exempt_rooms", "`exempt_rooms` names a room that this community does not have"));
+        return Err(Refusal::field(
+            "exempt_rooms",
+            "`exempt_rooms` names a room that this community does not have",
+        ));
     }
     Ok(())
 }
 
 /// The decision to create, replace or delete the rule `id`.
-fn replaced(state: &State, id: EntryId, must_exist: bool, after: Option<&AutomodRule>) -> Result<Option<Decision>, Refusal> {
+fn replaced(
+    state: &State,
+    id: EntryId,
+    must_exist: bool,
+    after: Option<&AutomodRule>,
+) -> Result<Option<Decision>, Refusal> {
     state.actor.require(RIGHT, WHAT)?;
     let before = state.policy().automod.iter().find(|rule| rule.id == id);
-    let Some(named) = after.or(before).filter(|_| before.is_some() || !must_exist) else { return Err(Refusal::not_found("rule")) };
+    let Some(named) = after.or(before).filter(|_| before.is_some() || !must_exist) else {
+        return Err(Refusal::not_found("rule"));
+    };
     let mut policy = state.policy().clone();
     policy.automod.retain(|rule| rule.id != id);
     policy.automod.extend(after.cloned());

@@ -22,10 +22,16 @@ impl Communities {
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn blocks(&self, caller: Caller, after: Option<UserId>, limit: usize) -> Result<Vec<rest::User>, Refusal> {
+    pub async fn blocks(
+        &self,
+        caller: Caller,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<rest::User>, Refusal> {
         let store = &self.deps.env.store;
         let blocked = store.blocked_by(caller.user, after, limit).await.or_unavailable()?;
-        let mut users: Vec<rest::User> = store.users(&blocked).await.or_unavailable()?.iter().map(user_brief).collect();
+        let mut users: Vec<rest::User> =
+            store.users(&blocked).await.or_unavailable()?.iter().map(user_brief).collect();
         users.sort_by_key(|user| user.id);
         Ok(users)
     }
@@ -43,7 +49,10 @@ impl Communities {
         let _lock = self.deps.user_locks.lock(user).await;
         let blocked = store.blocked_by(user, None, BLOCKS_MAX).await.or_unavailable()?;
         if is_blocked && blocked.len() >= BLOCKS_MAX && !blocked.contains(&other) {
-            return Err(Refusal::new(ErrorCode::Conflict, format!("you can block at most {BLOCKS_MAX} people: unblock one first")));
+            return Err(Refusal::new(
+                ErrorCode::Conflict,
+                format!("you can block at most {BLOCKS_MAX} people: unblock one first"),
+            ));
         }
         let known = store.dm_of(user, other).await.or_unavailable()?;
         store.set_block(user, other, is_blocked).await.or_unavailable()?;

@@ -5,11 +5,24 @@
 
 use std::collections::BTreeMap;
 
-use hubbub_protocol::{error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, SubjectId, UserId}, names, permissions::Permissions, rest::SetOverwrite, roles::Category, room::RoomKind};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, SubjectId, UserId},
+    names,
+    permissions::Permissions,
+    rest::SetOverwrite,
+    roles::Category,
+    room::RoomKind,
+};
 use hubbub_storage::{ModerationEffect, facts::Policy};
 
+use super::{
+    Action, Communities,
+    governing::{Audience, Decision, State},
+    overwrites::OverwriteChange,
+};
 use crate::caller::Caller;
-use super::{Action, Communities, governing::{Audience, Decision, State}, overwrites::OverwriteChange};
 
 impl Communities {
     /// The categories by name: those that were created or given overwrites, and those of rooms that the caller sees.
@@ -18,10 +31,16 @@ impl Communities {
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn categories(&self, caller: Caller, id: CommunityId) -> Result<Vec<Category>, Refusal> {
         let context = self.context(caller.user, id).await?;
-        context.require(Permissions::MANAGE_ROOM, "").or_else(|_| context.require(Permissions::MANAGE_ROLES, "manage rooms or roles"))?;
+        context
+            .require(Permissions::MANAGE_ROOM, "")
+            .or_else(|_| context.require(Permissions::MANAGE_ROLES, "manage rooms or roles"))?;
         let used = self.rooms(caller, id).await?.into_iter().filter_map(|room| room.category).map(plain);
         let all = used.chain(context.policy.categories.iter().cloned());
-        Ok(all.map(|category| (category.name.clone(), category)).collect::<BTreeMap<_, _>>().into_values().collect())
+        Ok(all
+            .map(|category| (category.name.clone(), category))
+            .collect::<BTreeMap<_, _>>()
+            .into_values()
+            .collect())
     }
 
     /// Creates a category without rooms or overwrites.
@@ -36,7 +55,10 @@ impl Communities {
             let mut taken = stored.chain(state.rooms.iter().filter_map(|room| room.category.as_ref()));
             if taken.any(|other| names::folded(other) == wanted) {
                 let message = "a category of this community has that name, or one that reads the same";
-                return Err(Refusal { field: Some("name".to_owned()), ..Refusal::new(ErrorCode::Conflict, message) });
+                return Err(Refusal {
+                    field: Some("name".to_owned()),
+                    ..Refusal::new(ErrorCode::Conflict, message)
+                });
             }
             replaced(state, &name, Some(plain(name.clone())), "category.created")
         };
@@ -53,7 +75,10 @@ impl Communities {
             state.actor.require(Permissions::MANAGE_ROOM, "manage rooms")?;
             find(state, name)?;
             if state.rooms.iter().any(|room| room.category.as_deref() == Some(name)) {
-                return Err(Refusal::new(ErrorCode::Conflict, "this category still has rooms: move them out first"));
+                return Err(Refusal::new(
+                    ErrorCode::Conflict,
+                    "this category still has rooms: move them out first",
+                ));
             }
             replaced(state, name, None, "category.deleted")
         };
@@ -79,14 +104,22 @@ impl Communities {
             let synced: Vec<_> = in_category.filter(|room| room.overwrites == before.overwrites).collect();
             // Otherwise a category would open rooms to a manager who may not even see them.
             let own = synced.iter().fold(state.actor.in_community(), |own, room| {
-                own.within(state.actor.in_room(RoomKind::Text, room, listed.iter().any(|listed| listed.id == room.id)))
+                own.within(state.actor.in_room(
+                    RoomKind::Text,
+                    room,
+                    listed.iter().any(|listed| listed.id == room.id),
+                ))
             });
             if !own.has(Permissions::MANAGE_ROLES) {
                 return Err(Refusal::forbidden("manage roles in all rooms of this category"));
             }
-            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, wanted)? else { return Ok(None) };
-            let policy = with_category(state, name, Some(Category { overwrites: change.overwrites.clone(), ..before }));
-            let rooms = ModerationEffect::PutOverwrites(synced.iter().map(|room| room.id).collect(), change.overwrites);
+            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, wanted)? else {
+                return Ok(None);
+            };
+            let policy =
+                with_category(state, name, Some(Category { overwrites: change.overwrites.clone(), ..before }));
+            let rooms =
+                ModerationEffect::PutOverwrites(synced.iter().map(|room| room.id).collect(), change.overwrites);
             Ok(Some(Decision {
                 body: EventBody::OverwritesUpdated { room: None, category: Some(name.to_owned()) },
                 audit: Some(change.audit.about(&state.id(), name)),
@@ -103,7 +136,8 @@ const fn plain(name: String) -> Category {
 }
 
 fn find(state: &State, name: &str) -> Result<Category, Refusal> {
-    let used = || state.rooms.iter().any(|room| room.category.as_deref() == Some(name)).then(|| plain(name.to_owned()));
+    let used =
+        || state.rooms.iter().any(|room| room.category.as_deref() == Some(name)).then(|| plain(name.to_owned()));
     state.policy().category(name).cloned().or_else(used).ok_or_else(|| Refusal::not_found("category"))
 }
 
@@ -113,7 +147,12 @@ fn with_category(state: &State, name: &str, category: Option<Category>) -> Polic
 }
 
 /// The decision to create or delete a category that has no rooms.
-fn replaced(state: &State, name: &str, category: Option<Category>, action: &str) -> Result<Option<Decision>, Refusal> {
+fn replaced(
+    state: &State,
+    name: &str,
+    category: Option<Category>,
+    action: &str,
+) -> Result<Option<Decision>, Refusal> {
     Ok(Some(Decision {
         body: EventBody::OverwritesUpdated { room: None, category: Some(name.to_owned()) },
         audit: Some(state.audit(action).about(&state.id(), name)),

@@ -6,12 +6,21 @@
 
 use std::time::Duration;
 
-use hubbub_protocol::{audit::AuditEntry, error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, RoomId, Seq, UserId}, names};
+use hubbub_protocol::{
+    audit::AuditEntry,
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, RoomId, Seq, UserId},
+    names,
+};
 use hubbub_storage::{Effect, facts};
 use serde_json::json;
 
-use crate::{answer::{OrUnavailable as _, busy}, room::request::Record};
 use super::Communities;
+use crate::{
+    answer::{OrUnavailable as _, busy},
+    room::request::Record,
+};
 
 /// How often a change is decided before the answer is `busy`: about 2 s.
 pub(super) const TRIES_MAX: u32 = 200;
@@ -38,7 +47,12 @@ impl Communities {
     }
 
     /// Stores a change. Returns `false` if it came too late and must be decided again.
-    pub(super) async fn record_as_of(&self, community: CommunityId, record: Record, effects: Vec<Effect>) -> Result<bool, Refusal> {
+    pub(super) async fn record_as_of(
+        &self,
+        community: CommunityId,
+        record: Record,
+        effects: Vec<Effect>,
+    ) -> Result<bool, Refusal> {
         match self.deps.rooms.record_as_of(community.log(), record, effects).await {
             Ok(_) => Ok(true),
             Err(refusal) if refusal.code == ErrorCode::Busy => {
@@ -91,7 +105,10 @@ impl Communities {
             let rooms = store.rooms_of(community, false).await.or_unavailable()?;
             let policy = store.policy(community).await.or_unavailable()?;
             let CommunityChange { body, audit, effects, result } = decide(&rooms, &policy)?;
-            if self.record_as_of(community, Record { by, body, as_of, audit: Some(Box::new(audit)) }, effects).await? {
+            if self
+                .record_as_of(community, Record { by, body, as_of, audit: Some(Box::new(audit)) }, effects)
+                .await?
+            {
                 return Ok(result);
             }
         }

@@ -6,11 +6,19 @@
 //!
 //! A private community, and a private room of an open one, are answered like something that does not exist.
 
-use hubbub_protocol::{error::Refusal, ids::{CommunityId, RoomId}, limits::NAME_CHARS_MAX, names, permissions::Permissions, rest, text::optional_line};
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, RoomId},
+    limits::NAME_CHARS_MAX,
+    names,
+    permissions::Permissions,
+    rest,
+    text::optional_line,
+};
 use hubbub_storage::facts;
 
-use crate::{answer::OrUnavailable as _, caller::Caller, rights::is_open};
 use super::{Communities, rest_community_with};
+use crate::{answer::OrUnavailable as _, caller::Caller, rights::is_open};
 
 /// Communities read and matched at a time: with descriptions of 1,024 characters, some hundred kilobytes.
 const BATCH: usize = 250;

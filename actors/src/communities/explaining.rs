@@ -33,25 +33,38 @@ impl Communities {
     /// `not_found`, `unavailable`.
     pub async fn explain_for_operator(&self, room: RoomId, user: UserId) -> Result<Explained, Refusal> {
         let (directory, missing) = (&self.deps.directory, || Refusal::not_found("room"));
-        let room = directory.room(room).await?.filter(|room| room.kind != RoomKind::Community).ok_or_else(missing)?;
+        let room =
+            directory.room(room).await?.filter(|room| room.kind != RoomKind::Community).ok_or_else(missing)?;
         let above = directory.above(&room).await?;
         let is_listed = directory.room_member(above.id, user).await?;
         let Some(community) = room.community else {
             let is_blocked = directory.is_blocked(&room).await?;
-            return Ok(explained(in_conversation(is_listed, is_blocked), explain_conversation(is_listed, is_blocked)));
+            return Ok(explained(
+                in_conversation(is_listed, is_blocked),
+                explain_conversation(is_listed, is_blocked),
+            ));
         };
         let context = directory.context(user, community).await?.ok_or_else(missing)?;
-        Ok(explained(context.in_room(room.kind, &above, is_listed), context.explain_room(room.kind, &above, is_listed)))
+        Ok(explained(
+            context.in_room(room.kind, &above, is_listed),
+            context.explain_room(room.kind, &above, is_listed),
+        ))
     }
 
     /// What a user may do in a community as a whole, and why.
     ///
     /// # Errors
     /// `not_found`, `forbidden`, `unavailable`.
-    pub async fn explain_community(&self, caller: Caller, id: CommunityId, user: UserId) -> Result<Explained, Refusal> {
+    pub async fn explain_community(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        user: UserId,
+    ) -> Result<Explained, Refusal> {
         let right = if user == caller.user { Permissions::NONE } else { Permissions::MANAGE_ROLES };
         self.require(caller, id, right, "see the rights of others").await?;
-        let context = self.deps.directory.context(user, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
+        let context =
+            self.deps.directory.context(user, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
         Ok(explained(context.in_community(), context.explain_community()))
     }
 }
@@ -66,6 +79,7 @@ fn explained(permissions: Permissions, decisions: Vec<RightDecision>) -> Explain
         }
     }
     let because = groups.iter().map(|(heading, rights)| format!("{heading}: {}", rights.join(", "))).collect();
-    let names = decisions.iter().filter(|decision| decision.allowed).map(|decision| decision.right.clone()).collect();
+    let names =
+        decisions.iter().filter(|decision| decision.allowed).map(|decision| decision.right.clone()).collect();
     Explained { permissions, names, because, decisions }
 }

@@ -52,7 +52,9 @@ pub(super) enum Audience {
     /// A user who is no longer a member.
     Removed(UserId),
     /// All members; `may_hide` says whether some may lose a room.
-    Members { may_hide: bool },
+    Members {
+        may_hide: bool,
+    },
 }
 
 /// A change to store and enforce.
@@ -102,20 +104,32 @@ impl State {
     /// them back; denials stay.
     pub(super) fn removal(&self) -> Vec<Effect> {
         let (community, user) = (self.id(), self.subject.user);
-        let has_allowance = |list: &[Overwrite]| Overwrite::find(list, user).is_some_and(|own| own.allow != Permissions::NONE);
+        let has_allowance =
+            |list: &[Overwrite]| Overwrite::find(list, user).is_some_and(|own| own.allow != Permissions::NONE);
         let without_allowance = |list: &[Overwrite]| {
-            let own = |one: &Overwrite| Overwrite { allow: if one.id == user.into() { Permissions::NONE } else { one.allow }, ..*one };
+            let own = |one: &Overwrite| Overwrite {
+                allow: if one.id == user.into() { Permissions::NONE } else { one.allow },
+                ..*one
+            };
             list.iter().map(own).filter(|one| one.allow | one.deny != Permissions::NONE).collect()
         };
         let rooms = self.rooms.iter().filter(|room| has_allowance(&room.overwrites));
-        let mut changes: Vec<ModerationEffect> =
-            rooms.map(|room| ModerationEffect::PutOverwrites(vec![room.id], without_allowance(&room.overwrites))).collect();
+        let mut changes: Vec<ModerationEffect> = rooms
+            .map(|room| ModerationEffect::PutOverwrites(vec![room.id], without_allowance(&room.overwrites)))
+            .collect();
         if self.policy().categories.iter().any(|category| has_allowance(&category.overwrites)) {
             let mut policy = self.policy().clone();
-            policy.categories.iter_mut().for_each(|category| category.overwrites = without_allowance(&category.overwrites));
+            policy
+                .categories
+                .iter_mut()
+                .for_each(|category| category.overwrites = without_allowance(&category.overwrites));
             changes.push(ModerationEffect::PutPolicy(policy));
         }
-        changes.into_iter().map(|change| change.of(community)).chain([Effect::RemoveMember { community, user }]).collect()
+        changes
+            .into_iter()
+            .map(|change| change.of(community))
+            .chain([Effect::RemoveMember { community, user }])
+            .collect()
     }
 }
 
@@ -125,7 +139,12 @@ impl Communities {
     ///
     /// # Errors
     /// Those of `decide`, `not_found`, `busy`, `unavailable`.
-    pub(super) async fn govern(&self, action: &Action, subject: UserId, decide: &Decide<'_>) -> Result<State, Refusal> {
+    pub(super) async fn govern(
+        &self,
+        action: &Action,
+        subject: UserId,
+        decide: &Decide<'_>,
+    ) -> Result<State, Refusal> {
         // Turns outsiders away from the cache, before anything large is read.
         self.context(action.by, action.community).await?;
         for _ in 0..TRIES_MAX {
@@ -145,7 +164,8 @@ impl Communities {
 
     async fn state(&self, action: &Action, subject: UserId) -> Result<State, Refusal> {
         let (store, id, now) = (&self.deps.env.store, action.community, self.deps.env.now());
-        let community = store.community(id).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("community"))?;
+        let community =
+            store.community(id).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("community"))?;
         let (community, policy) = (Arc::new(community), Arc::new(store.policy(id).await.or_unavailable()?));
         let member = store.member(id, action.by).await.or_unavailable()?.map(Arc::new);
         let actor = MemberContext { community, policy, user: action.by, member, now };
@@ -199,11 +219,15 @@ impl Communities {
         self.deps.directory.read_ahead(users).await;
         for user in users {
             let hidden = self.deps.directory.hidden_rooms(*user, id, &rooms).await;
-            groups.entry(hidden.unwrap_or_else(|_| rooms.iter().map(|room| room.id).collect())).or_default().push(*user);
+            groups
+                .entry(hidden.unwrap_or_else(|_| rooms.iter().map(|room| room.id).collect()))
+                .or_default()
+                .push(*user);
             tokio::task::coop::consume_budget().await;
         }
         for (hidden, users) in groups {
-            let below = threads.iter().filter(|thread| thread.parent.is_some_and(|parent| hidden.contains(&parent.room)));
+            let below =
+                threads.iter().filter(|thread| thread.parent.is_some_and(|parent| hidden.contains(&parent.room)));
             let lost = below.map(|thread| thread.id).chain(hidden.iter().copied()).collect();
             self.deps.invalidator.revoke(users, lost, None).await;
         }
@@ -216,7 +240,9 @@ fn changed_facts(effect: &Effect) -> Vec<Fact> {
     let (community, change) = match effect {
         Effect::Moderation(community, change) => (*community, &**change),
         Effect::PutCommunity(community) => return vec![Fact::Community(community.id)],
-        Effect::RemoveMember { community, user } => return vec![Fact::Member { community: *community, user: *user }],
+        Effect::RemoveMember { community, user } => {
+            return vec![Fact::Member { community: *community, user: *user }];
+        }
         _ => return Vec::new(),
     };
     match change {

@@ -2,12 +2,27 @@
 
 use std::collections::BTreeSet;
 
-use hubbub_protocol::{error::Refusal, event::EventBody, ids::{CommunityId, Seq}, permissions::Permissions, rest::{self, InvitePreview}, time::Timestamp};
+use hubbub_protocol::{
+    error::Refusal,
+    event::EventBody,
+    ids::{CommunityId, Seq},
+    permissions::Permissions,
+    rest::{self, InvitePreview},
+    time::Timestamp,
+};
 use hubbub_storage::{Effect, ErrorChain, facts};
 use serde_json::json;
 
-use crate::{answer::{OrUnavailable as _, unavailable}, caller::Caller, room::request::Record};
-use super::{Action, Communities, governing::{Audience, Decision, State}, joining::Admission};
+use super::{
+    Action, Communities,
+    governing::{Audience, Decision, State},
+    joining::Admission,
+};
+use crate::{
+    answer::{OrUnavailable as _, unavailable},
+    caller::Caller,
+    room::request::Record,
+};
 
 /// Maximum lifetime of an expiring invite: a year, in seconds.
 const EXPIRES_IN_S_MAX: u64 = 366 * 24 * 3_600;
@@ -48,7 +63,8 @@ impl Communities {
         let mut roles = BTreeSet::new();
         for id in &wanted.roles {
             let role = id.parse().ok().and_then(|id| context.policy.role(id));
-            let role = role.ok_or_else(|| Refusal::field("roles", "`roles` names a role that this community does not have"))?;
+            let role = role
+                .ok_or_else(|| Refusal::field("roles", "`roles` names a role that this community does not have"))?;
             context.check_may_give(role)?;
             roles.insert(role.id);
         }
@@ -63,7 +79,8 @@ impl Communities {
         let decide = |state: &State| {
             // Checked again, so that no invite appears after the ban of its creator.
             state.actor.require(Permissions::INVITE, "make invites")?;
-            let roles: Vec<&str> = invite.roles.iter().filter_map(|id| Some(&*state.policy().role(*id)?.name)).collect();
+            let roles: Vec<&str> =
+                invite.roles.iter().filter_map(|id| Some(&*state.policy().role(*id)?.name)).collect();
             let roles = (!roles.is_empty()).then_some(roles);
             let limits = json!({"max_uses": invite.max_uses, "expires_at": invite.expires_at, "roles": roles});
             Ok(Some(Decision {

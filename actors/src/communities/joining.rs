@@ -47,16 +47,30 @@ impl Communities {
     }
 
     /// Makes the caller a member, unless they already are one, and returns what they joined.
-    pub(super) async fn admit(&self, caller: Caller, id: CommunityId, admission: Admission<'_>) -> Result<rest::Joined, Refusal> {
+    pub(super) async fn admit(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        admission: Admission<'_>,
+    ) -> Result<rest::Joined, Refusal> {
         let _lock = self.deps.user_locks.lock(caller.user).await;
         self.add_member(caller, id, admission).await
     }
 
     /// [`Communities::admit`], with the caller's lock already held.
-    pub(super) async fn add_member(&self, caller: Caller, id: CommunityId, admission: Admission<'_>) -> Result<rest::Joined, Refusal> {
-        let context = self.deps.directory.context(caller.user, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
+    pub(super) async fn add_member(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        admission: Admission<'_>,
+    ) -> Result<rest::Joined, Refusal> {
+        let context =
+            self.deps.directory.context(caller.user, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
         if context.member.is_some() {
-            return Ok(rest::Joined { community: self.get(caller, id).await?, rooms: self.rooms(caller, id).await? });
+            return Ok(rest::Joined {
+                community: self.get(caller, id).await?,
+                rooms: self.rooms(caller, id).await?,
+            });
         }
         let count = self.deps.env.store.member_count(id).await.or_unavailable()?;
         let known = self.deps.directory.rooms_of(id).await?;
@@ -65,18 +79,25 @@ impl Communities {
         let context = MemberContext { member: Some(Arc::new(member)), ..context };
         let (community, rights) = (&context.community, context.in_community());
         self.push_community(caller.user, community, rights);
-        let shown = self.rest_community(community).await.unwrap_or_else(|_| rest_community_with(community, count + 1));
+        let shown =
+            self.rest_community(community).await.unwrap_or_else(|_| rest_community_with(community, count + 1));
         let rooms = if let Ok(rooms) = self.rooms(caller, id).await {
             rooms
         } else {
-            let seen: Vec<_> = known.iter().filter(|room| context.sees(room, false)).map(|room| (**room).clone()).collect();
+            let seen: Vec<_> =
+                known.iter().filter(|room| context.sees(room, false)).map(|room| (**room).clone()).collect();
             self.rest_new_rooms(caller, &seen).await
         };
         Ok(rest::Joined { community: rest::Community { permissions: Some(rights), ..shown }, rooms })
     }
 
     /// Stores a membership, serialised with bans and with the revocation of invites.
-    async fn store_member(&self, user: UserId, id: CommunityId, admission: Admission<'_>) -> Result<Member, Refusal> {
+    async fn store_member(
+        &self,
+        user: UserId,
+        id: CommunityId,
+        admission: Admission<'_>,
+    ) -> Result<Member, Refusal> {
         for _ in 0..TRIES_MAX {
             let as_of = self.as_of(id).await?;
             let member = self.new_member(user, id, admission).await?;
@@ -92,11 +113,15 @@ impl Communities {
     async fn new_member(&self, user: UserId, id: CommunityId, admission: Admission<'_>) -> Result<Member, Refusal> {
         let (store, now) = (&self.deps.env.store, self.deps.env.now());
         let mut member = Member::new(id, user, now);
-        for sanction in store.sanctions_of(id, user).await.or_unavailable()?.iter().filter(|one| one.is_active(now)) {
+        for sanction in store.sanctions_of(id, user).await.or_unavailable()?.iter().filter(|one| one.is_active(now))
+        {
             if sanction.kind == SanctionKind::Ban {
                 let until = sanction.until.map(|until| format!(" until {until}")).unwrap_or_default();
                 let reason = sanction.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
-                return Err(Refusal::new(ErrorCode::Forbidden, format!("you are banned from this community{until}{reason}")));
+                return Err(Refusal::new(
+                    ErrorCode::Forbidden,
+                    format!("you are banned from this community{until}{reason}"),
+                ));
             }
             member.timed_out_until = sanction.until;
         }
@@ -114,9 +139,14 @@ impl Communities {
 
     /// The roles of an invite that its creator may still give, so that a former moderator cannot return with them.
     async fn roles_of(&self, invite: &Invite) -> Result<Vec<RoleId>, Refusal> {
-        let creator = if invite.roles.is_empty() { None } else { self.deps.directory.context(invite.by, invite.community).await? };
+        let creator = if invite.roles.is_empty() {
+            None
+        } else {
+            self.deps.directory.context(invite.by, invite.community).await?
+        };
         let Some(creator) = creator else { return Ok(Vec::new()) };
-        let may_give = |id: &RoleId| creator.policy.role(*id).is_some_and(|role| creator.check_may_give(role).is_ok());
+        let may_give =
+            |id: &RoleId| creator.policy.role(*id).is_some_and(|role| creator.check_may_give(role).is_ok());
         Ok(invite.roles.iter().copied().filter(may_give).collect())
     }
 

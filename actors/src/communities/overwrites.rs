@@ -2,12 +2,26 @@
 
 use std::sync::Arc;
 
-use hubbub_protocol::{audit::AuditEntry, error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, RoleId, RoomId, SubjectId, UserId}, limits::OVERWRITES_MAX, permissions::Permissions, rest::SetOverwrite, roles::{Overwrite, SubjectKind}, room::RoomKind};
+use hubbub_protocol::{
+    audit::AuditEntry,
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, RoleId, RoomId, SubjectId, UserId},
+    limits::OVERWRITES_MAX,
+    permissions::Permissions,
+    rest::SetOverwrite,
+    roles::{Overwrite, SubjectKind},
+    room::RoomKind,
+};
 use hubbub_storage::{ModerationEffect, facts::Room};
 use serde_json::{Value, json};
 
+use super::{
+    Action, Communities,
+    governing::{Audience, Decision, State},
+    roles,
+};
 use crate::{caller::Caller, rights::MemberContext};
-use super::{Action, Communities, governing::{Audience, Decision, State}, roles};
 
 impl Communities {
     /// A room whose overwrites the caller may manage, with its community.
@@ -43,7 +57,9 @@ impl Communities {
         let is_listed = self.deps.directory.room_member(room, caller.user).await?;
         let decide = |state: &State| {
             let (before, own) = room_and_rights(state, room, is_listed)?;
-            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, wanted)? else { return Ok(None) };
+            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, wanted)? else {
+                return Ok(None);
+            };
             Ok(Some(Decision {
                 body: EventBody::OverwritesUpdated { room: Some(room), category: None },
                 audit: Some(change.audit.about(&room, &before.name)),
@@ -58,20 +74,35 @@ impl Communities {
     ///
     /// # Errors
     /// As [`Communities::overwrites`]; `conflict` if the room is in no category.
-    pub async fn copy_overwrites(&self, caller: Caller, room: RoomId, reason: Option<String>) -> Result<(), Refusal> {
+    pub async fn copy_overwrites(
+        &self,
+        caller: Caller,
+        room: RoomId,
+        reason: Option<String>,
+    ) -> Result<(), Refusal> {
         let action = Action { by: caller.user, community: self.managed_room(caller, room).await?.1, reason };
         let is_listed = self.deps.directory.room_member(room, caller.user).await?;
         let decide = |state: &State| {
             let (before, own) = room_and_rights(state, room, is_listed)?;
             let Some(name) = &before.category else {
-                return Err(Refusal::new(ErrorCode::Conflict, "this room is in no category: move it into one first"));
+                return Err(Refusal::new(
+                    ErrorCode::Conflict,
+                    "this room is in no category: move it into one first",
+                ));
             };
-            let after = state.policy().category(name).map(|category| category.overwrites.clone()).unwrap_or_default();
+            let after =
+                state.policy().category(name).map(|category| category.overwrites.clone()).unwrap_or_default();
             for id in before.overwrites.iter().chain(&after).map(|overwrite| overwrite.id) {
-                check_may_change(&state.actor, own, Overwrite::find(&before.overwrites, id), Overwrite::find(&after, id))?;
+                check_may_change(
+                    &state.actor,
+                    own,
+                    Overwrite::find(&before.overwrites, id),
+                    Overwrite::find(&after, id),
+                )?;
             }
             let audit = state.audit("room.overwrites_copied").about(&room, &before.name);
-            let audit = audit.with_changes(&json!({"overwrites": before.overwrites}), &json!({"overwrites": after}));
+            let audit =
+                audit.with_changes(&json!({"overwrites": before.overwrites}), &json!({"overwrites": after}));
             Ok((after != before.overwrites).then(|| Decision {
                 body: EventBody::OverwritesUpdated { room: Some(room), category: None },
                 audit: Some(audit),
@@ -148,12 +179,15 @@ impl OverwriteChange {
         let mut overwrites: Vec<Overwrite> = list.iter().copied().filter(|one| one.id != id).chain(after).collect();
         overwrites.sort_by_key(|overwrite| overwrite.id);
         if overwrites.len() > OVERWRITES_MAX {
-            let message = format!("there are at most {OVERWRITES_MAX} overwrites: use a role instead of single members");
+            let message =
+                format!("there are at most {OVERWRITES_MAX} overwrites: use a role instead of single members");
             return Err(Refusal::new(ErrorCode::Conflict, message));
         }
-        let shown = |one: Option<&Overwrite>| one.map_or(Value::Null, |one| json!({"allow": one.allow, "deny": one.deny}));
+        let shown =
+            |one: Option<&Overwrite>| one.map_or(Value::Null, |one| json!({"allow": one.allow, "deny": one.deny}));
         let audit = state.audit(if is_empty { "overwrite.deleted" } else { "overwrite.updated" });
-        let audit = audit.with_values(&json!({"subject": subject})).with_changes(&shown(before), &shown(after.as_ref()));
+        let audit =
+            audit.with_values(&json!({"subject": subject})).with_changes(&shown(before), &shown(after.as_ref()));
         Ok(Some(Self { overwrites, audit, audience }))
     }
 }
@@ -165,5 +199,7 @@ fn check_bits(allow: Permissions, deny: Permissions) -> Result<(), Refusal> {
         }
     }
     let both = Permissions::NAMES.iter().find(|(bit, _)| allow.has(*bit) && deny.has(*bit));
-    both.map_or(Ok(()), |(_, name)| Err(Refusal::field("deny", format!("`{name}` is both allowed and denied: choose one"))))
+    both.map_or(Ok(()), |(_, name)| {
+        Err(Refusal::field("deny", format!("`{name}` is both allowed and denied: choose one")))
+    })
 }

@@ -6,12 +6,17 @@
 //! cached owner and removes the former owner from rooms that only ownership gave access to; then the response is
 //! sent. The next event in every room is therefore checked against the new facts.
 
-use hubbub_protocol::{error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, DeviceId, RoomId, UserId}, rest};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, DeviceId, RoomId, UserId},
+    rest,
+};
 use hubbub_storage::facts;
 use serde_json::Map;
 
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
 use super::{Communities, joining::Admission, rest_community_with};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
 
 impl Communities {
     /// Transfers the caller's community to another member.

@@ -1,10 +1,15 @@
 //! Rooms that anyone may read on the web: who may publish one, and when that ends by itself.
 
-use hubbub_protocol::{error::{ErrorCode, Refusal}, ids::CommunityId, permissions::Permissions, rest::UpdateRoom};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::CommunityId,
+    permissions::Permissions,
+    rest::UpdateRoom,
+};
 use hubbub_storage::facts;
 
-use crate::{caller::Caller, rights::is_open};
 use super::{Communities, settings};
+use crate::{caller::Caller, rights::is_open};
 
 impl Communities {
     /// Checks that the caller may publish a room, and that others could find it anyway.

@@ -36,10 +36,15 @@ impl Communities {
         for (room, head) in rooms.iter().copied().zip(store.heads(&rooms).await.or_unavailable()?) {
             let mut batch = Batch::default();
             for seq in self.sent_since(room, head, user, since).await? {
-                let Some(message) = store.message(room, seq).await.or_unavailable()?.filter(|found| !found.deleted) else { continue };
+                let Some(message) = store.message(room, seq).await.or_unavailable()?.filter(|found| !found.deleted)
+                else {
+                    continue;
+                };
                 let body = EventBody::MessageDeleted { target: seq, reason: None };
                 let deletion = Event { room, seq: head.next(), ts: since, by: action.by, key: None, body };
-                let side_effects = SideEffects::of(&deletion, Some(&message), |named| self.deps.directory.cached_name(room, named));
+                let side_effects = SideEffects::of(&deletion, Some(&message), |named| {
+                    self.deps.directory.cached_name(room, named)
+                });
                 batch.seqs.push(seq);
                 batch.effects.extend(side_effects.to_store());
                 batch.side_effects.push(side_effects);
@@ -53,7 +58,13 @@ impl Communities {
     }
 
     /// The user's messages in a room since a time, newest first. The log is searched backwards from `head`.
-    async fn sent_since(&self, room: RoomId, head: Seq, user: UserId, since: Timestamp) -> Result<Vec<Seq>, Refusal> {
+    async fn sent_since(
+        &self,
+        room: RoomId,
+        head: Seq,
+        user: UserId,
+        since: Timestamp,
+    ) -> Result<Vec<Seq>, Refusal> {
         let store = &self.deps.env.store;
         let (mut found, mut until, mut stretch) = (Vec::new(), head, STRETCH_MIN);
         while until > Seq(0) {
@@ -75,7 +86,10 @@ impl Communities {
         let mut renamed = Vec::new();
         for SideEffects { mention_change, renamed_thread, .. } in batch.side_effects {
             mention_change.iter().for_each(|change| self.deps.notifier.mentions_withdrawn(change, seq));
-            renamed.extend(renamed_thread.map(|renamed| Fact::Room { room: renamed.thread, community: Some(action.community) }));
+            renamed.extend(
+                renamed_thread
+                    .map(|renamed| Fact::Room { room: renamed.thread, community: Some(action.community) }),
+            );
         }
         if !renamed.is_empty() {
             self.deps.invalidator.facts_changed(renamed).await;

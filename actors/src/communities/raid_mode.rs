@@ -37,7 +37,11 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn set_raid_mode(&self, action: &Action, wanted: Option<&StartRaidMode>) -> Result<RaidMode, Refusal> {
+    pub async fn set_raid_mode(
+        &self,
+        action: &Action,
+        wanted: Option<&StartRaidMode>,
+    ) -> Result<RaidMode, Refusal> {
         let decide = |state: &State| {
             state.actor.require(Permissions::BAN, "ban members")?;
             let (before, after) = (current(state.policy(), state.actor.now), changed(state, wanted)?);
@@ -45,13 +49,18 @@ impl Communities {
                 return Ok(None);
             }
             let audit = state.audit(if wanted.is_some() { "raid_mode.started" } else { "raid_mode.ended" });
-            let audit = audit.about(&state.id(), &state.actor.community.name).with_changes(&json!(before), &json!(after));
+            let audit =
+                audit.about(&state.id(), &state.actor.community.name).with_changes(&json!(before), &json!(after));
             Ok(Some(Decision {
-                body: EventBody::CommunityUpdated { changed: Map::from_iter([("raid_mode".to_owned(), json!(after))]) },
+                body: EventBody::CommunityUpdated {
+                    changed: Map::from_iter([("raid_mode".to_owned(), json!(after))]),
+                },
                 audit: Some(audit),
                 effects: vec![state.put_policy(Policy { raid_mode: after, ..state.policy().clone() })?],
                 // Newcomers keep their rooms, but not the community's log.
-                audience: Audience::Members { may_hide: state.actor.community.member_permissions.has(Permissions::VIEW_AUDIT) },
+                audience: Audience::Members {
+                    may_hide: state.actor.community.member_permissions.has(Permissions::VIEW_AUDIT),
+                },
             }))
         };
         changed(&self.govern(action, action.by, &decide).await?, wanted)
@@ -66,7 +75,8 @@ fn current(policy: &Policy, now: Timestamp) -> RaidMode {
 fn changed(state: &State, wanted: Option<&StartRaidMode>) -> Result<RaidMode, Refusal> {
     let (Some(wanted), now) = (wanted, state.actor.now) else { return Ok(RaidMode::default()) };
     let until = now.plus_ms(milliseconds("for_s", wanted.for_s.unwrap_or(DEFAULT_S), 1, LIMIT_S)?);
-    let joined_after = now.plus_ms(-milliseconds("newcomers_s", wanted.newcomers_s.unwrap_or(DEFAULT_S), 0, LIMIT_S)?);
+    let joined_after =
+        now.plus_ms(-milliseconds("newcomers_s", wanted.newcomers_s.unwrap_or(DEFAULT_S), 0, LIMIT_S)?);
     let earlier = current(state.policy(), now).joined_after.unwrap_or(joined_after);
     Ok(RaidMode { until: Some(until), joined_after: Some(joined_after.min(earlier)) })
 }

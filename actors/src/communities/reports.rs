@@ -40,10 +40,20 @@ impl Communities {
             (Some(room), Some(seq), None) => {
                 let is_here = self.room_facts(caller, room).await?.0.community == Some(id);
                 let message = self.deps.env.store.message(room, seq).await.or_unavailable()?;
-                message.filter(|message| is_here && !message.deleted).ok_or_else(|| Refusal::not_found("message"))?.by
+                message
+                    .filter(|message| is_here && !message.deleted)
+                    .ok_or_else(|| Refusal::not_found("message"))?
+                    .by
             }
-            (None, None, Some(user)) => self.deps.directory.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?.user,
-            _ => return Err(Refusal::field("user", "name either a message, by `room` and `seq`, or a member, by `user`")),
+            (None, None, Some(user)) => {
+                self.deps.directory.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?.user
+            }
+            _ => {
+                return Err(Refusal::field(
+                    "user",
+                    "name either a message, by `room` and `seq`, or a member, by `user`",
+                ));
+            }
         };
         let report = Report::new(id, EntryId::from_raw(self.deps.env.next_id()), user, reason, now);
         let _lock = self.deps.user_locks.lock(caller.user).await;
@@ -54,7 +64,8 @@ impl Communities {
         let (store, id) = (&self.deps.env.store, report.community);
         let max = if report.reporter.is_some() { OF_MEMBER_MAX } else { OF_AUTOMOD_MAX };
         if store.report_count(id, report.reporter).await.or_unavailable()? >= max {
-            let message = format!("{max} of your reports are still waiting: try again once a moderator has seen them");
+            let message =
+                format!("{max} of your reports are still waiting: try again once a moderator has seen them");
             return Err(Refusal::new(ErrorCode::Conflict, message));
         }
         store.apply(&[ModerationEffect::AddReport(report).of(id)]).await.or_unavailable()?;
@@ -89,13 +100,19 @@ impl Communities {
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
-    pub async fn reports(&self, caller: Caller, id: CommunityId, after: Option<EntryId>, limit: usize) -> Result<Vec<rest::Report>, Refusal> {
+    pub async fn reports(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        after: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<rest::ModerationReport>, Refusal> {
         let except = self.hidden_subject(caller.user, id).await?;
         let mut shown = Vec::new();
         for report in self.deps.env.store.reports(id, except, after, limit).await.or_unavailable()? {
             let text = self.reported_text(caller, &report).await?;
             let Report { id, reporter, user, room, seq, reason, created_at, .. } = report;
-            shown.push(rest::Report { id, reporter, user, room, seq, reason, text, created_at });
+            shown.push(rest::ModerationReport { id, reporter, user, room, seq, reason, text, created_at });
         }
         Ok(shown)
     }
@@ -117,11 +134,17 @@ impl Communities {
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
-    pub async fn resolve_report(&self, action: &Action, id: EntryId, outcome: ReportOutcome) -> Result<(), Refusal> {
+    pub async fn resolve_report(
+        &self,
+        action: &Action,
+        id: EntryId,
+        outcome: ReportOutcome,
+    ) -> Result<(), Refusal> {
         let (store, community) = (&self.deps.env.store, action.community);
         let hidden = self.hidden_subject(action.by, community).await?;
         let report = store.report(community, id).await.or_unavailable()?;
-        let report = report.filter(|report| Some(report.user) != hidden).ok_or_else(|| Refusal::not_found("report"))?;
+        let report =
+            report.filter(|report| Some(report.user) != hidden).ok_or_else(|| Refusal::not_found("report"))?;
         let name = if outcome == ReportOutcome::Upheld { "report.upheld" } else { "report.dismissed" };
         let entry = self.deps.env.audit_entry(Some(action.by), name, action.reason.clone()).about_user(report.user);
         let entry = entry.with_values(&json!({"report": report.reason, "room": report.room, "seq": report.seq}));

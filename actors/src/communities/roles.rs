@@ -22,7 +22,8 @@ use crate::{caller::Caller, rights::MemberContext};
 /// The highest position that can be requested.
 const POSITION_MAX: u32 = 100_000;
 /// The rights whose loss can hide a room or the community's log.
-const SHOWING: Permissions = Permissions(Permissions::VIEW.0 | Permissions::VIEW_AUDIT.0 | Permissions::ADMINISTRATOR.0);
+const SHOWING: Permissions =
+    Permissions(Permissions::VIEW.0 | Permissions::VIEW_AUDIT.0 | Permissions::ADMINISTRATOR.0);
 
 impl Communities {
     /// The roles of a community by id, which puts the role of everyone first.
@@ -31,7 +32,8 @@ impl Communities {
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn roles(&self, caller: Caller, id: CommunityId) -> Result<Vec<Role>, Refusal> {
         let context = self.require(caller, id, Permissions::NONE, "see the roles").await?;
-        let mut roles: Vec<Role> = context.policy.roles.iter().cloned().chain([everyone(&context.community)]).collect();
+        let mut roles: Vec<Role> =
+            context.policy.roles.iter().cloned().chain([everyone(&context.community)]).collect();
         roles.sort_by_key(|role| role.id);
         Ok(roles)
     }
@@ -60,8 +62,14 @@ impl Communities {
             let audit = state.audit("role.created").about(&id, &role.name).with_values(&json!(role));
             policy.roles.push(role);
             policy.roles.sort_by_key(|role| role.id);
-            let (body, effects) = (EventBody::RoleUpdated { role: id, deleted: false }, vec![state.put_policy(policy)?]);
-            Ok(Some(Decision { body, audit: Some(audit), effects, audience: Audience::Members { may_hide: false } }))
+            let (body, effects) =
+                (EventBody::RoleUpdated { role: id, deleted: false }, vec![state.put_policy(policy)?]);
+            Ok(Some(Decision {
+                body,
+                audit: Some(audit),
+                effects,
+                audience: Audience::Members { may_hide: false },
+            }))
         };
         changed(&self.govern(action, action.by, &decide).await?, &blank, &change)
     }
@@ -70,25 +78,39 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn update_role(&self, action: &Action, id: RoleId, change: rest::UpdateRole) -> Result<Role, Refusal> {
+    pub async fn update_role(
+        &self,
+        action: &Action,
+        id: RoleId,
+        change: rest::UpdateRole,
+    ) -> Result<Role, Refusal> {
         let decide = |state: &State| {
             let before = managed(state, id)?;
             let after = changed(state, &before, &change)?;
             if after == before {
                 return Ok(None);
             }
-            let audit = state.audit("role.updated").about(&id, &after.name).with_changes(&json!(before), &json!(after));
+            let audit =
+                state.audit("role.updated").about(&id, &after.name).with_changes(&json!(before), &json!(after));
             let may_hide = before.permissions.without(after.permissions).within(SHOWING) != Permissions::NONE;
             let effect = if id == state.id().everyone() {
                 let community = (*state.actor.community).clone();
-                Effect::PutCommunity(Box::new(facts::Community { member_permissions: after.permissions, ..community }))
+                Effect::PutCommunity(Box::new(facts::Community {
+                    member_permissions: after.permissions,
+                    ..community
+                }))
             } else {
                 let mut policy = state.policy().clone();
                 policy.roles.iter_mut().filter(|role| role.id == id).for_each(|role| role.clone_from(&after));
                 state.put_policy(policy)?
             };
             let body = EventBody::RoleUpdated { role: id, deleted: false };
-            Ok(Some(Decision { body, audit: Some(audit), effects: vec![effect], audience: Audience::Members { may_hide } }))
+            Ok(Some(Decision {
+                body,
+                audit: Some(audit),
+                effects: vec![effect],
+                audience: Audience::Members { may_hide },
+            }))
         };
         let state = self.govern(action, action.by, &decide).await?;
         changed(&state, &managed(&state, id)?, &change)
@@ -107,12 +129,17 @@ impl Communities {
             policy.categories.iter_mut().for_each(|category| category.overwrites.retain(is_other));
             policy.automod.iter_mut().for_each(|rule| rule.settings.exempt_roles.retain(|exempt| *exempt != id));
             let rooms = state.rooms.iter().filter(|room| !room.overwrites.iter().all(is_other)).map(|room| {
-                ModerationEffect::PutOverwrites(vec![room.id], room.overwrites.iter().copied().filter(is_other).collect())
+                ModerationEffect::PutOverwrites(
+                    vec![room.id],
+                    room.overwrites.iter().copied().filter(is_other).collect(),
+                )
             });
             let changes = rooms.chain([ModerationEffect::PutPolicy(policy), ModerationEffect::ClearRole(id)]);
             Ok(Some(Decision {
                 body: EventBody::RoleUpdated { role: id, deleted: true },
-                audit: Some(state.audit("role.deleted").about(&id, &role.name).with_changes(&json!(role), &Value::Null)),
+                audit: Some(
+                    state.audit("role.deleted").about(&id, &role.name).with_changes(&json!(role), &Value::Null),
+                ),
                 effects: changes.map(|change| change.of(state.id())).collect(),
                 audience: Audience::Members { may_hide: true },
             }))
@@ -124,7 +151,13 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request` for the role of everyone, `forbidden`, `not_found`, `unavailable`.
-    pub async fn set_member_role(&self, action: &Action, user: UserId, id: RoleId, holds: bool) -> Result<(), Refusal> {
+    pub async fn set_member_role(
+        &self,
+        action: &Action,
+        user: UserId,
+        id: RoleId,
+        holds: bool,
+    ) -> Result<(), Refusal> {
         let decide = |state: &State| {
             let role = assignable(state, id)?;
             state.actor.check_not_below(state.member()?)?;
@@ -138,12 +171,16 @@ impl Communities {
             if held.contains(&id) == holds {
                 return Ok(None);
             }
-            let roles = held.iter().filter(|role| **role != id).chain(holds.then_some(&id)).map(ToString::to_string);
+            let roles =
+                held.iter().filter(|role| **role != id).chain(holds.then_some(&id)).map(ToString::to_string);
             let named = json!({"role": role.name});
             let (change, audit) = if holds {
                 (ModerationEffect::AddRole(user, id), state.audit("member.role_added").with_values(&named))
             } else {
-                (ModerationEffect::RemoveRole(user, id), state.audit("member.role_removed").with_changes(&named, &Value::Null))
+                (
+                    ModerationEffect::RemoveRole(user, id),
+                    state.audit("member.role_removed").with_changes(&named, &Value::Null),
+                )
             };
             Ok(Some(Decision {
                 body: EventBody::MemberUpdated { user, roles: roles.collect() },
@@ -159,7 +196,12 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn set_personal_permissions(&self, action: &Action, user: UserId, after: Permissions) -> Result<(), Refusal> {
+    pub async fn set_personal_permissions(
+        &self,
+        action: &Action,
+        user: UserId,
+        after: Permissions,
+    ) -> Result<(), Refusal> {
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROLES, "manage roles")?;
             state.actor.check_not_below(state.member()?)?;
@@ -167,11 +209,17 @@ impl Communities {
             let differing = before.differing_from(known("permissions", after)?);
             MemberContext::check_has(state.actor.in_community(), differing)?;
             if differing.has(Permissions::ADMINISTRATOR) && !state.actor.is_owner() {
-                return Err(Refusal::new(ErrorCode::Forbidden, "only the owner changes the personal right `administrator`"));
+                return Err(Refusal::new(
+                    ErrorCode::Forbidden,
+                    "only the owner changes the personal right `administrator`",
+                ));
             }
             let audit = state.audit("member.permissions_updated").about_user(user);
             Ok((before != after).then(|| Decision {
-                body: EventBody::MemberUpdated { user, roles: state.subject.roles().map(|role| role.id.to_string()).collect() },
+                body: EventBody::MemberUpdated {
+                    user,
+                    roles: state.subject.roles().map(|role| role.id.to_string()).collect(),
+                },
                 audit: Some(audit.with_changes(&json!({"permissions": before}), &json!({"permissions": after}))),
                 effects: vec![ModerationEffect::PutPersonalPermissions(user, after).of(state.id())],
                 audience: Audience::Member(user),
@@ -188,7 +236,11 @@ fn everyone(community: &facts::Community) -> Role {
 
 /// A role of the community, including that of everyone.
 pub(super) fn find(context: &MemberContext, id: RoleId) -> Option<Role> {
-    if id == context.community.id.everyone() { Some(everyone(&context.community)) } else { context.policy.role(id).cloned() }
+    if id == context.community.id.everyone() {
+        Some(everyone(&context.community))
+    } else {
+        context.policy.role(id).cloned()
+    }
 }
 
 /// A role that the actor may manage.
@@ -223,7 +275,9 @@ fn changed(state: &State, before: &Role, change: &rest::UpdateRole) -> Result<Ro
         role.name = free_name(state, before.id, name.clone())?;
     }
     if let Some(colour) = &change.colour {
-        let is_valid = colour.strip_prefix('#').is_some_and(|hex| hex.len() == 6 && hex.bytes().all(|digit| digit.is_ascii_hexdigit()));
+        let is_valid = colour
+            .strip_prefix('#')
+            .is_some_and(|hex| hex.len() == 6 && hex.bytes().all(|digit| digit.is_ascii_hexdigit()));
         if !is_valid && !colour.is_empty() {
             return Err(Refusal::field("colour", "`colour` is written like `#1f6feb`"));
         }
@@ -255,6 +309,7 @@ fn free_name(state: &State, id: RoleId, name: String) -> Result<String, Refusal>
 
 /// Frees position 1 by moving up as few roles as possible, so that positions chosen with gaps stay as they are.
 fn free_lowest_position(roles: &mut [Role]) {
-    let gap = (1..=u32::MAX).find(|position| roles.iter().all(|role| role.position != *position)).unwrap_or(u32::MAX);
+    let gap =
+        (1..=u32::MAX).find(|position| roles.iter().all(|role| role.position != *position)).unwrap_or(u32::MAX);
     roles.iter_mut().filter(|role| role.position < gap).for_each(|role| role.position += 1);
 }

@@ -1,11 +1,20 @@
 //! The member lists of private rooms and conversations. All other rooms have the members of their community.
 
-use hubbub_protocol::{error::{ErrorCode, Refusal}, event::EventBody, ids::{RoomId, UserId}, limits::GROUP_MEMBERS_MAX, permissions::Permissions, push::Push, rest, room::RoomKind};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{RoomId, UserId},
+    limits::GROUP_MEMBERS_MAX,
+    permissions::Permissions,
+    push::Push,
+    rest,
+    room::RoomKind,
+};
 use hubbub_storage::{Effect, ErrorChain, ModerationEffect, facts};
 use serde_json::{Map, json};
 
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
 use super::{Communities, members::rest_member};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
 
 impl Communities {
     /// Members of a room by user id after `after`, at most `limit`, whose names begin with `prefix`:
@@ -42,7 +51,10 @@ impl Communities {
                         Some(community) => self.deps.directory.member(community, user.id).await?,
                         None => None,
                     };
-                    shown.push(rest::Member { joined_at: None, ..rest_member(member.as_deref(), user, self.deps.env.now()) });
+                    shown.push(rest::Member {
+                        joined_at: None,
+                        ..rest_member(member.as_deref(), user, self.deps.env.now())
+                    });
                 }
                 Ok(shown)
             }

@@ -8,12 +8,27 @@
 
 use std::sync::Arc;
 
-use hubbub_protocol::{error::{ErrorCode, Refusal}, event::EventBody, ids::{CommunityId, RoomId, Seq, UserId}, limits::TOPIC_CHARS_MAX, names, permissions::Permissions, push::Push, rest, room::{Room, RoomKind, THREAD_NAME}, text::optional_line};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, RoomId, Seq, UserId},
+    limits::TOPIC_CHARS_MAX,
+    names,
+    permissions::Permissions,
+    push::Push,
+    rest,
+    room::{Room, RoomKind, THREAD_NAME},
+    text::optional_line,
+};
 use hubbub_storage::{Effect, facts};
 use serde_json::{Map, Value, json};
 
+use super::{
+    Communities,
+    changing::{CommunityChange, check_name_is_free},
+    new_room, settings,
+};
 use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact, room::request::Record};
-use super::{Communities, changing::{CommunityChange, check_name_is_free}, new_room, settings};
 
 /// Members read at once when a room turns private.
 const OWN_MEMBERS_PAGE: usize = 1_000;
@@ -106,9 +121,11 @@ impl Communities {
                 let category = room.category.as_ref().and_then(|name| policy.category(name));
                 let overwrites = category.map(|category| category.overwrites.clone()).unwrap_or_default();
                 let room = facts::Room { position, overwrites, ..room.clone() };
-                let audit = self.deps.env.audit_entry(Some(caller.user), "room.created", None).about(&room.id, &room.name);
+                let audit =
+                    self.deps.env.audit_entry(Some(caller.user), "room.created", None).about(&room.id, &room.name);
                 Ok(CommunityChange {
-                    audit: audit.with_values(&json!({"kind": kind, "private": room.private, "category": room.category})),
+                    audit: audit
+                        .with_values(&json!({"kind": kind, "private": room.private, "category": room.category})),
                     body: EventBody::RoomCreated { room: room.id, name: room.name.clone(), kind },
                     effects: std::iter::once(Effect::PutRoom(Box::new(room.clone())))
                         .chain(first.clone())
@@ -223,7 +240,8 @@ impl Communities {
                     effects.extend(old_members.iter().map(|user| Effect::RemoveRoomMember { room, user: *user }));
                     effects.push(Effect::PutRoomMember { room, user: caller.user });
                 }
-                let audit = self.deps.env.audit_entry(Some(caller.user), "room.updated", None).about(&room, &after.name);
+                let audit =
+                    self.deps.env.audit_entry(Some(caller.user), "room.updated", None).about(&room, &after.name);
                 Ok(CommunityChange {
                     audit: audit.with_changes(&json!(before), &json!(after)),
                     body: EventBody::RoomUpdated { changed: told },

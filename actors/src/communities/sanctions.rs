@@ -57,7 +57,12 @@ fn check_may(state: &State, kind: SanctionKind) -> Result<(), Refusal> {
 pub(super) fn timeout(state: &State, ms: i64, audit: AuditEntry) -> Decision {
     let (user, now, reason) = (state.subject.user, state.actor.now, audit.reason.clone());
     let until = Some(now.plus_ms(ms));
-    let sanction = Sanction { by: audit.by, reason: reason.clone(), until, ..Sanction::new(state.id(), SanctionKind::Timeout, user, now) };
+    let sanction = Sanction {
+        by: audit.by,
+        reason: reason.clone(),
+        until,
+        ..Sanction::new(state.id(), SanctionKind::Timeout, user, now)
+    };
     let before = state.sanction(SanctionKind::Timeout).and_then(|sanction| sanction.until);
     Decision {
         body: EventBody::MemberTimedOut { user, reason, until },
@@ -83,12 +88,25 @@ impl Communities {
             }
             let (now, reason) = (state.actor.now, action.reason.clone());
             let until = length.map(|ms| now.plus_ms(ms));
-            let ban = Sanction { by: Some(action.by), reason: reason.clone(), until, ..Sanction::new(state.id(), SanctionKind::Ban, user, now) };
-            let invite = state.subject.member.as_ref().and_then(|member| member.invite.clone()).filter(|_| wanted.revoke_invite);
+            let ban = Sanction {
+                by: Some(action.by),
+                reason: reason.clone(),
+                until,
+                ..Sanction::new(state.id(), SanctionKind::Ban, user, now)
+            };
+            let invite = state
+                .subject
+                .member
+                .as_ref()
+                .and_then(|member| member.invite.clone())
+                .filter(|_| wanted.revoke_invite);
             let changes = json!({"until": until, "purge_s": wanted.purge_s, "revoked_invite": invite});
             // Also for a non-member, who may be joining at this moment.
             let mut effects = state.removal();
-            effects.extend([ModerationEffect::PutSanction(ban), ModerationEffect::DeleteInvitesBy(user)].map(|one| one.of(state.id())));
+            effects.extend(
+                [ModerationEffect::PutSanction(ban), ModerationEffect::DeleteInvitesBy(user)]
+                    .map(|one| one.of(state.id())),
+            );
             effects.extend(invite.map(Effect::DeleteInvite));
             Ok(Some(Decision {
                 body: EventBody::MemberBanned { user, reason, until },
@@ -118,9 +136,16 @@ impl Communities {
         let decide = |state: &State| {
             check_may(state, SanctionKind::Timeout)?;
             if state.member()?.granted().has(Permissions::ADMINISTRATOR) {
-                return Err(Refusal::new(ErrorCode::Forbidden, "an administrator cannot be timed out: take that right away first"));
+                return Err(Refusal::new(
+                    ErrorCode::Forbidden,
+                    "an administrator cannot be timed out: take that right away first",
+                ));
             }
-            Ok(Some(timeout(state, milliseconds("for_s", for_s, 1, TIMEOUT_S_MAX)?, state.audit("member.timed_out"))))
+            Ok(Some(timeout(
+                state,
+                milliseconds("for_s", for_s, 1, TIMEOUT_S_MAX)?,
+                state.audit("member.timed_out"),
+            )))
         };
         self.govern(action, user, &decide).await.map(drop)
     }
@@ -134,7 +159,9 @@ impl Communities {
             check_may(state, kind)?;
             let (body, name) = match kind {
                 SanctionKind::Ban => (EventBody::MemberUnbanned { user }, "member.unbanned"),
-                SanctionKind::Timeout => (EventBody::MemberTimedOut { user, reason: None, until: None }, "member.timeout_lifted"),
+                SanctionKind::Timeout => {
+                    (EventBody::MemberTimedOut { user, reason: None, until: None }, "member.timeout_lifted")
+                }
             };
             Ok(state.sanction(kind).map(|_| Decision {
                 body,
@@ -160,14 +187,21 @@ impl Communities {
     ) -> Result<Vec<rest::Sanction>, Refusal> {
         let (right, what) = right_for(kind);
         let now = self.require(caller, id, right, what).await?.now;
-        self.rest_sanctions(self.deps.env.store.sanctions(id, kind, now, after, limit).await.or_unavailable()?).await
+        self.rest_sanctions(self.deps.env.store.sanctions(id, kind, now, after, limit).await.or_unavailable()?)
+            .await
     }
 
     /// One user's current ban or timeout. Members may read their own, without the moderator's name.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
-    pub async fn sanction(&self, caller: Caller, id: CommunityId, kind: SanctionKind, user: UserId) -> Result<rest::Sanction, Refusal> {
+    pub async fn sanction(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        kind: SanctionKind,
+        user: UserId,
+    ) -> Result<rest::Sanction, Refusal> {
         let ((right, what), is_own) = (right_for(kind), user == caller.user);
         let now = self.require(caller, id, if is_own { Permissions::NONE } else { right }, what).await?.now;
         let mut found = self.deps.env.store.sanctions_of(id, user).await.or_unavailable()?;

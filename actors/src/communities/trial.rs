@@ -2,11 +2,26 @@
 
 use std::{cmp::Reverse, collections::HashMap};
 
-use hubbub_protocol::{automod::AutomodSettings, error::{ErrorCode, Refusal}, ids::{CommunityId, RoomId, UserId}, limits::PAGE_MAX, message::MessageState, permissions::Permissions, rest::{AutomodSample, AutomodTrial}};
+use hubbub_protocol::{
+    automod::AutomodSettings,
+    error::{ErrorCode, Refusal},
+    ids::{CommunityId, RoomId, UserId},
+    limits::PAGE_MAX,
+    message::MessageState,
+    permissions::Permissions,
+    rest::{AutomodSample, AutomodTrial},
+};
 use hubbub_storage::Window;
 
-use crate::{answer::{OrUnavailable as _, unavailable}, automod::{Candidate, CompiledRule, EXEMPTING_RIGHT, Repeats, excerpt, is_exempt}, caller::Caller};
-use super::{Communities, automod::{RIGHT, WHAT}};
+use super::{
+    Communities,
+    automod::{RIGHT, WHAT},
+};
+use crate::{
+    answer::{OrUnavailable as _, unavailable},
+    automod::{Candidate, CompiledRule, EXEMPTING_RIGHT, Repeats, excerpt, is_exempt},
+    caller::Caller,
+};
 
 /// Messages that a trial checks.
 const MESSAGES: usize = 1_000;
@@ -23,7 +38,12 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn try_automod_rule(&self, caller: Caller, id: CommunityId, settings: AutomodSettings) -> Result<AutomodTrial, Refusal> {
+    pub async fn try_automod_rule(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        settings: AutomodSettings,
+    ) -> Result<AutomodTrial, Refusal> {
         self.require(caller, id, RIGHT, WHAT).await?;
         let rule = CompiledRule::new(&settings)?;
         let newest = self.newest_messages(caller.user, id).await?;
@@ -37,8 +57,13 @@ impl Communities {
             };
             screened.extend((!is_left_out).then_some(message));
         }
-        let matching = tokio::task::spawn_blocking(move || matches(&rule, screened)).await.map_err(|_| unavailable())?;
-        Ok(AutomodTrial { checked, matched: matching.len(), samples: matching.into_iter().rev().take(SAMPLES_MAX).collect() })
+        let matching =
+            tokio::task::spawn_blocking(move || matches(&rule, screened)).await.map_err(|_| unavailable())?;
+        Ok(AutomodTrial {
+            checked,
+            matched: matching.len(),
+            samples: matching.into_iter().rev().take(SAMPLES_MAX).collect(),
+        })
     }
 
     /// The newest messages that a user may read, newest first.
@@ -58,7 +83,9 @@ impl Communities {
             for _ in 0..MESSAGES / PAGE_MAX {
                 let page = store.messages(room.id, window, PAGE_MAX).await.or_unavailable()?;
                 let Some((seq, ts)) = page.messages.first().map(|oldest| (oldest.seq, oldest.ts)) else { break };
-                newest.extend(page.messages.into_iter().filter(|message| !message.deleted).map(|message| (message, above)));
+                newest.extend(
+                    page.messages.into_iter().filter(|message| !message.deleted).map(|message| (message, above)),
+                );
                 newest.sort_by_key(|(message, _)| Reverse((message.ts, message.seq)));
                 newest.truncate(MESSAGES);
                 if !page.more_before || newest.get(MESSAGES - 1).is_some_and(|(last, _)| last.ts > ts) {

@@ -54,7 +54,8 @@ impl CommunityRoom {
     fn access(&self, version: u64) -> Access {
         let Self { room, above, is_listed, context, policy } = self;
         let is_screened = policy.has_rules() && !context.granted().has(EXEMPTING_RIGHT);
-        let screening = |member: &Arc<Member>| Screening { policy: policy.clone(), member: member.clone(), room: above.id };
+        let screening =
+            |member: &Arc<Member>| Screening { policy: policy.clone(), member: member.clone(), room: above.id };
         Access {
             room: room.clone(),
             permissions: context.in_room(room.kind, above, *is_listed),
@@ -69,7 +70,10 @@ impl CommunityRoom {
         let community = &self.context.community;
         if self.context.is_member() && self.room.kind == RoomKind::Community {
             Refusal::forbidden("view the community's log")
-        } else if !self.context.is_member() && community.public && is_open(&self.above, community, Permissions::VIEW) {
+        } else if !self.context.is_member()
+            && community.public
+            && is_open(&self.above, community, Permissions::VIEW)
+        {
             Refusal::new(ErrorCode::NotMember, "join the community first")
         } else {
             Refusal::not_found("room")
@@ -139,7 +143,9 @@ impl Directory {
         let (community, policy) = (self.community(id).await?.ok_or_else(missing)?, self.policy(id).await?);
         let context = self.context_of(community, &policy, user, memberships.of(id));
         let found = CommunityRoom { room, above, is_listed, context, policy };
-        Some(found.access(version)).filter(|access| access.permissions.has(Permissions::VIEW)).ok_or_else(|| found.refusal())
+        Some(found.access(version))
+            .filter(|access| access.permissions.has(Permissions::VIEW))
+            .ok_or_else(|| found.refusal())
     }
 
     /// The current state of `access`, without waiting. Returns `None` if it must be reloaded: the user has lost
@@ -171,7 +177,8 @@ impl Directory {
     #[must_use]
     pub fn is_known_to_see_unlisted(&self, user: UserId, room: RoomId) -> bool {
         let found = self.cached_room(room).and_then(|room| self.cached_community_room(user, room));
-        found.is_some_and(|found| found.context.in_room(found.room.kind, &found.above, false).has(Permissions::VIEW))
+        found
+            .is_some_and(|found| found.context.in_room(found.room.kind, &found.above, false).has(Permissions::VIEW))
     }
 
     fn cached_community_room(&self, user: UserId, room: Arc<Room>) -> Option<CommunityRoom> {

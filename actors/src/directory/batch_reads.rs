@@ -4,10 +4,13 @@ use std::{collections::HashMap, hash::Hash, sync::Arc};
 
 use futures_util::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 use hubbub_protocol::ids::{CommunityId, RoomId, Seq, UserId};
-use hubbub_storage::{BatchLoader, NewestMessage, Store, StoreError, facts::{Community, Room, User}};
+use hubbub_storage::{
+    BatchLoader, NewestMessage, Store, StoreError,
+    facts::{Community, Room, User},
+};
 
-use crate::automod::CompiledPolicy;
 use super::memberships::Memberships;
+use crate::automod::CompiledPolicy;
 
 /// Room lists that one read of many reads at a time, a part of the connections that read.
 const LISTS_AT_ONCE: usize = 4;
@@ -37,7 +40,12 @@ impl BatchReads {
                 Ok(found.map(|community| (community.id, Arc::new(community))).collect())
             }),
             policies: together(store, |store, ids| async move {
-                Ok(store.policies(&ids).await?.into_iter().map(|(id, policy)| (id, Arc::new(policy.into()))).collect())
+                Ok(store
+                    .policies(&ids)
+                    .await?
+                    .into_iter()
+                    .map(|(id, policy)| (id, Arc::new(policy.into())))
+                    .collect())
             }),
             users: together(store, |store, ids| async move {
                 Ok(store.users(&ids).await?.into_iter().map(|user| (user.id, Arc::new(user))).collect())

@@ -19,8 +19,8 @@ impl Directory {
             self.rooms.invalidate_all();
             self.communities.invalidate_all();
             self.policies.invalidate_all();
-self.blocks.invalidate_all();
-self.users.invalidate_all();
+            self.blocks.invalidate_all();
+            self.users.invalidate_all();
             self.lists.invalidate_all();
             self.memberships.invalidate_all();
             self.counts.invalidate_all();
@@ -31,7 +31,7 @@ self.users.invalidate_all();
     pub fn forget_room(&self, room: RoomId, community: Option<CommunityId>) {
         self.changed(|| {
             self.rooms.invalidate(&room);
-self.blocks.invalidate(&room);
+            self.blocks.invalidate(&room);
             self.counts.invalidate(&room);
             community.iter().for_each(|community| self.lists.invalidate(community));
         });
@@ -41,7 +41,7 @@ self.blocks.invalidate(&room);
     pub fn forget_community(&self, community: CommunityId) {
         self.changed(|| {
             self.communities.invalidate(&community);
-self.policies.invalidate(&community);
+            self.policies.invalidate(&community);
             self.lists.invalidate(&community);
         });
     }

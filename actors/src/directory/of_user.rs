@@ -2,16 +2,18 @@
 
 use std::sync::{Arc, atomic::Ordering};
 
-use hubbub_protocol::{error::Refusal, ids::{CommunityId, RoomId, UserId}, limits::GROUP_MEMBERS_MAX, permissions::Permissions};
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, RoomId, UserId},
+    limits::GROUP_MEMBERS_MAX,
+    permissions::Permissions,
+};
 use hubbub_storage::{
     BatchLoadError,
     facts::{Community, Room},
 };
 
-use super::{
-    Directory,
-    memberships::Memberships,
-};
+use super::{Directory, memberships::Memberships};
 use crate::answer::OrUnavailable as _;
 
 impl Directory {
@@ -140,7 +142,9 @@ impl Directory {
         rooms: &[Arc<Room>],
     ) -> Result<Vec<RoomId>, Refusal> {
         let (context, memberships) = (self.context(user, community).await?, self.memberships(user).await?);
-        let rights = |room: &Room| context.as_ref().map(|context| context.in_room(room.kind, room, memberships.has(room.id)));
+        let rights = |room: &Room| {
+            context.as_ref().map(|context| context.in_room(room.kind, room, memberships.has(room.id)))
+        };
         let is_hidden = |room: &&Arc<Room>| !rights(room).is_some_and(|rights| rights.has(Permissions::VIEW));
         Ok(rooms.iter().filter(is_hidden).map(|room| room.id).collect())
     }

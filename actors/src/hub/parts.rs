@@ -6,7 +6,32 @@ use hubbub_storage::Store;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 
-use crate::{appender::Appenders, automod::Violation, budget::Budget, communities::{self, Communities}, directory::Directory, env::{Callbacks, Env, HubConfig, Ports}, hot::HotRooms, local_shards::LocalShards, markers::Markers, member_lists::MemberLists, notification_levels::NotificationLevels, peers::{HubInbox, Invalidator, Notifier, Peers, Reachability, forward, homes::Homes, inbox, invalidator::Checks, room_links::RoomLinks}, relay::{self, Relays}, room::{self, Rooms}, session::{self, SessionRegistry, Sessions, snapshots::Snapshots}, shard, slots::Slots, supervision::Supervisors, tails::Tails, user::{self, UserRegistry, Users}, user_locks::UserLocks};
+use crate::{
+    appender::Appenders,
+    automod::Violation,
+    budget::Budget,
+    communities::{self, Communities},
+    directory::Directory,
+    env::{Callbacks, Env, HubConfig, Ports},
+    hot::HotRooms,
+    local_shards::LocalShards,
+    markers::Markers,
+    member_lists::MemberLists,
+    notification_levels::NotificationLevels,
+    peers::{
+        HubInbox, Invalidator, Notifier, Peers, Reachability, forward, homes::Homes, inbox, invalidator::Checks,
+        room_links::RoomLinks,
+    },
+    relay::{self, Relays},
+    room::{self, Rooms},
+    session::{self, SessionRegistry, Sessions, snapshots::Snapshots},
+    shard,
+    slots::Slots,
+    supervision::Supervisors,
+    tails::Tails,
+    user::{self, UserRegistry, Users},
+    user_locks::UserLocks,
+};
 
 /// Every part of a node. Only the hub sees them all.
 #[derive(Debug)]
@@ -55,7 +80,12 @@ pub(super) struct Parts {
     pub(super) tails: Arc<Tails>,
 }
 
-pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig, violations: mpsc::Sender<Violation>) -> Arc<Parts> {
+pub(super) fn start(
+    store: Arc<dyn Store>,
+    ports: Ports,
+    config: HubConfig,
+    violations: mpsc::Sender<Violation>,
+) -> Arc<Parts> {
     let env = Arc::new(Env::new(store, ports, config));
     let (store, placement) = (&env.store, &env.ports.placement);
     let peers = Peers::new(env.ports.bus.clone(), placement.clone());

@@ -87,7 +87,8 @@ impl Notifier {
     /// The same for a message that the purge `seq` has deleted. The relay has already passed that event on.
     pub(crate) fn mentions_withdrawn(self: &Arc<Self>, mention_change: &MentionChange, seq: Seq) {
         self.mentions_changed(mention_change, seq);
-        self.slots.with_relay(mention_change.room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());
+        self.slots
+            .with_relay(mention_change.room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());
     }
 
     /// Sends an update to users who are on other nodes, by way of their homes.

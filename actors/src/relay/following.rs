@@ -2,18 +2,29 @@
 
 use std::collections::VecDeque;
 
-use hubbub_protocol::{ids::{Seq, SessionId, UserId}, limits::REPLAY_EVENTS_MAX, op::Mode, permissions::Permissions};
+use hubbub_protocol::{
+    ids::{Seq, SessionId, UserId},
+    limits::REPLAY_EVENTS_MAX,
+    op::Mode,
+    permissions::Permissions,
+};
 use hubbub_storage::{ErrorChain, StoreError, StoredEvent};
 use ractor::ActorRef;
 use tokio::sync::oneshot;
 
-use super::{Delivery, EMPTY_FOR, Follower, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription, UnreadFollower, delivery::{drop_outdated_titles, redact_deleted}, wants};
+use super::{
+    Delivery, EMPTY_FOR, Follower, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription,
+    UnreadFollower,
+    delivery::{drop_outdated_titles, redact_deleted},
+    wants,
+};
 
 impl RelayState {
     pub(super) fn follow(&mut self, pending: PendingFollower) {
         self.forget(pending.follower.session);
         // Asked here, not before: a right that is taken away from now on is followed by a `Revoke`.
-        let Some(rights) = self.deps.directory.current_permissions(&pending.follower.access, pending.follower.user) else {
+        let Some(rights) = self.deps.directory.current_permissions(&pending.follower.access, pending.follower.user)
+        else {
             self.end_if_unused();
             return;
         };

@@ -86,7 +86,12 @@ impl MemberContext {
             for overwrite in self.role_overwrites(room) {
                 let role = self.policy.role(RoleId::from_raw(overwrite.id.raw()));
                 let bits = if allowed { overwrite.allow } else { overwrite.deny };
-                decisions.decide(bits, allowed, DecidingRule::RoleOverwrite, role.map(|role| (role.id, &*role.name)));
+                decisions.decide(
+                    bits,
+                    allowed,
+                    DecidingRule::RoleOverwrite,
+                    role.map(|role| (role.id, &*role.name)),
+                );
             }
         }
         decisions.overwrite(Overwrite::find(&room.overwrites, self.user), DecidingRule::MemberOverwrite, None);
@@ -131,7 +136,8 @@ impl MemberContext {
 /// Explains [`in_conversation`].
 #[must_use]
 pub fn explain_conversation(is_participant: bool, is_blocked: bool) -> Vec<RightDecision> {
-    let mut decisions = Decisions::all_denied(if is_participant { DecidingRule::NotGranted } else { DecidingRule::NotMember });
+    let mut decisions =
+        Decisions::all_denied(if is_participant { DecidingRule::NotGranted } else { DecidingRule::NotMember });
     decisions.change_to(in_conversation(is_participant, false), DecidingRule::Conversation, None);
     decisions.change_to(in_conversation(is_participant, is_blocked), DecidingRule::Blocked, None);
     decisions.decisions

@@ -63,7 +63,11 @@ impl MemberContext {
     /// # Errors
     /// `forbidden`.
     pub fn check_above(&self, position: u32) -> Result<(), Refusal> {
-        if position == 0 || position < self.rank() { Ok(()) } else { forbidden("this role is not below your highest one") }
+        if position == 0 || position < self.rank() {
+            Ok(())
+        } else {
+            forbidden("this role is not below your highest one")
+        }
     }
 
     /// Checks that the user may give `role` to others. As in Discord it may have rights that the user lacks,
@@ -83,6 +87,8 @@ impl MemberContext {
     /// `forbidden`.
     pub fn check_has(own: Permissions, changed: Permissions) -> Result<(), Refusal> {
         let lacking = Permissions::NAMES.iter().find(|(bit, _)| changed.within(*bit) == *bit && !own.has(*bit));
-        lacking.map_or(Ok(()), |(_, name)| forbidden(&format!("you can only change rights that you have, and you lack `{name}`")))
+        lacking.map_or(Ok(()), |(_, name)| {
+            forbidden(&format!("you can only change rights that you have, and you lack `{name}`"))
+        })
     }
 }

@@ -31,7 +31,13 @@ fn overwrite(id: SubjectId, allow: Permissions, deny: Permissions) -> Overwrite 
 
 fn context(everyone: Permissions, policy: Policy, member: Option<Member>) -> MemberContext {
     let community = Community { member_permissions: everyone, ..Community::new(ID, "n", OWNER, Timestamp(0)) };
-    MemberContext { community: Arc::new(community), policy: Arc::new(policy), user: USER, member: member.map(Arc::new), now: NOW }
+    MemberContext {
+        community: Arc::new(community),
+        policy: Arc::new(policy),
+        user: USER,
+        member: member.map(Arc::new),
+        now: NOW,
+    }
 }
 
 /// Decides `send` for one line of the table, with and without the explanation.
@@ -39,9 +45,13 @@ fn decide_send(grant: &str, marks: [&str; 4], circumstances: &str) -> (bool, Rig
     let is = |word: &str| circumstances.split(',').any(|one| one == word);
     let when = |holds: bool, rights: Permissions| if holds { rights } else { NONE };
     let send = |holds: bool| when(holds, Permissions::SEND);
-    let end = |word: &str| is(word).then_some(NOW.plus_ms(1)).or_else(|| is(&format!("{word}-over")).then_some(NOW));
+    let end =
+        |word: &str| is(word).then_some(NOW.plus_ms(1)).or_else(|| is(&format!("{word}-over")).then_some(NOW));
     let policy = Policy {
-        roles: vec![role(A, "a", send(grant == "a")), role(B, "b", when(is("administrator"), Permissions::ADMINISTRATOR))],
+        roles: vec![
+            role(A, "a", send(grant == "a")),
+            role(B, "b", when(is("administrator"), Permissions::ADMINISTRATOR)),
+        ],
         raid_mode: RaidMode { until: end("raid"), joined_after: Some(Timestamp(0)) },
         ..Policy::default()
     };
@@ -61,8 +71,11 @@ fn decide_send(grant: &str, marks: [&str; 4], circumstances: &str) -> (bool, Rig
     let subjects: [SubjectId; 4] = [ID.everyone().into(), A.into(), B.into(), USER.into()];
     let view = |id: SubjectId| when(is("view-for-a") && id == A.into(), Permissions::VIEW);
     let mut room = room(if is("announcement") { RoomKind::Announcement } else { RoomKind::Text }, is("private"));
-    room.overwrites =
-        subjects.into_iter().zip(marks).map(|(id, mark)| overwrite(id, send(mark == "+") | view(id), send(mark == "-"))).collect();
+    room.overwrites = subjects
+        .into_iter()
+        .zip(marks)
+        .map(|(id, mark)| overwrite(id, send(mark == "+") | view(id), send(mark == "-")))
+        .collect();
     room.overwrites.sort_by_key(|overwrite| overwrite.id);
     let kind = if is("thread") { RoomKind::Thread } else { room.kind };
     let explained = context.explain_room(kind, &room, is("listed")).into_iter().find(|one| one.right == "send");
@@ -75,7 +88,9 @@ fn every_case_of_the_table_is_decided_by_its_rule() {
     assert!(cases.clone().count() >= 200);
     for case in cases {
         let words: Vec<&str> = case.split_whitespace().collect();
-        let [grant, everyone, a, b, member, circumstances, answer, rule, role] = words[..] else { panic!("{case}") };
+        let [grant, everyone, a, b, member, circumstances, answer, rule, role] = words[..] else {
+            panic!("{case}")
+        };
         let (allowed, explained) = decide_send(grant, [everyone, a, b, member], circumstances);
         assert_eq!([allowed, explained.allowed], [answer == "yes"; 2], "{case}");
         assert_eq!(serde_json::json!(explained.rule), rule, "{case}");
@@ -89,7 +104,9 @@ fn reference(context: &MemberContext, kind: RoomKind, room: &Room, is_listed: bo
     let holds = |rights: Permissions, bit: Permissions| rights.0 & bit.0 != 0;
     let is_granted = |bit| {
         let by_role = |role: &Role| member.roles.contains(&role.id) && holds(role.permissions, bit);
-        holds(context.community.member_permissions, bit) || holds(member.extra_permissions, bit) || context.policy.roles.iter().any(by_role)
+        holds(context.community.member_permissions, bit)
+            || holds(member.extra_permissions, bit)
+            || context.policy.roles.iter().any(by_role)
     };
     let verdict = |subjects: &[SubjectId], bit| {
         let mut theirs = room.overwrites.iter().filter(|overwrite| subjects.contains(&overwrite.id));

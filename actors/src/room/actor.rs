@@ -21,14 +21,34 @@ mod recording;
 mod releasing;
 mod screening;
 
-use std::{collections::{BTreeMap, BTreeSet, HashMap, VecDeque}, sync::{Arc, atomic::{AtomicBool, Ordering}}, time::{Duration, Instant}};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, VecDeque},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::{Duration, Instant},
+};
 
-use hubbub_protocol::{event::Event, frame::Frame, ids::{Epoch, NodeId, RoomId, Seq, UserId}, message::MessageState, time::Timestamp};
+use hubbub_protocol::{
+    event::Event,
+    frame::Frame,
+    ids::{Epoch, NodeId, RoomId, Seq, UserId},
+    message::MessageState,
+    time::Timestamp,
+};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::oneshot;
 
-use crate::{answer::Answer, automod::Repeats, hot::CostCounter, meter::Stamp, permit::Permit, relay::RelayMessage};
-use super::{Dependencies, RoomStatus, core::{RoomCore, Rules}, message::{AppendFailed, NotOwner, PendingRequest, RoomMessage}, request::{RoomReply, RoomRequest}};
+use super::{
+    Dependencies, RoomStatus,
+    core::{RoomCore, Rules},
+    message::{AppendFailed, NotOwner, PendingRequest, RoomMessage},
+    request::{RoomReply, RoomRequest},
+};
+use crate::{
+    answer::Answer, automod::Repeats, hot::CostCounter, meter::Stamp, permit::Permit, relay::RelayMessage,
+};
 
 /// How often an idle room checks whether to unload itself.
 const IDLE_CHECK: Duration = Duration::from_secs(60);

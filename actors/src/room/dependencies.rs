@@ -4,7 +4,16 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 
-use crate::{appender::Appenders, automod::Violation, directory::Directory, env::Env, hot::HotRooms, peers::{Invalidator, Notifier, queues::RequestQueues, room_links::RoomLinks}, slots::Slots, tails::Tails};
+use crate::{
+    appender::Appenders,
+    automod::Violation,
+    directory::Directory,
+    env::Env,
+    hot::HotRooms,
+    peers::{Invalidator, Notifier, queues::RequestQueues, room_links::RoomLinks},
+    slots::Slots,
+    tails::Tails,
+};
 
 /// Made once and shared by all of them.
 #[derive(Debug)]

@@ -9,12 +9,21 @@
 use std::{fmt, sync::Arc};
 
 use bytes::Bytes;
-use hubbub_protocol::{audit::AuditEntry, emoji::Emoji, error::Refusal, event::{Event, EventBody}, frame::Frame, ids::{MessageKey, RoomId, Seq, UserId}, rest::{Changed, Sent, Thread}, time::Timestamp};
+use hubbub_protocol::{
+    audit::AuditEntry,
+    emoji::Emoji,
+    error::Refusal,
+    event::{Event, EventBody},
+    frame::Frame,
+    ids::{MessageKey, RoomId, Seq, UserId},
+    rest::{Changed, Sent, Thread},
+    time::Timestamp,
+};
 use hubbub_storage::{Effect, facts};
 use serde::{Deserialize, Serialize};
 
-use crate::{answer::unavailable, caller::Caller};
 use super::json::{AsJson, Json};
+use crate::{answer::unavailable, caller::Caller};
 
 /// A request to a room. The reply is sent once the change is on disk.
 #[derive(Debug, Clone, Serialize, Deserialize)]

@@ -7,6 +7,7 @@ mod moves;
 mod order;
 mod people;
 mod reading;
+mod revocations;
 mod rooms;
 mod simulation;
 mod stopped;

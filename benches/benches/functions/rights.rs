@@ -31,7 +31,10 @@ fn facts(roles: u64, step: usize, overwrites: u64) -> (MemberContext, Room) {
         community: Arc::new(Community::new(id, "lab", samples::ADA, samples::NOW)),
         policy: Arc::new(Policy { roles: ids.clone().map(role).collect(), ..Policy::default() }),
         user,
-        member: Some(Arc::new(Member { roles: ids.step_by(step).collect(), ..Member::new(id, user, samples::NOW) })),
+        member: Some(Arc::new(Member {
+            roles: ids.step_by(step).collect(),
+            ..Member::new(id, user, samples::NOW)
+        })),
         now: samples::NOW,
     };
     let room = Room::new(samples::ROOM, Some(id), RoomKind::Text, "general", samples::NOW);

@@ -5,11 +5,18 @@ mod named;
 use std::path::Path;
 
 use clap::{Args, Subcommand};
-use hubbub::{failure::Failure, http::{admin::Place, admin_hot::{HotBy, HotRooms}}, output};
+use hubbub::{
+    failure::Failure,
+    http::{
+        admin::Place,
+        admin_hot::{HotBy, HotRooms},
+    },
+    output,
+};
 use hubbub_protocol::rest::{Explained, RightDecision};
 
-use crate::admin_link::AdminLink;
 use super::{at::At, user::find};
+use crate::admin_link::AdminLink;
 
 /// What to ask of rooms.
 #[derive(Debug, Subcommand)]
@@ -74,7 +81,10 @@ async fn explain(link: &AdminLink, options: &Explain) -> Result<(), Failure> {
     let row = |decision: &RightDecision| {
         vec![decision.right.clone(), if decision.allowed { "yes" } else { "no" }.to_owned(), decision.reason()]
     };
-    output::line(&output::table(&["RIGHT", "ALLOWED", "DECIDED BY"], &explained.decisions.iter().map(row).collect::<Vec<_>>()));
+    output::line(&output::table(
+        &["RIGHT", "ALLOWED", "DECIDED BY"],
+        &explained.decisions.iter().map(row).collect::<Vec<_>>(),
+    ));
     Ok(())
 }
 

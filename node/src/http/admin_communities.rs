@@ -2,13 +2,23 @@
 
 use axum::{Json, extract::State};
 use hubbub_actors::briefs::user_brief;
-use hubbub_protocol::{ids::{CommunityId, RoomId, UserId}, rest::{self, Page}};
+use hubbub_protocol::{
+    ids::{CommunityId, RoomId, UserId},
+    rest::{self, Page},
+};
 use hubbub_storage::facts::Community;
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    admin_users::account,
+    body::ApiJson,
+    error::ApiResult,
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, page},
+    signed_in::Operator,
+};
 use crate::state::App;
-use super::{admin_users::account, body::ApiJson, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, page}, signed_in::Operator};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -114,6 +124,10 @@ async fn hand_over(
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn admin_explain(State(app): State<App>, _: Operator, ApiPath((room, user)): ApiPath<(RoomId, String)>) -> ApiResult<Json<rest::Explained>> {
-Ok(Json(app.hub.communities().explain_for_operator(room, account(&app, &user).await?.id).await?))
+async fn admin_explain(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath((room, user)): ApiPath<(RoomId, String)>,
+) -> ApiResult<Json<rest::Explained>> {
+    Ok(Json(app.hub.communities().explain_for_operator(room, account(&app, &user).await?.id).await?))
 }

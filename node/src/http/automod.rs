@@ -1,15 +1,29 @@
 //! Automod rules, and trying them out.
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_protocol::{automod::{AutomodRule, AutomodSettings}, ids::{CommunityId, EntryId}, rest::{self, Page}};
+use hubbub_protocol::{
+    automod::{AutomodRule, AutomodSettings},
+    ids::{CommunityId, EntryId},
+    rest::{self, Page},
+};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    body::ApiJson,
+    communities::ReasonQuery,
+    error::ApiResult,
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, paginate},
+    signed_in::SignedIn,
+};
 use crate::state::App;
-use super::{body::ApiJson, communities::ReasonQuery, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, paginate}, signed_in::SignedIn};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_automod_rules, create_automod_rule)).routes(routes!(replace_automod_rule, delete_automod_rule)).routes(routes!(try_automod_rule))
+    OpenApiRouter::new()
+        .routes(routes!(list_automod_rules, create_automod_rule))
+        .routes(routes!(replace_automod_rule, delete_automod_rule))
+        .routes(routes!(try_automod_rule))
 }
 
 /// The automod rules of a community, by id.
@@ -23,8 +37,13 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn list_automod_rules(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<AutomodRule>>> {
-Ok(Json(paginate(app.hub.communities().automod_rules(caller, id).await?, &query, |rule| rule.id)?))
+async fn list_automod_rules(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<AutomodRule>>> {
+    Ok(Json(paginate(app.hub.communities().automod_rules(caller, id).await?, &query, |rule| rule.id)?))
 }
 
 /// Creates a rule.
@@ -40,8 +59,17 @@ Ok(Json(paginate(app.hub.communities().automod_rules(caller, id).await?, &query,
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn create_automod_rule(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(settings): ApiJson<AutomodSettings>) -> ApiResult<(StatusCode, Json<AutomodRule>)> {
-Ok((StatusCode::CREATED, Json(app.hub.communities().put_automod_rule(&query.action(caller, id)?, None, settings).await?)))
+async fn create_automod_rule(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(settings): ApiJson<AutomodSettings>,
+) -> ApiResult<(StatusCode, Json<AutomodRule>)> {
+    Ok((
+        StatusCode::CREATED,
+        Json(app.hub.communities().put_automod_rule(&query.action(caller, id)?, None, settings).await?),
+    ))
 }
 
 /// Replaces the settings of a rule.
@@ -57,8 +85,14 @@ Ok((StatusCode::CREATED, Json(app.hub.communities().put_automod_rule(&query.acti
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn replace_automod_rule(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, entry)): ApiPath<(CommunityId, EntryId)>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(settings): ApiJson<AutomodSettings>) -> ApiResult<Json<AutomodRule>> {
-Ok(Json(app.hub.communities().put_automod_rule(&query.action(caller, id)?, Some(entry), settings).await?))
+async fn replace_automod_rule(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, entry)): ApiPath<(CommunityId, EntryId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(settings): ApiJson<AutomodSettings>,
+) -> ApiResult<Json<AutomodRule>> {
+    Ok(Json(app.hub.communities().put_automod_rule(&query.action(caller, id)?, Some(entry), settings).await?))
 }
 
 /// Deletes a rule.
@@ -71,9 +105,14 @@ Ok(Json(app.hub.communities().put_automod_rule(&query.action(caller, id)?, Some(
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn delete_automod_rule(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, entry)): ApiPath<(CommunityId, EntryId)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().delete_automod_rule(&query.action(caller, id)?, entry).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn delete_automod_rule(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, entry)): ApiPath<(CommunityId, EntryId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_automod_rule(&query.action(caller, id)?, entry).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Checks the newest 1,000 messages against a rule, without any effect.
@@ -88,6 +127,11 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn try_automod_rule(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiJson(settings): ApiJson<AutomodSettings>) -> ApiResult<Json<rest::AutomodTrial>> {
-Ok(Json(app.hub.communities().try_automod_rule(caller, id, settings).await?))
+async fn try_automod_rule(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiJson(settings): ApiJson<AutomodSettings>,
+) -> ApiResult<Json<rest::AutomodTrial>> {
+    Ok(Json(app.hub.communities().try_automod_rule(caller, id, settings).await?))
 }

@@ -4,8 +4,14 @@ use axum::{Json, extract::State, http::StatusCode};
 use hubbub_protocol::rest::{self, Page};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    communities::user_of,
+    error::ApiResult,
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, page},
+    signed_in::SignedIn,
+};
 use crate::state::App;
-use super::{communities::user_of, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, page}, signed_in::SignedIn};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -21,9 +27,13 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         (status = 400, description = "`bad_request`"),
     )
 )]
-async fn list_blocks(State(app): State<App>, SignedIn(caller): SignedIn, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<rest::User>>> {
-let limit = query.limit()?;
-Ok(Json(page(app.hub.communities().blocks(caller, query.after()?, limit + 1).await?, limit, |user| user.id)))
+async fn list_blocks(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::User>>> {
+    let limit = query.limit()?;
+    Ok(Json(page(app.hub.communities().blocks(caller, query.after()?, limit + 1).await?, limit, |user| user.id)))
 }
 
 /// Blocks a user.
@@ -37,9 +47,13 @@ Ok(Json(page(app.hub.communities().blocks(caller, query.after()?, limit + 1).awa
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn block(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(user): ApiPath<String>) -> ApiResult<StatusCode> {
-app.hub.communities().set_block(caller, user_of(&user, caller.user)?, true).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn block(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(user): ApiPath<String>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_block(caller, user_of(&user, caller.user)?, true).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Unblocks a user.
@@ -52,7 +66,11 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn unblock(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(user): ApiPath<String>) -> ApiResult<StatusCode> {
-app.hub.communities().set_block(caller, user_of(&user, caller.user)?, false).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn unblock(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(user): ApiPath<String>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_block(caller, user_of(&user, caller.user)?, false).await?;
+    Ok(StatusCode::NO_CONTENT)
 }

@@ -2,12 +2,22 @@
 
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_actors::{Caller, communities::Action};
-use hubbub_protocol::{ids::{CommunityId, UserId}, rest::{self, limit_of}};
+use hubbub_protocol::{
+    ids::{CommunityId, UserId},
+    rest::{self, limit_of},
+};
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    body::ApiJson,
+    error::ApiResult,
+    events::{EventPage, EventQuery, read_events},
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, page, paginate},
+    signed_in::SignedIn,
+};
 use crate::state::App;
-use super::{body::ApiJson, error::ApiResult, events::{EventPage, EventQuery, read_events}, path::ApiPath, query::{ApiQuery, PageQuery, page, paginate}, signed_in::SignedIn};
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(mine)).routes(routes!(get)).routes(routes!(members)).routes(routes!(member))
@@ -248,7 +258,11 @@ impl ReasonQuery {
         self.reason.map(|text| hubbub_protocol::text::optional_line("reason", text, max)).transpose()
     }
 
-    pub(super) fn action(self, caller: Caller, community: CommunityId) -> Result<Action, hubbub_protocol::error::Refusal> {
+    pub(super) fn action(
+        self,
+        caller: Caller,
+        community: CommunityId,
+    ) -> Result<Action, hubbub_protocol::error::Refusal> {
         Ok(Action { by: caller.user, community, reason: self.checked()?.filter(|text| !text.trim().is_empty()) })
     }
 }

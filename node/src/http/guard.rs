@@ -30,7 +30,8 @@ use crate::{limits::Decision, meters::routes::OTHER, state::App};
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
 /// Changes below these paths commit first, and then update caches and subscriptions on every node. Stopping in
 /// between would leave a right in force that the store no longer grants.
-const NEVER_CANCELLED: [&str; 5] = ["/v1/communities", "/v1/rooms", "/v1/dms", "/v1/users", "/v1/admin/communities"];
+const NEVER_CANCELLED: [&str; 5] =
+    ["/v1/communities", "/v1/rooms", "/v1/dms", "/v1/users", "/v1/admin/communities"];
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
 /// Lets an extractor pass the state of a rate limit on to the headers of the response.
@@ -67,7 +68,8 @@ pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> R
         // The path itself may contain an invite, which is secret.
         path = path.as_ref().map_or(OTHER, MatchedPath::as_str),
     );
-    let must_finish = !request.method().is_safe() && NEVER_CANCELLED.iter().any(|start| request.uri().path().starts_with(start));
+    let must_finish =
+        !request.method().is_safe() && NEVER_CANCELLED.iter().any(|start| request.uri().path().starts_with(start));
     let work = tokio::time::timeout(REQUEST_TIME_MAX, next.run(request).instrument(span));
     let answer = if must_finish { tokio::spawn(work).await.ok().and_then(Result::ok) } else { work.await.ok() };
     let mut response = answer.unwrap_or_else(|| {

@@ -1,15 +1,33 @@
 //! Overwrites of rooms, and categories with theirs.
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_protocol::{error::Refusal, ids::{CommunityId, RoomId, SubjectId}, rest::{self, Page}, roles::{Category, Overwrite}};
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, RoomId, SubjectId},
+    rest::{self, Page},
+    roles::{Category, Overwrite},
+};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    body::ApiJson,
+    communities::ReasonQuery,
+    error::ApiResult,
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, paginate},
+    signed_in::SignedIn,
+};
 use crate::state::App;
-use super::{body::ApiJson, communities::ReasonQuery, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, paginate}, signed_in::SignedIn};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_overwrites)).routes(routes!(copy_overwrites)).routes(routes!(get_overwrite, set_overwrite, delete_overwrite)).routes(routes!(list_categories, create_category)).routes(routes!(delete_category)).routes(routes!(set_category_overwrite, delete_category_overwrite))
+    OpenApiRouter::new()
+        .routes(routes!(list_overwrites))
+        .routes(routes!(copy_overwrites))
+        .routes(routes!(get_overwrite, set_overwrite, delete_overwrite))
+        .routes(routes!(list_categories, create_category))
+        .routes(routes!(delete_category))
+        .routes(routes!(set_category_overwrite, delete_category_overwrite))
 }
 
 /// The overwrites of a room, by id.
@@ -23,8 +41,13 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn list_overwrites(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(room): ApiPath<RoomId>, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<Overwrite>>> {
-Ok(Json(paginate(app.hub.communities().overwrites(caller, room).await?, &query, |overwrite| overwrite.id)?))
+async fn list_overwrites(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<Overwrite>>> {
+    Ok(Json(paginate(app.hub.communities().overwrites(caller, room).await?, &query, |overwrite| overwrite.id)?))
 }
 
 /// The overwrite of a role or member in a room.
@@ -38,9 +61,13 @@ Ok(Json(paginate(app.hub.communities().overwrites(caller, room).await?, &query, 
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn get_overwrite(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>) -> ApiResult<Json<Overwrite>> {
-let overwrites = app.hub.communities().overwrites(caller, room).await?;
-Ok(Json(*Overwrite::find(&overwrites, subject).ok_or_else(|| Refusal::not_found("overwrite"))?))
+async fn get_overwrite(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
+) -> ApiResult<Json<Overwrite>> {
+    let overwrites = app.hub.communities().overwrites(caller, room).await?;
+    Ok(Json(*Overwrite::find(&overwrites, subject).ok_or_else(|| Refusal::not_found("overwrite"))?))
 }
 
 /// Sets what a role or member gains and loses in a room.
@@ -56,9 +83,15 @@ Ok(Json(*Overwrite::find(&overwrites, subject).ok_or_else(|| Refusal::not_found(
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn set_overwrite(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(wanted): ApiJson<rest::SetOverwrite>) -> ApiResult<StatusCode> {
-app.hub.communities().set_overwrite(caller, room, subject, wanted, query.checked()?).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn set_overwrite(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::SetOverwrite>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_overwrite(caller, room, subject, wanted, query.checked()?).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Removes the overwrite of a role or member in a room.
@@ -72,9 +105,17 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn delete_overwrite(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().set_overwrite(caller, room, subject, rest::SetOverwrite::default(), query.checked()?).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn delete_overwrite(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_overwrite(caller, room, subject, rest::SetOverwrite::default(), query.checked()?)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Replaces a room's overwrites with those of its category.
@@ -89,9 +130,14 @@ Ok(StatusCode::NO_CONTENT)
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn copy_overwrites(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(room): ApiPath<RoomId>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().copy_overwrites(caller, room, query.checked()?).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn copy_overwrites(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().copy_overwrites(caller, room, query.checked()?).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// The categories of a community, by name.
@@ -105,8 +151,15 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn list_categories(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<Category>>> {
-Ok(Json(paginate(app.hub.communities().categories(caller, id).await?, &query, |category| category.name.clone())?))
+async fn list_categories(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<Category>>> {
+    Ok(Json(paginate(app.hub.communities().categories(caller, id).await?, &query, |category| {
+        category.name.clone()
+    })?))
 }
 
 /// Creates a category.
@@ -122,8 +175,17 @@ Ok(Json(paginate(app.hub.communities().categories(caller, id).await?, &query, |c
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn create_category(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(wanted): ApiJson<rest::CreateCategory>) -> ApiResult<(StatusCode, Json<Category>)> {
-Ok((StatusCode::CREATED, Json(app.hub.communities().create_category(&query.action(caller, id)?, wanted.name).await?)))
+async fn create_category(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::CreateCategory>,
+) -> ApiResult<(StatusCode, Json<Category>)> {
+    Ok((
+        StatusCode::CREATED,
+        Json(app.hub.communities().create_category(&query.action(caller, id)?, wanted.name).await?),
+    ))
 }
 
 /// Deletes a category that has no rooms.
@@ -137,9 +199,14 @@ Ok((StatusCode::CREATED, Json(app.hub.communities().create_category(&query.actio
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn delete_category(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, name)): ApiPath<(CommunityId, String)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().delete_category(&query.action(caller, id)?, &name).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn delete_category(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, name)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_category(&query.action(caller, id)?, &name).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Sets an overwrite in a category and in the rooms that follow it.
@@ -155,9 +222,15 @@ Ok(StatusCode::NO_CONTENT)
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn set_category_overwrite(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, name, subject)): ApiPath<(CommunityId, String, SubjectId)>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(wanted): ApiJson<rest::SetOverwrite>) -> ApiResult<StatusCode> {
-app.hub.communities().set_category_overwrite(&query.action(caller, id)?, &name, subject, wanted).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn set_category_overwrite(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, name, subject)): ApiPath<(CommunityId, String, SubjectId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::SetOverwrite>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_category_overwrite(&query.action(caller, id)?, &name, subject, wanted).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Removes an overwrite from a category and from the rooms that follow it.
@@ -170,7 +243,15 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn delete_category_overwrite(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, name, subject)): ApiPath<(CommunityId, String, SubjectId)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().set_category_overwrite(&query.action(caller, id)?, &name, subject, rest::SetOverwrite::default()).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn delete_category_overwrite(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, name, subject)): ApiPath<(CommunityId, String, SubjectId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_category_overwrite(&query.action(caller, id)?, &name, subject, rest::SetOverwrite::default())
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
 }

@@ -1,17 +1,31 @@
 //! Reports, and the audit log.
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_protocol::{audit::AuditEntry, ids::{CommunityId, EntryId, UserId}, rest::{self, Page}};
+use hubbub_protocol::{
+    audit::AuditEntry,
+    ids::{CommunityId, EntryId, UserId},
+    rest::{self, Page},
+};
 use hubbub_storage::AuditFilter;
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    body::ApiJson,
+    communities::ReasonQuery,
+    error::ApiResult,
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, page},
+    signed_in::SignedIn,
+};
 use crate::state::App;
-use super::{body::ApiJson, communities::ReasonQuery, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, page}, signed_in::SignedIn};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(create_report, list_reports)).routes(routes!(resolve_report)).routes(routes!(audit_log))
+    OpenApiRouter::new()
+        .routes(routes!(create_report, list_reports))
+        .routes(routes!(resolve_report))
+        .routes(routes!(audit_log))
 }
 
 /// The query of the audit log.
@@ -43,9 +57,14 @@ struct AuditQuery {
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn create_report(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiJson(wanted): ApiJson<rest::CreateReport>) -> ApiResult<StatusCode> {
-app.hub.communities().report(caller, id, wanted).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn create_report(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiJson(wanted): ApiJson<rest::CreateReport>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().report(caller, id, wanted).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// The reports that wait for a moderator, oldest first.
@@ -53,15 +72,22 @@ Ok(StatusCode::NO_CONTENT)
     get, path = "/v1/communities/{c}/reports", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
     responses(
-        (status = 200, description = "A page of reports", body = Page<rest::Report>),
+        (status = 200, description = "A page of reports", body = Page<rest::ModerationReport>),
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn list_reports(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<rest::Report>>> {
-let limit = query.limit()?;
-Ok(Json(page(app.hub.communities().reports(caller, id, query.after()?, limit + 1).await?, limit, |report| report.id)))
+async fn list_reports(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::ModerationReport>>> {
+    let limit = query.limit()?;
+    Ok(Json(page(app.hub.communities().reports(caller, id, query.after()?, limit + 1).await?, limit, |report| {
+        report.id
+    })))
 }
 
 /// Takes a report off the queue and records the verdict.
@@ -76,10 +102,15 @@ Ok(Json(page(app.hub.communities().reports(caller, id, query.after()?, limit + 1
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn resolve_report(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, entry)): ApiPath<(CommunityId, EntryId)>, ApiJson(verdict): ApiJson<rest::ResolveReport>) -> ApiResult<StatusCode> {
-let action = ReasonQuery { reason: verdict.reason }.action(caller, id)?;
-app.hub.communities().resolve_report(&action, entry, verdict.outcome).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn resolve_report(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, entry)): ApiPath<(CommunityId, EntryId)>,
+    ApiJson(verdict): ApiJson<rest::ResolveReport>,
+) -> ApiResult<StatusCode> {
+    let action = ReasonQuery { reason: verdict.reason }.action(caller, id)?;
+    app.hub.communities().resolve_report(&action, entry, verdict.outcome).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Who did what and why, newest first.
@@ -93,9 +124,18 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn audit_log(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(AuditQuery { by, action, target, limit, cursor }): ApiQuery<AuditQuery>) -> ApiResult<Json<Page<AuditEntry>>> {
-let paging = PageQuery { limit, cursor };
-let given = |text: Option<String>| text.filter(|text| !text.is_empty());
-let (filter, limit) = (AuditFilter { by, action: given(action), target: given(target) }, paging.limit()?);
-Ok(Json(page(app.hub.communities().audit_log(caller, id, &filter, paging.after()?, limit + 1).await?, limit, |entry| entry.id)))
+async fn audit_log(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(AuditQuery { by, action, target, limit, cursor }): ApiQuery<AuditQuery>,
+) -> ApiResult<Json<Page<AuditEntry>>> {
+    let paging = PageQuery { limit, cursor };
+    let given = |text: Option<String>| text.filter(|text| !text.is_empty());
+    let (filter, limit) = (AuditFilter { by, action: given(action), target: given(target) }, paging.limit()?);
+    Ok(Json(page(
+        app.hub.communities().audit_log(caller, id, &filter, paging.after()?, limit + 1).await?,
+        limit,
+        |entry| entry.id,
+    )))
 }

@@ -1,15 +1,31 @@
 //! Roles, who holds them, and personal permissions.
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_protocol::{ids::{CommunityId, RoleId}, rest::{self, Page}, roles::Role};
+use hubbub_protocol::{
+    ids::{CommunityId, RoleId},
+    rest::{self, Page},
+    roles::Role,
+};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    body::ApiJson,
+    communities::{ReasonQuery, user_of},
+    error::ApiResult,
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, paginate},
+    signed_in::SignedIn,
+};
 use crate::state::App;
-use super::{body::ApiJson, communities::{ReasonQuery, user_of}, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, paginate}, signed_in::SignedIn};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_roles, create_role)).routes(routes!(update_role, delete_role)).routes(routes!(add_member_role, remove_member_role)).routes(routes!(set_personal_permissions)).routes(routes!(explain_community))
+    OpenApiRouter::new()
+        .routes(routes!(list_roles, create_role))
+        .routes(routes!(update_role, delete_role))
+        .routes(routes!(add_member_role, remove_member_role))
+        .routes(routes!(set_personal_permissions))
+        .routes(routes!(explain_community))
 }
 
 /// The roles of a community by id, including the role of everyone.
@@ -23,8 +39,13 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn list_roles(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<Role>>> {
-Ok(Json(paginate(app.hub.communities().roles(caller, id).await?, &query, |role| role.id)?))
+async fn list_roles(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<Role>>> {
+    Ok(Json(paginate(app.hub.communities().roles(caller, id).await?, &query, |role| role.id)?))
 }
 
 /// Creates a role.
@@ -40,8 +61,14 @@ Ok(Json(paginate(app.hub.communities().roles(caller, id).await?, &query, |role| 
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn create_role(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(wanted): ApiJson<rest::CreateRole>) -> ApiResult<(StatusCode, Json<Role>)> {
-Ok((StatusCode::CREATED, Json(app.hub.communities().create_role(&query.action(caller, id)?, wanted).await?)))
+async fn create_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::CreateRole>,
+) -> ApiResult<(StatusCode, Json<Role>)> {
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create_role(&query.action(caller, id)?, wanted).await?)))
 }
 
 /// Changes a role.
@@ -57,8 +84,14 @@ Ok((StatusCode::CREATED, Json(app.hub.communities().create_role(&query.action(ca
         (status = 409, description = "`conflict`"),
     )
 )]
-async fn update_role(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(change): ApiJson<rest::UpdateRole>) -> ApiResult<Json<Role>> {
-Ok(Json(app.hub.communities().update_role(&query.action(caller, id)?, role, change).await?))
+async fn update_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(change): ApiJson<rest::UpdateRole>,
+) -> ApiResult<Json<Role>> {
+    Ok(Json(app.hub.communities().update_role(&query.action(caller, id)?, role, change).await?))
 }
 
 /// Deletes a role.
@@ -72,9 +105,14 @@ Ok(Json(app.hub.communities().update_role(&query.action(caller, id)?, role, chan
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn delete_role(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().delete_role(&query.action(caller, id)?, role).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn delete_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_role(&query.action(caller, id)?, role).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Gives a role to a member.
@@ -93,9 +131,17 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn add_member_role(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, true).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn add_member_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, true)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Takes a role from a member.
@@ -114,9 +160,17 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn remove_member_role(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, false).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn remove_member_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, false)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Replaces a member's personal permissions.
@@ -131,9 +185,18 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn set_personal_permissions(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>, ApiQuery(query): ApiQuery<ReasonQuery>, ApiJson(wanted): ApiJson<rest::SetPersonalPermissions>) -> ApiResult<StatusCode> {
-app.hub.communities().set_personal_permissions(&query.action(caller, id)?, user_of(&user, caller.user)?, wanted.permissions).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn set_personal_permissions(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::SetPersonalPermissions>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_personal_permissions(&query.action(caller, id)?, user_of(&user, caller.user)?, wanted.permissions)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// What a user may do in a community as a whole, and why.
@@ -146,6 +209,10 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn explain_community(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>) -> ApiResult<Json<rest::Explained>> {
-Ok(Json(app.hub.communities().explain_community(caller, id, user_of(&user, caller.user)?).await?))
+async fn explain_community(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Explained>> {
+    Ok(Json(app.hub.communities().explain_community(caller, id, user_of(&user, caller.user)?).await?))
 }

@@ -1,16 +1,31 @@
 //! Bans, timeouts and raid mode.
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_protocol::{ids::CommunityId, rest::{self, Page}};
+use hubbub_protocol::{
+    ids::CommunityId,
+    rest::{self, Page},
+};
 use hubbub_storage::facts::SanctionKind;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+use super::{
+    body::{ApiJson, MaybeJson},
+    communities::{ReasonQuery, user_of},
+    error::ApiResult,
+    path::ApiPath,
+    query::{ApiQuery, PageQuery, page},
+    signed_in::SignedIn,
+};
 use crate::state::App;
-use super::{body::{ApiJson, MaybeJson}, communities::{ReasonQuery, user_of}, error::ApiResult, path::ApiPath, query::{ApiQuery, PageQuery, page}, signed_in::SignedIn};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_bans)).routes(routes!(get_ban, ban, lift_ban)).routes(routes!(list_timeouts)).routes(routes!(get_timeout, time_out, lift_timeout)).routes(routes!(get_raid_mode, start_raid_mode, end_raid_mode))
+    OpenApiRouter::new()
+        .routes(routes!(list_bans))
+        .routes(routes!(get_ban, ban, lift_ban))
+        .routes(routes!(list_timeouts))
+        .routes(routes!(get_timeout, time_out, lift_timeout))
+        .routes(routes!(get_raid_mode, start_raid_mode, end_raid_mode))
 }
 
 /// Bans a user and revokes their invites; with `purge_s`, also deletes their recent messages.
@@ -25,10 +40,15 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn ban(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>, MaybeJson(wanted): MaybeJson<rest::CreateBan>) -> ApiResult<StatusCode> {
-let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-app.hub.communities().ban(&action, user_of(&user, caller.user)?, &wanted).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn ban(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    MaybeJson(wanted): MaybeJson<rest::CreateBan>,
+) -> ApiResult<StatusCode> {
+    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
+    app.hub.communities().ban(&action, user_of(&user, caller.user)?, &wanted).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// The current bans, by user id.
@@ -42,10 +62,15 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn list_bans(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<rest::Sanction>>> {
-let limit = query.limit()?;
-let found = app.hub.communities().sanctions(caller, id, SanctionKind::Ban, query.after()?, limit + 1).await?;
-Ok(Json(page(found, limit, |sanction| sanction.user.id)))
+async fn list_bans(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::Sanction>>> {
+    let limit = query.limit()?;
+    let found = app.hub.communities().sanctions(caller, id, SanctionKind::Ban, query.after()?, limit + 1).await?;
+    Ok(Json(page(found, limit, |sanction| sanction.user.id)))
 }
 
 /// A user's current ban.
@@ -58,8 +83,12 @@ Ok(Json(page(found, limit, |sanction| sanction.user.id)))
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn get_ban(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>) -> ApiResult<Json<rest::Sanction>> {
-Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Ban, user_of(&user, caller.user)?).await?))
+async fn get_ban(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Sanction>> {
+    Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Ban, user_of(&user, caller.user)?).await?))
 }
 
 /// Lifts a ban.
@@ -72,9 +101,14 @@ Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Ban, user_of(&u
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn lift_ban(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().lift(&query.action(caller, id)?, SanctionKind::Ban, user_of(&user, caller.user)?).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn lift_ban(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().lift(&query.action(caller, id)?, SanctionKind::Ban, user_of(&user, caller.user)?).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Lets a member only read, for a time.
@@ -89,10 +123,15 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn time_out(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>, ApiJson(wanted): ApiJson<rest::CreateTimeout>) -> ApiResult<StatusCode> {
-let action = ReasonQuery { reason: wanted.reason }.action(caller, id)?;
-app.hub.communities().time_out(&action, user_of(&user, caller.user)?, wanted.for_s).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn time_out(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiJson(wanted): ApiJson<rest::CreateTimeout>,
+) -> ApiResult<StatusCode> {
+    let action = ReasonQuery { reason: wanted.reason }.action(caller, id)?;
+    app.hub.communities().time_out(&action, user_of(&user, caller.user)?, wanted.for_s).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// The current timeouts, by user id.
@@ -106,10 +145,16 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn list_timeouts(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<PageQuery>) -> ApiResult<Json<Page<rest::Sanction>>> {
-let limit = query.limit()?;
-let found = app.hub.communities().sanctions(caller, id, SanctionKind::Timeout, query.after()?, limit + 1).await?;
-Ok(Json(page(found, limit, |sanction| sanction.user.id)))
+async fn list_timeouts(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::Sanction>>> {
+    let limit = query.limit()?;
+    let found =
+        app.hub.communities().sanctions(caller, id, SanctionKind::Timeout, query.after()?, limit + 1).await?;
+    Ok(Json(page(found, limit, |sanction| sanction.user.id)))
 }
 
 /// A user's current timeout.
@@ -122,8 +167,12 @@ Ok(Json(page(found, limit, |sanction| sanction.user.id)))
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn get_timeout(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>) -> ApiResult<Json<rest::Sanction>> {
-Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Timeout, user_of(&user, caller.user)?).await?))
+async fn get_timeout(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Sanction>> {
+    Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Timeout, user_of(&user, caller.user)?).await?))
 }
 
 /// Lifts a timeout.
@@ -136,9 +185,17 @@ Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Timeout, user_o
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn lift_timeout(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath((id, user)): ApiPath<(CommunityId, String)>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().lift(&query.action(caller, id)?, SanctionKind::Timeout, user_of(&user, caller.user)?).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn lift_timeout(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .lift(&query.action(caller, id)?, SanctionKind::Timeout, user_of(&user, caller.user)?)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Whether raid mode is on.
@@ -151,8 +208,12 @@ Ok(StatusCode::NO_CONTENT)
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn get_raid_mode(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>) -> ApiResult<Json<rest::RaidMode>> {
-Ok(Json(app.hub.communities().raid_mode(caller, id).await?))
+async fn get_raid_mode(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<Json<rest::RaidMode>> {
+    Ok(Json(app.hub.communities().raid_mode(caller, id).await?))
 }
 
 /// Starts or prolongs raid mode.
@@ -167,9 +228,14 @@ Ok(Json(app.hub.communities().raid_mode(caller, id).await?))
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn start_raid_mode(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, MaybeJson(wanted): MaybeJson<rest::StartRaidMode>) -> ApiResult<Json<rest::RaidMode>> {
-let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-Ok(Json(app.hub.communities().set_raid_mode(&action, Some(&wanted)).await?))
+async fn start_raid_mode(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    MaybeJson(wanted): MaybeJson<rest::StartRaidMode>,
+) -> ApiResult<Json<rest::RaidMode>> {
+    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
+    Ok(Json(app.hub.communities().set_raid_mode(&action, Some(&wanted)).await?))
 }
 
 /// Ends raid mode.
@@ -182,7 +248,12 @@ Ok(Json(app.hub.communities().set_raid_mode(&action, Some(&wanted)).await?))
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn end_raid_mode(State(app): State<App>, SignedIn(caller): SignedIn, ApiPath(id): ApiPath<CommunityId>, ApiQuery(query): ApiQuery<ReasonQuery>) -> ApiResult<StatusCode> {
-app.hub.communities().set_raid_mode(&query.action(caller, id)?, None).await?;
-Ok(StatusCode::NO_CONTENT)
+async fn end_raid_mode(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_raid_mode(&query.action(caller, id)?, None).await?;
+    Ok(StatusCode::NO_CONTENT)
 }

@@ -1,18 +1,23 @@
 //! Checks the API description against the router, and the rules that apply to every request.
 
 mod answered;
+mod automod;
 mod backups;
 mod clocks;
 mod communities;
 mod directory;
 mod invites;
 mod messages;
+mod moderated;
+mod moderation;
 mod notification_levels;
 mod operators;
 mod owners;
 mod paging;
 mod passwords;
 mod people;
+mod refused;
+mod roles;
 mod rooms;
 mod sessions;
 mod signing_in;

@@ -185,7 +185,13 @@ impl EventBody {
             | Self::RoomCreated { .. }
             | Self::RoomDeleted { .. }
             | Self::CommunityUpdated { .. }
-            | Self::InviteUpdated { .. } | Self::RoleUpdated { .. } | Self::OverwritesUpdated { .. } | Self::MemberBanned { .. } | Self::MemberUnbanned { .. } | Self::MemberTimedOut { .. } | Self::AutomodUpdated { .. } => None,
+            | Self::InviteUpdated { .. }
+            | Self::RoleUpdated { .. }
+            | Self::OverwritesUpdated { .. }
+            | Self::MemberBanned { .. }
+            | Self::MemberUnbanned { .. }
+            | Self::MemberTimedOut { .. }
+            | Self::AutomodUpdated { .. } => None,
         }
     }
 }

@@ -34,9 +34,13 @@ impl EventKind {
     pub const fn class(self) -> EventClass {
         match self {
             Self::ReactionAdded | Self::ReactionRemoved => EventClass::Reactions,
-            Self::MemberJoined | Self::MemberLeft | Self::MemberRemoved | Self::MemberUpdated | Self::MemberBanned | Self::MemberUnbanned | Self::MemberTimedOut => {
-                EventClass::Members
-            }
+            Self::MemberJoined
+            | Self::MemberLeft
+            | Self::MemberRemoved
+            | Self::MemberUpdated
+            | Self::MemberBanned
+            | Self::MemberUnbanned
+            | Self::MemberTimedOut => EventClass::Members,
             Self::MessageCreated
             | Self::MessageEdited
             | Self::MessageDeleted
@@ -48,7 +52,10 @@ impl EventKind {
             | Self::RoomCreated
             | Self::RoomDeleted
             | Self::CommunityUpdated
-            | Self::InviteUpdated | Self::RoleUpdated | Self::OverwritesUpdated | Self::AutomodUpdated => EventClass::Messages,
+            | Self::InviteUpdated
+            | Self::RoleUpdated
+            | Self::OverwritesUpdated
+            | Self::AutomodUpdated => EventClass::Messages,
         }
     }
 }

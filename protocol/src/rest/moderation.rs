@@ -88,7 +88,7 @@ pub struct CreateReport {
 
 /// A report that waits for a moderator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub struct Report {
+pub struct ModerationReport {
     /// Its id.
     pub id: EntryId,
     /// Who reported; null for automod.

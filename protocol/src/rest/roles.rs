@@ -131,7 +131,9 @@ impl RightDecision {
     pub fn reason(&self) -> String {
         let role = self.role_name.as_deref().unwrap_or_default();
         let fixed = match self.rule {
-            DecidingRule::Administrator if self.role.is_some() => return format!("the administrator role `{role}`"),
+            DecidingRule::Administrator if self.role.is_some() => {
+                return format!("the administrator role `{role}`");
+            }
             DecidingRule::Role => return format!("the role `{role}`"),
             DecidingRule::EveryoneOverwrite | DecidingRule::RoleOverwrite => {
                 return format!("the room's overwrite for the role `{role}`");

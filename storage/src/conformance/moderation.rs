@@ -19,7 +19,10 @@ use super::{
 };
 use crate::{
     AuditFilter, Effect,
-    ModerationEffect::{self, AddAuditEntry, AddReport, AddRole, ClearRole, DeleteInvitesBy, DeleteReport, DeleteSanction, PutOverwrites, PutPersonalPermissions, PutPolicy, PutSanction, RemoveRole},
+    ModerationEffect::{
+        self, AddAuditEntry, AddReport, AddRole, ClearRole, DeleteInvitesBy, DeleteReport, DeleteSanction,
+        PutOverwrites, PutPersonalPermissions, PutPolicy, PutSanction, RemoveRole,
+    },
     Store,
     facts::{
         Invite, Member, Policy, Report, Room, Sanction,
@@ -69,7 +72,8 @@ pub async fn roles_belong_to_a_membership_and_end_with_it(store: Arc<dyn Store>)
 }
 
 pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn Store>) {
-    let role = Role { id: LOW, name: "\"mod\" ö".into(), permissions: Permissions::ALL, colour: None, position: 1 };
+    let role =
+        Role { id: LOW, name: "\"mod\" ö".into(), permissions: Permissions::ALL, colour: None, position: 1 };
     let policy = Policy { roles: vec![role], ..Policy::default() };
     moderate(&store, vec![PutPolicy(Policy::default()), PutPolicy(policy.clone())]).await;
     assert_eq!(store.policies(&[CATS, OWLS]).await.expect("a read"), [(OWLS, policy)]);
@@ -81,7 +85,10 @@ pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn
     assert_eq!(store.room(ROOM).await.expect("a read"), Some(created));
     moderate(&store, vec![PutOverwrites(vec![ROOM, OTHER_ROOM], denial(Permissions::VIEW))]).await;
     apply(&store, &[Effect::PutRoom(Box::new(own.clone()))]).await;
-    assert_eq!(store.room(ROOM).await.expect("a read"), Some(Room { overwrites: denial(Permissions::VIEW), ..own }));
+    assert_eq!(
+        store.room(ROOM).await.expect("a read"),
+        Some(Room { overwrites: denial(Permissions::VIEW), ..own })
+    );
     assert_eq!(store.room(OTHER_ROOM).await.expect("a read"), Some(foreign));
 }
 
@@ -119,7 +126,11 @@ pub async fn the_audit_log_is_read_newest_first_and_filtered(store: Arc<dyn Stor
         (AuditFilter { action: Some("timeout".into()), ..any() }, None, 9, &all[..1]),
         (AuditFilter { target: Some(EVE.to_string()), ..any() }, None, 9, &all[..2]),
     ] {
-        assert_eq!(store.audit_entries(OWLS, &filter, before, limit).await.expect("a read"), expected, "{filter:?}");
+        assert_eq!(
+            store.audit_entries(OWLS, &filter, before, limit).await.expect("a read"),
+            expected,
+            "{filter:?}"
+        );
     }
     assert_eq!(store.audit_entries(CATS, &any(), None, 9).await.expect("a read"), []);
 }

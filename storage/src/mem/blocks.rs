@@ -18,7 +18,12 @@ impl BlockStore for MemStore {
         Ok(())
     }
 
-    async fn blocked_by(&self, user: UserId, after: Option<UserId>, limit: usize) -> Result<Vec<UserId>, StoreError> {
+    async fn blocked_by(
+        &self,
+        user: UserId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<UserId>, StoreError> {
         let blocks = &self.read("blocks").await?.facts.blocks;
         let theirs = blocks.iter().filter(|(by, other)| *by == user && Some(*other) > after);
         Ok(theirs.take(limit).map(|(_, other)| *other).collect())

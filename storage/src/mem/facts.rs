@@ -15,10 +15,10 @@ use hubbub_protocol::{
 
 use super::moderation_facts::ModerationFacts;
 use crate::{
-    moderation::ModerationEffect,
     effect::{Effect, but_for},
     error::StoreError,
     facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, SanctionKind, Session, User},
+    moderation::ModerationEffect,
     read_state::UnreadMentions,
 };
 
@@ -213,12 +213,16 @@ fn change_member(member: &mut Member, effect: &ModerationEffect) {
                 member.roles.insert(at, *role);
             }
         }
-        ModerationEffect::RemoveRole(user, role) if *user == member.user => member.roles.retain(|held| held != role),
+        ModerationEffect::RemoveRole(user, role) if *user == member.user => {
+            member.roles.retain(|held| held != role)
+        }
         ModerationEffect::ClearRole(role) => member.roles.retain(|held| held != role),
         ModerationEffect::PutPersonalPermissions(user, permissions) if *user == member.user => {
             member.extra_permissions = *permissions;
         }
-        ModerationEffect::PutSanction(sanction) if (sanction.kind, sanction.user) == (SanctionKind::Timeout, member.user) => {
+        ModerationEffect::PutSanction(sanction)
+            if (sanction.kind, sanction.user) == (SanctionKind::Timeout, member.user) =>
+        {
             member.timed_out_until = sanction.until;
         }
         ModerationEffect::DeleteSanction(SanctionKind::Timeout, user) if *user == member.user => {

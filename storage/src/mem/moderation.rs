@@ -57,7 +57,8 @@ impl ModerationStore for MemStore {
     ) -> Result<Vec<AuditEntry>, StoreError> {
         let all = &self.read("the audit log").await?.facts.moderation;
         let entries = all.get(&community).into_iter().flat_map(|facts| facts.audit_log.values().rev());
-        let wanted = entries.filter(|entry| before.is_none_or(|before| entry.id < before) && matches(entry, filter));
+        let wanted =
+            entries.filter(|entry| before.is_none_or(|before| entry.id < before) && matches(entry, filter));
         Ok(wanted.take(limit).cloned().collect())
     }
 

@@ -22,8 +22,14 @@ impl<D: Database> BlockStore for D {
         self.write("a block", vec![from(sql).bind(user.to_sql()).bind(other.to_sql())]).await.map(drop)
     }
 
-    async fn blocked_by(&self, user: UserId, after: Option<UserId>, limit: usize) -> Result<Vec<UserId>, StoreError> {
-        let sql = "SELECT blocked_id FROM user_block WHERE user_id = $1 AND blocked_id > $2 ORDER BY blocked_id LIMIT $3";
+    async fn blocked_by(
+        &self,
+        user: UserId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<UserId>, StoreError> {
+        let sql =
+            "SELECT blocked_id FROM user_block WHERE user_id = $1 AND blocked_id > $2 ORDER BY blocked_id LIMIT $3";
         let page = from(sql).bind(user.to_sql()).bind(after_of(after)).bind(limit_of(limit));
         Ok(self.read("blocks", page).await?.iter().map(|row| UserId::from_sql(row.number(0))).collect())
     }

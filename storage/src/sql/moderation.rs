@@ -26,7 +26,11 @@ const REPORT: &str = "community_id, id, reporter, user_id, room_id, seq, reason,
 fn sanction(row: &impl Columns) -> Sanction {
     Sanction {
         community: CommunityId::from_sql(row.number(0)),
-        kind: if row.number(1) == i64::from(SanctionKind::Ban as u8) { SanctionKind::Ban } else { SanctionKind::Timeout },
+        kind: if row.number(1) == i64::from(SanctionKind::Ban as u8) {
+            SanctionKind::Ban
+        } else {
+            SanctionKind::Timeout
+        },
         user: UserId::from_sql(row.number(2)),
         by: row.maybe_number(3).map(UserId::from_sql),
         reason: row.maybe_text(4),
@@ -107,7 +111,8 @@ impl<D: Database> ModerationStore for D {
         let sql = "audit_entry WHERE community_id = $1 AND id < $2 AND ($3 = -1 OR made_by = $3) \
                    AND ($4 = '' OR action = $4) AND ($5 = '' OR target = $5) ORDER BY id DESC LIMIT $6";
         let page = from(sql).bind(community.to_sql()).bind(before.map_or(i64::MAX, EntryId::to_sql));
-        let page = page.bind(filter.by.map_or(-1, UserId::to_sql)).bind(filter.action.as_deref().unwrap_or_default());
+        let page =
+            page.bind(filter.by.map_or(-1, UserId::to_sql)).bind(filter.action.as_deref().unwrap_or_default());
         let page = page.bind(filter.target.as_deref().unwrap_or_default()).bind(limit_of(limit));
         self.read("the audit log", selecting(AUDIT_ENTRY, page)).await?.iter().map(audit_entry).collect()
     }

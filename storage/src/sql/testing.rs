@@ -1,13 +1,25 @@
 //! What the tests of both SQL stores use: messages of one room, every statement that runs often, and an
 //! ear for what the driver sends.
 
-use std::{collections::BTreeSet, fmt::Debug, sync::{Arc, Mutex}};
+use std::{
+    collections::BTreeSet,
+    fmt::Debug,
+    sync::{Arc, Mutex},
+};
 
-use hubbub_protocol::{event::{Event as RoomEvent, EventBody, MessageContent}, ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, RoleId, RoomId, Seq, SessionId, ShardSeq, UserId}, shard::ShardId, time::Timestamp};
+use hubbub_protocol::{
+    event::{Event as RoomEvent, EventBody, MessageContent},
+    ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, RoleId, RoomId, Seq, SessionId, ShardSeq, UserId},
+    shard::ShardId,
+    time::Timestamp,
+};
 use tracing::{Event, Metadata, Subscriber, field, span};
 use uuid::Uuid;
 
-use crate::{AppendBatch, AuditFilter, Effect, ModerationEffect, NewEvent, ShardAppend, Store, Window, effect::ImportKind, facts::SanctionKind};
+use crate::{
+    AppendBatch, AuditFilter, Effect, ModerationEffect, NewEvent, ShardAppend, Store, Window, effect::ImportKind,
+    facts::SanctionKind,
+};
 
 pub(crate) const ROOM: RoomId = RoomId::from_raw(5_000);
 pub(crate) const ADA: UserId = UserId::from_raw(101);

@@ -80,7 +80,9 @@ impl Notifier {
             let users: Vec<UserId> = reasons.keys().copied().collect();
             match self.env.store.blockers(&users, author).await {
                 Ok(blockers) => reasons.retain(|user, _| !blockers.contains(user)),
-                Err(error) => tracing::warn!(error = %ErrorChain(&error), "could not read who has blocked an author"),
+                Err(error) => {
+                    tracing::warn!(error = %ErrorChain(&error), "could not read who has blocked an author")
+                }
             }
         }
         for (user, reason) in reasons {

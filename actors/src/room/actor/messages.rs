@@ -2,12 +2,27 @@
 
 use std::{borrow::Cow, collections::BTreeSet};
 
-use hubbub_protocol::{error::Refusal, event::{Event, EventBody}, ids::{Seq, UserId}, message::MessageState, thread_title};
+use hubbub_protocol::{
+    error::Refusal,
+    event::{Event, EventBody},
+    ids::{Seq, UserId},
+    message::MessageState,
+    thread_title,
+};
 use hubbub_storage::{Effect, ErrorChain, ModerationEffect, StoreError};
 use serde_json::json;
 
-use crate::{answer::unavailable, directory::Access, room::{change::{self, Verdict}, core::apply_to_pins, message::MessageRead, request::{Change, NewThread, RoomReply, RoomRequest}}};
 use super::{QueuedRequest, RoomMessage, RoomState, posting::Accepted};
+use crate::{
+    answer::unavailable,
+    directory::Access,
+    room::{
+        change::{self, Verdict},
+        core::apply_to_pins,
+        message::MessageRead,
+        request::{Change, NewThread, RoomReply, RoomRequest},
+    },
+};
 
 /// Messages whose state is cached for changes: enough for a page of history that everyone reacts to.
 const MESSAGES_MAX: usize = 256;
@@ -112,7 +127,8 @@ impl RoomState {
                 None => match thread.clone().open() {
                     Ok(thread) => {
                         let NewThread { room: mut thread, is_untitled } = *thread;
-                        if let Some(screening) = pending.access.as_ref().and_then(|access| access.screening.as_ref())
+                        if let Some(screening) =
+                            pending.access.as_ref().and_then(|access| access.screening.as_ref())
                             && !is_untitled
                             && let Err(refusal) = self.screen_title(screening, &thread.name)
                         {
@@ -140,10 +156,17 @@ impl RoomState {
     }
 
     /// The entry for the audit log, if a moderator deletes somebody else's message. It never holds the text.
-    fn audit_deletion(&self, access: &Access, by: UserId, change: &Change, message: &MessageState) -> Option<Effect> {
+    fn audit_deletion(
+        &self,
+        access: &Access,
+        by: UserId,
+        change: &Change,
+        message: &MessageState,
+    ) -> Option<Effect> {
         let (Change::Delete(reason), Some(community)) = (change, access.room.community) else { return None };
         (by != message.by).then(|| {
-            let entry = self.deps.env.audit_entry(Some(by), "message.deleted", reason.clone()).about_user(message.by);
+            let entry =
+                self.deps.env.audit_entry(Some(by), "message.deleted", reason.clone()).about_user(message.by);
             let entry = entry.with_values(&json!({"room": message.room, "seq": message.seq}));
             ModerationEffect::AddAuditEntry(entry).of(community)
         })

@@ -1,10 +1,23 @@
 //! Events that were validated elsewhere: changes to communities and rooms, and archives.
 
-use hubbub_protocol::{error::Refusal, event::{Event, EventBody}, ids::Seq};
+use hubbub_protocol::{
+    error::Refusal,
+    event::{Event, EventBody},
+    ids::Seq,
+};
 use hubbub_storage::{Effect, ModerationEffect};
 
-use crate::{answer::{Answer, busy}, meter::Stamp, room::{core::RoomCore, json::Json, message::PendingRequest, request::{ImportedEvent, Record, RoomReply, RoomRequest}}};
 use super::{RoomState, posting::Accepted};
+use crate::{
+    answer::{Answer, busy},
+    meter::Stamp,
+    room::{
+        core::RoomCore,
+        json::Json,
+        message::PendingRequest,
+        request::{ImportedEvent, Record, RoomReply, RoomRequest},
+    },
+};
 
 impl RoomState {
     /// Stores events that have already been validated.
@@ -39,7 +52,8 @@ impl RoomState {
     fn record_one(&mut self, record: Record, mut effects: Vec<Effect>, answer: Answer<RoomReply>) {
         let Some(core) = &self.core else { return };
         let changes_rooms = changes_rooms(&record.body, &effects);
-        effects.extend(record.audit.map(|entry| ModerationEffect::AddAuditEntry(*entry).of(self.room.as_community())));
+        effects
+            .extend(record.audit.map(|entry| ModerationEffect::AddAuditEntry(*entry).of(self.room.as_community())));
         let event = core.event(record.by, None, record.body, self.deps.env.now());
         let reply = Some((answer, RoomReply::Seq(event.seq)));
         self.append(Stamp::NONE, vec![Accepted { event, reply }], effects);

@@ -3,8 +3,25 @@
 use std::collections::{BTreeMap, HashMap};
 
 use async_trait::async_trait;
-use hubbub_protocol::{audit::AuditEntry, ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId}, message::MessageState, notification::NotificationLevel, shard::ShardId, time::Timestamp};
-use hubbub_storage::{AccountStore, Activation, AppendBatch, AppendOutcome, AuditFilter, BackupSource, BlockStore, CommunityStore, Effect, EffectStore, ImportStore, InviteStore, LogStore, MemberStore, MessagePage, ModerationStore, NewestMessage, NotificationStore, ReadStateStore, RecentKey, ResumeStore, RoomStore, SecretStore, SessionStore, StoreError, StoredEvent, Window, effect::ImportKind, facts::{Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind, Session, User}};
+use hubbub_protocol::{
+    audit::AuditEntry,
+    ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId},
+    message::MessageState,
+    notification::NotificationLevel,
+    shard::ShardId,
+    time::Timestamp,
+};
+use hubbub_storage::{
+    AccountStore, Activation, AppendBatch, AppendOutcome, AuditFilter, BackupSource, BlockStore, CommunityStore,
+    Effect, EffectStore, ImportStore, InviteStore, LogStore, MemberStore, MessagePage, ModerationStore,
+    NewestMessage, NotificationStore, ReadStateStore, RecentKey, ResumeStore, RoomStore, SecretStore, SessionStore,
+    StoreError, StoredEvent, Window,
+    effect::ImportKind,
+    facts::{
+        Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind,
+        Session, User,
+    },
+};
 
 use super::{EndlessStore, facts_of};
 

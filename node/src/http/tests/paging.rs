@@ -34,9 +34,15 @@ enum PagedList {
     AllCommunities,
     Directory,
     NotificationLevels,
+    /// A list that entries are posted to, with their key in the response.
+    Posted(&'static str),
+    /// A list of users, who are put into it.
+    Users,
+    Reports,
+    AuditLog,
 }
 
-const ALL: [(PagedList, &str, &str); 16] = [
+const ALL: [(PagedList, &str, &str); 25] = [
     (PagedList::Communities, "/v1/communities", "id"),
     (PagedList::Rooms, "/v1/communities/{c}/rooms", "id"),
     (PagedList::Members, "/v1/communities/{c}/members", "user.id"),
@@ -53,6 +59,15 @@ const ALL: [(PagedList, &str, &str); 16] = [
     (PagedList::AllCommunities, "/v1/admin/communities", "id"),
     (PagedList::Directory, "/v1/directory", "id"),
     (PagedList::NotificationLevels, "/v1/users/@me/notification-levels", "room"),
+    (PagedList::Posted("id"), "/v1/communities/{c}/roles", "id"),
+    (PagedList::Posted("id"), "/v1/communities/{c}/automod", "id"),
+    (PagedList::Posted("name"), "/v1/communities/{c}/categories", "name"),
+    (PagedList::Users, "/v1/rooms/{r}/overwrites", "id"),
+    (PagedList::Users, "/v1/communities/{c}/bans", "user.id"),
+    (PagedList::Users, "/v1/communities/{c}/timeouts", "user.id"),
+    (PagedList::Users, "/v1/users/@me/blocks", "id"),
+    (PagedList::Reports, "/v1/communities/{c}/reports", "id"),
+    (PagedList::AuditLog, "/v1/communities/{c}/audit-log", "id"),
 ];
 
 /// Lists whose entries are never added or removed while a node runs.
@@ -198,6 +213,9 @@ impl<'a> ListUnderTest<'a> {
                 self.ask("PUT", &level, ada, Some(json!({"level": "all"}))).await;
                 room["id"].clone()
             }
+            PagedList::Posted(_) | PagedList::Users | PagedList::Reports | PagedList::AuditLog => {
+                self.add_as_moderator(at).await
+            }
             PagedList::Sessions => {
                 let (app, store) = (&self.cast.world.app, &self.cast.world.store);
                 let user = store.user_by_name("owner").await.expect("a read").expect("she is there");
@@ -208,14 +226,45 @@ impl<'a> ListUnderTest<'a> {
         }
     }
 
+    async fn add_as_moderator(&self, at: usize) -> Value {
+        let (ada, user, name) = (&self.cast.ada, id_of(&self.cast.people[at]), format!("entry{at}"));
+        let body = match self.path.rsplit('/').next().unwrap_or_default() {
+            "automod" => json!({"name": name, "links": true}),
+            "overwrites" => json!({"deny": "2"}),
+            "timeouts" => json!({"for_s": 60}),
+            "bans" | "blocks" => json!({}),
+            "reports" => json!({"user": user, "reason": name}),
+            _ => json!({"name": name}),
+        };
+        if self.listed == PagedList::Users {
+            self.ask("PUT", &format!("{}/{user}", self.path), ada, Some(body)).await;
+            return json!(user);
+        }
+        let added = self.ask("POST", &self.path.replace("audit-log", "roles"), ada, Some(body)).await;
+        if let PagedList::Posted(key) = self.listed {
+            return added[key].clone();
+        }
+        let page = self.ask("GET", &self.path, ada, None).await;
+        let ids = page["items"].as_array().into_iter().flatten().filter_map(|item| item["id"].as_str());
+        json!(ids.max())
+    }
+
     /// Removes an entry, if this list supports removal.
     async fn remove(&self, at: usize, key: &Value) -> bool {
         let (ada, key) = (&self.cast.ada, key.as_str().map_or_else(|| key.to_string(), str::to_owned));
         let (path, by) = match self.listed {
-            PagedList::Accounts | PagedList::Edits => return false,
-            PagedList::Communities | PagedList::RoomMembers | PagedList::Invites | PagedList::Pins => {
-                (format!("{}/{key}", self.path), ada)
+            PagedList::Accounts | PagedList::Edits | PagedList::AuditLog => return false,
+            PagedList::Reports => {
+                self.ask("POST", &format!("{}/{key}/resolve", self.path), ada, Some(json!({"outcome": "upheld"})))
+                    .await;
+                return true;
             }
+            PagedList::Communities
+            | PagedList::RoomMembers
+            | PagedList::Invites
+            | PagedList::Pins
+            | PagedList::Posted(_)
+            | PagedList::Users => (format!("{}/{key}", self.path), ada),
             PagedList::Rooms => (format!("/v1/rooms/{key}"), ada),
             PagedList::NotificationLevels => (format!("/v1/rooms/{key}/notification-level"), ada),
             PagedList::Members => (format!("{}/@me", self.path), &self.cast.people[at]),

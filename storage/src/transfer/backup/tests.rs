@@ -152,7 +152,7 @@ fn changed(backup: &[u8], without: &[usize], change: impl Fn(&mut serde_json::Va
                 }
                 content[0] -= without.iter().map(|removed| u8::from(*removed < table)).sum::<u8>();
             }
-            _ => {}
+            Kind::End => {}
         }
         bytes.extend(Frame::bytes(kind, &content));
     }
@@ -168,7 +168,16 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
     let flaw = refused(&later, &folder).await;
     assert!(flaw.to_string().contains("newer version of Hubbub (1.2.3)"), "{flaw}");
     let shapes = crate::transfer::shape::shapes();
-    let newer = ["to_empty", "notification_level", "policy", "member_role", "sanction", "audit_entry", "report", "user_block"];
+    let newer = [
+        "to_empty",
+        "notification_level",
+        "policy",
+        "member_role",
+        "sanction",
+        "audit_entry",
+        "report",
+        "user_block",
+    ];
     let without = newer.map(|name| shapes.iter().position(|shape| shape.name == name).expect("a table"));
     let earlier = changed(&whole, &without, |header| {
         header["schema"]["sqlite"] = 3.into();
@@ -176,7 +185,16 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         tables.retain(|table| !newer.contains(&table["name"].as_str().expect("a name")));
         for table in tables {
             // What later releases added.
-            let added = ["address", "is_token", "published", "unnamed_on_web", "timed_out_until", "overwrites", "invite", "roles"];
+            let added = [
+                "address",
+                "is_token",
+                "published",
+                "unnamed_on_web",
+                "timed_out_until",
+                "overwrites",
+                "invite",
+                "roles",
+            ];
             let columns = table["columns"].as_array_mut().expect("columns");
             columns.retain(|column| !added.contains(&column["name"].as_str().expect("a name")));
         }

@@ -1,0 +1,159 @@
+//! Once a right is taken away, no later message reaches that user, on any node.
+
+use std::{
+    sync::atomic::{AtomicU64, Ordering},
+    time::Duration,
+};
+
+use futures_util::{StreamExt as _, future::join_all, stream};
+use hubbub_actors::{Caller, communities::Action};
+use hubbub_protocol::{
+    ids::{CommunityId, RoleId, RoomId, Seq},
+    op::{Mode, Op},
+    permissions::Permissions,
+    rest::{CreateBan, CreateRole, SetOverwrite, UpdateRole},
+};
+use hubbub_storage::{LogStore as _, facts::SanctionKind};
+
+use super::{cluster::Nodes, dice::Dice};
+
+const VICTIMS: usize = 50;
+const REVOCATIONS_EACH: usize = 20;
+const SENDERS: usize = 20;
+const MESSAGES: u64 = 10_000;
+
+/// A room that only roles can see.
+struct Stage {
+    nodes: Nodes,
+    owner: Action,
+    moderator: Caller,
+    room: RoomId,
+    /// Revocations so far. Messages keep pace with them, so that every revocation races with some.
+    revoked: AtomicU64,
+    /// Revocations that messages followed before the user was let in again.
+    raced: AtomicU64,
+}
+
+impl Stage {
+    async fn new() -> Self {
+        let nodes = Nodes::new(3).await;
+        let moderator = nodes.node(1).user("ada").await;
+        let (community, room): (CommunityId, RoomId) = nodes.node(1).community(moderator, &[]).await;
+        let (communities, hidden) = (nodes.node(1).hub.communities(), UpdateRole::default());
+        let owner = Action { by: moderator.user, community, reason: None };
+        let hidden = UpdateRole { permissions: Some(Permissions::MEMBER.without(Permissions::VIEW)), ..hidden };
+        communities.update_role(&owner, community.everyone(), hidden).await.expect("she owns it");
+        nodes.give(room, 2);
+        Self { nodes, owner, moderator, room, revoked: AtomicU64::new(0), raced: AtomicU64::new(0) }
+    }
+
+    /// Makes a user a member who sees the room by a role of their own.
+    async fn admit(&self, user: Caller, role: Option<RoleId>) -> RoleId {
+        let (communities, owner) = (self.nodes.node(1).hub.communities(), &self.owner);
+        let wanted = CreateRole { name: user.user.to_string(), position: Some(1), ..CreateRole::default() };
+        let role = match role {
+            Some(role) => role,
+            None => communities.create_role(owner, wanted).await.expect("a role").id,
+        };
+        communities.lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
+        communities.join(user, owner.community).await.expect("a member");
+        let view = UpdateRole { permissions: Some(Permissions::VIEW), ..UpdateRole::default() };
+        communities.update_role(owner, role, view).await.expect("a right");
+        communities.set_member_role(owner, user.user, role, true).await.expect("a role");
+        let neutral =
+            communities.set_overwrite(self.moderator, self.room, user.user.into(), SetOverwrite::default(), None);
+        neutral.await.expect("no overwrite");
+        role
+    }
+
+    /// Takes the room from a user in one of five ways, through one of the nodes.
+    async fn revoke(&self, user: Caller, role: RoleId, turn: usize) {
+        let (communities, owner) = (self.nodes.node(1 + turn % 3).hub.communities(), &self.owner);
+        let nothing = UpdateRole { permissions: Some(Permissions::NONE), ..UpdateRole::default() };
+        let denial = SetOverwrite { deny: Permissions::VIEW, ..SetOverwrite::default() };
+        let revoked = match turn % 5 {
+            0 => communities.set_member_role(owner, user.user, role, false).await,
+            1 => communities.update_role(owner, role, nothing).await.map(drop),
+            2 => communities.set_overwrite(self.moderator, self.room, user.user.into(), denial, None).await,
+            3 => communities.remove_member(self.moderator, owner.community, user.user, None).await,
+            _ => communities.ban(owner, user.user, &CreateBan::default()).await,
+        };
+        revoked.expect("she owns it");
+        self.revoked.fetch_add(1, Ordering::SeqCst);
+    }
+
+    async fn head(&self) -> u64 {
+        self.nodes.store.heads(&[self.room]).await.expect("a read")[0].0
+    }
+
+    /// Returns how many messages reached the victim while that was allowed.
+    async fn be_revoked(&self, number: usize) -> usize {
+        let world = self.nodes.node(1 + number % 3);
+        let user = world.user(&format!("victim{number}")).await;
+        let (client, mut role, mut closed) = (world.connect(user).await, None, Vec::new());
+        for (turn, id) in (number..number + REVOCATIONS_EACH).zip(2..) {
+            let own = *role.insert(self.admit(user, role).await);
+            assert!(client.follow(id, self.room).await["ok"].is_object());
+            self.revoke(user, own, turn).await;
+            let from = self.head().await;
+            tokio::time::sleep(Duration::from_millis(50)).await;
+            closed.push(from + 1..=self.head().await);
+        }
+        let seqs: Vec<u64> = client
+            .frames()
+            .iter()
+            .filter(|frame| frame["ev"] == "room")
+            .filter_map(|event| event["seq"].as_u64())
+            .collect();
+        let leaked: Vec<&u64> = seqs.iter().filter(|seq| closed.iter().any(|range| range.contains(seq))).collect();
+        assert!(leaked.is_empty(), "victim {number} got {leaked:?}");
+        self.raced.fetch_add(closed.iter().filter(|range| !range.is_empty()).count() as u64, Ordering::SeqCst);
+        client.disconnect();
+        seqs.len()
+    }
+
+    async fn send(&self, number: usize) {
+        for sent in 0..MESSAGES / SENDERS as u64 {
+            while self.revoked.load(Ordering::SeqCst) < sent * 2 {
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            }
+            self.nodes.node(1 + number % 3).say(self.moderator, self.room, "hi").await;
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_thousand_revocations_race_ten_thousand_messages_on_three_nodes() {
+    let stage = Stage::new().await;
+    stage.nodes.lag(Dice::new(24));
+    // A few at a time: changes of rights in one community are serialised.
+    let victims = stream::iter(0..VICTIMS).map(|number| stage.be_revoked(number)).buffer_unordered(2);
+    let (received, _) =
+        tokio::join!(victims.collect::<Vec<_>>(), join_all((0..SENDERS).map(|number| stage.send(number))));
+    assert_eq!(stage.head().await, MESSAGES);
+    assert!(received.iter().sum::<usize>() > 100, "{received:?}");
+    let raced = stage.raced.load(Ordering::SeqCst);
+    assert!(raced > 300, "only {raced} revocations were followed by messages");
+}
+
+#[tokio::test]
+async fn a_member_without_history_is_not_sent_what_was_said_before() {
+    let stage = Stage::new().await;
+    let (world, denial) =
+        (stage.nodes.node(3), SetOverwrite { deny: Permissions::HISTORY, ..SetOverwrite::default() });
+    let bob = world.user("bob").await;
+    let role = stage.admit(bob, None).await;
+    world
+        .hub
+        .communities()
+        .set_overwrite(stage.moderator, stage.room, role.into(), denial, None)
+        .await
+        .expect("stored");
+    world.say(stage.moderator, stage.room, "before").await;
+    let client = world.connect(bob).await;
+    let subscribed = client.ask(2, Op::Subscribe { room: stage.room, after: Some(Seq(0)), mode: Mode::Live }).await;
+    assert_eq!(subscribed["ok"]["gap"], true);
+    world.say(stage.moderator, stage.room, "after").await;
+    client.until("sent the new message", |frame| frame["data"]["text"] == "after").await;
+    assert_eq!(client.events_of(stage.room), ["after"]);
+}

@@ -1,0 +1,107 @@
+//! Every route of roles and moderation refuses those who may not use it, and changes nothing then.
+
+use hubbub_protocol::permissions::Permissions as P;
+use serde_json::{Value, Value::Null, json};
+
+use super::{
+    moderated::id,
+    rooms::{Lab, id_of},
+};
+
+/// The requests that need a right, about a member, a role, a rule and a report.
+fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, Value)> {
+    let (settings, overwrite) = (json!({"name": "n", "links": true}), json!({"deny": P::SEND}));
+    let without_body = [
+        format!("DELETE ~/roles/{role}"),
+        format!("PUT ~/members/{user}/roles/{role}"),
+        format!("DELETE ~/members/{user}/roles/{role}"),
+        format!("GET ~/permissions/{user}/explain"),
+        format!("GET /v1/rooms/{room}/permissions/{user}/explain"),
+        format!("GET /v1/rooms/{room}/overwrites"),
+        format!("GET /v1/rooms/{room}/overwrites/{role}"),
+        format!("DELETE /v1/rooms/{room}/overwrites/{role}"),
+        format!("POST /v1/rooms/{room}/overwrites/copy"),
+        format!("DELETE ~/categories/staff/overwrites/{role}"),
+        format!("DELETE ~/members/{user}"),
+        format!("DELETE ~/automod/{rule}"),
+    ];
+    let sanctions = ["GET ~/bans", "PUT ~/bans", "DELETE ~/bans", "GET ~/timeouts", "DELETE ~/timeouts"];
+    let fixed = ["DELETE ~/categories/staff", "PUT ~/raid-mode", "DELETE ~/raid-mode"].map(str::to_owned);
+    let lists =
+        ["categories", "bans", "timeouts", "audit-log", "reports", "automod"].map(|list| format!("GET ~/{list}"));
+    let with_body = [
+        ("POST ~/roles".to_owned(), json!({"name": "n"})),
+        (format!("PATCH ~/roles/{role}"), json!({"name": "n"})),
+        (format!("PUT ~/members/{user}/permissions"), json!({"permissions": P::SEND})),
+        (format!("PUT /v1/rooms/{room}/overwrites/{role}"), overwrite.clone()),
+        (format!("PUT ~/categories/staff/overwrites/{role}"), overwrite),
+        ("POST ~/categories".to_owned(), json!({"name": "n"})),
+        (format!("PUT ~/timeouts/{user}"), json!({"for_s": 5})),
+        (format!("POST ~/reports/{report}/resolve"), json!({"outcome": "upheld"})),
+        ("POST ~/automod".to_owned(), settings.clone()),
+        ("POST ~/automod/trial".to_owned(), settings.clone()),
+        (format!("PUT ~/automod/{rule}"), settings),
+    ];
+    let plain =
+        without_body.into_iter().chain(sanctions.map(|start| format!("{start}/{user}"))).chain(fixed).chain(lists);
+    plain.map(|request| (request, Null)).chain(with_body).collect()
+}
+
+/// Gives the community one of everything, and returns the ids of bob, the role, the rule and the report.
+async fn furnish(lab: &Lab) -> [String; 4] {
+    let role = lab.role("low", P::NONE, 1, &[]).await;
+    lab.done(&lab.ada, "POST ~/categories", json!({"name": "staff"})).await;
+    let rule = id(&lab.done(&lab.ada, "POST ~/automod", json!({"name": "rule", "links": true})).await);
+    lab.done(&lab.ada, "POST ~/reports", json!({"user": id_of(&lab.bob), "reason": "r"})).await;
+    [id_of(&lab.bob).to_owned(), role, rule, id(&lab.items("~/reports").await[0])]
+}
+
+#[tokio::test]
+async fn nothing_changes_for_those_without_the_right() {
+    let lab = Lab::new().await;
+    let ids = furnish(&lab).await;
+    let (plain, stranger) = (lab.member("plain").await, lab.world.register("stranger").await);
+    lab.done(&stranger, "POST /v1/communities", json!({"name": "Elsewhere"})).await;
+    let (left, silenced, banned) =
+        (lab.member("left").await, lab.member("silenced").await, lab.member("banned").await);
+    lab.role("moderator", P::ALL.without(P::ADMINISTRATOR), 9, &[&left, &silenced, &banned]).await;
+    lab.done(&left, "DELETE ~/members/@me", Null).await;
+    lab.done(&lab.ada, &format!("PUT ~/timeouts/{}", id_of(&silenced)), json!({"for_s": 600})).await;
+    lab.done(&lab.ada, &format!("PUT ~/bans/{}", id_of(&banned)), Null).await;
+    for is_public in [true, false] {
+        lab.done(&lab.ada, "PATCH ~", json!({"public": is_public})).await;
+        let before = lab.items("~/events?limit=100").await;
+        for (by, is_member) in
+            [(&plain, true), (&silenced, true), (&stranger, false), (&left, false), (&banned, false)]
+        {
+            for (request, body) in requests(&lab.general, ids.each_ref().map(String::as_str)) {
+                let expected = match (is_member, is_public) {
+                    (false, false) => "not_found",
+                    (false, true) if request.contains("/v1/rooms/") => "not_member",
+                    _ => "forbidden",
+                };
+                assert_eq!(lab.code(by, &request, body).await, expected, "{request} by {}", by["user"]["name"]);
+            }
+        }
+        assert_eq!(lab.items("~/events?limit=100").await, before);
+        assert_eq!(lab.items("~/reports").await.len(), 1);
+    }
+}
+
+#[tokio::test]
+async fn roles_rules_and_reports_of_another_community_are_not_found() {
+    let mut lab = Lab::new().await;
+    let ids = furnish(&lab).await;
+    let foreign_room = lab.general.clone();
+    let seq = lab.say_in(&lab.bob, &foreign_room, "hi").await.body["seq"].clone();
+    lab.community = id(&lab.done(&lab.ada, "POST /v1/communities", json!({"name": "Other", "public": true})).await);
+    lab.general = id(&lab.done(&lab.bob, "PUT ~/members/@me", Null).await["rooms"][0]);
+    lab.done(&lab.ada, "POST ~/categories", json!({"name": "staff"})).await;
+    let mut all = requests(&lab.general, ids.each_ref().map(String::as_str));
+    all.retain(|(request, _)| ids[1..].iter().any(|foreign| request.contains(foreign)));
+    all.push(("POST ~/reports".to_owned(), json!({"room": foreign_room, "seq": seq, "reason": "r"})));
+    assert!(all.len() > 10);
+    for (request, body) in all {
+        assert_eq!(lab.code(&lab.ada, &request, body).await, "not_found", "{request}");
+    }
+}
