@@ -418,6 +418,9 @@ const german: Record<Key, string> = {
     "field.purge_s": "Gelöschte Nachrichten der letzten",
     "field.timeout_s": "Auszeit",
     "field.joined_after": "Neue seit",
+    "field.overwrites": "Ausnahmen",
+    "field.kind": "Art",
+    "field.seq": "Nummer der Nachricht",
 
     "first.title": "Willkommen in {name}",
     "first.note": "Hier ist es still, weil alles neu ist. Drei Schritte, gleich in welcher Reihenfolge:",

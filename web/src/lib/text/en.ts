@@ -405,6 +405,9 @@ export const english = {
     "field.purge_s": "Messages deleted of the last",
     "field.timeout_s": "Timeout",
     "field.joined_after": "Newcomers since",
+    "field.overwrites": "Overwrites",
+    "field.kind": "Kind",
+    "field.seq": "Message number",
 
     "first.title": "Welcome to {name}",
     "first.note": "It is quiet here because it is new. Three steps, in any order:",

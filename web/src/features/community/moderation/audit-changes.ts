@@ -1,5 +1,6 @@
 /** Turns the `changes` of an audit entry into lines for the reader. */
 
+import type { Overwrite } from "@hubbub/sdk";
 import { durationOf } from "@/lib/duration.ts";
 import { shortMomentOf } from "@/lib/format.ts";
 import { isKey, text } from "@/lib/text/text.ts";
@@ -36,12 +37,19 @@ function rightsDifference(old: unknown, now: unknown): string {
 const valueDifference = (before: string, after: string, old: unknown): string =>
     old === null || before === after ? after : `${before || "–"} → ${after || "–"}`;
 
+function overwriteOf({ id, allow, deny }: Overwrite, nameOf: NameOf): string {
+    return `${nameOf(id) ?? id} (${rightsDifference(deny, allow)})`;
+}
+
 function wordsOf(field: string, value: unknown, nameOf: NameOf): string {
     if (value === null || value === undefined) return "";
     if (Array.isArray(value)) return value.map((one) => wordsOf(field, one, nameOf)).join(", ");
     if (typeof value === "boolean") return text(value ? "explain.yes" : "explain.no");
     if (typeof value === "number") return field.endsWith("_s") && value ? durationOf(value) : String(value);
+    if (field === "overwrites") return overwriteOf(value as Overwrite, nameOf);
     if (typeof value !== "string") return JSON.stringify(value);
+    const automodAction = `automod.${value}`;
+    if (field === "action" && isKey(automodAction)) return text(automodAction);
     if (TIMESTAMP.test(value) && !Number.isNaN(Date.parse(value))) return shortMomentOf(value);
     return nameOf(value.match(USER)?.[1] ?? value) ?? value;
 }

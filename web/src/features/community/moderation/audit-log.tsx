@@ -72,7 +72,8 @@ function Entry({ community, entry }: { community: CommunityId; entry: AuditEntry
     const nameOf = (id: string) =>
         id && id === subject
             ? subjectName
-            : (roles?.find((role) => role.id === id) ?? client.state.rooms.get().get(id))?.name;
+            : ((roles?.find((role) => role.id === id) ?? client.state.rooms.get().get(id))?.name ??
+              client.state.users.get(id)?.display);
     return (
         <article className={css.entry}>
             <p>

@@ -96,13 +96,19 @@ test("raid mode can be started and ended", async () => {
 test("the audit log names added and removed rights, and shows unknown actions as they are", async () => {
     const entry = { ts: TS, by: null, target: "x", name: "Crew", reason: null };
     const changes = { name: { old: "Hands", new: "Crew" }, permissions: { old: "3", new: String(1n | bitOf("ban")) } };
+    const overwrites = { old: null, new: [{ id: "me", kind: "member", allow: "1", deny: "2" }] };
     node.on(`GET ${C}/audit-log`, () =>
         page([
+            { ...entry, id: "3", action: "room.overwrites_copied", changes: { overwrites } },
             { ...entry, id: "2", action: "role.updated", changes },
             { ...entry, id: "1", action: "sail.hoisted", changes: {} },
         ]),
     );
     await showSection("audit");
     await screen.findByText("sail.hoisted");
-    expect(textsOf("listitem").slice(-2)).toEqual(["Name: Hands → Crew", "Rights: + Ban members; − Send messages"]);
+    expect(textsOf("listitem").slice(-3)).toEqual([
+        "Overwrites: Ada (+ View rooms; − Send messages)",
+        "Name: Hands → Crew",
+        "Rights: + Ban members; − Send messages",
+    ]);
 });
