@@ -91,9 +91,17 @@ impl Stage {
         let world = self.nodes.node(1 + number % 3);
         let user = world.user(&format!("victim{number}")).await;
         let (client, mut role, mut closed) = (world.connect(user).await, None, Vec::new());
-        for (turn, id) in (number..number + REVOCATIONS_EACH).zip(2..) {
+        let mut ids = 2..;
+        for turn in number..number + REVOCATIONS_EACH {
             let own = *role.insert(self.admit(user, role).await);
-            assert!(client.follow(id, self.room).await["ok"].is_object());
+            // A subscription that meets another change of rights is to be repeated.
+            for id in &mut ids {
+                let answer = client.follow(id, self.room).await;
+                if answer["ok"].is_object() {
+                    break;
+                }
+                assert!(answer["error"]["retryable"] == true && id < 200, "{answer}");
+            }
             self.revoke(user, own, turn).await;
             let from = self.head().await;
             tokio::time::sleep(Duration::from_millis(50)).await;

@@ -6,35 +6,35 @@ export type Page<T> = { items: T[]; next: string | null };
 export type Account = User & {
     /** Whether it may no longer sign in. */
     disabled: boolean;
-    /** Its mail address. */
+    /** Its email address. */
     email: string | null;
-    /** Whether it stands for an author of an archive. */
+    /** Whether it represents an author from an archive. */
     imported: boolean;
     /** Whether it owns this installation. */
     owner: boolean;
 };
 
-/** What became of the lines that were asked about. */
+/** The result of checking a batch of lines. */
 export type Answered = {
-    /** How many messages and rooms are as the archive has them now. */
+    /** How many messages and rooms were updated to match the archive. */
     changed: number;
     /** The community. */
     community: CommunityId;
-    /** Numbers of those that tell later states of these: to be asked about again once they are sent. */
+    /** Numbers of lines that are later states of the new lines; check them again once those are sent. */
     later: number[];
-    /** What was not taken over. */
+    /** What was left out. */
     left_out: LeftOut[];
-    /** Those that are to be sent, in order. */
+    /** The lines to send, in order. */
     new: New[];
-    /** How many are here already. */
+    /** How many lines are already stored. */
     skipped: number;
 };
 
-/** What those names stand for. */
+/** The ids that those names resolve to. */
 export type ArchiveIds = {
     /** The community. */
     community: CommunityId;
-    /** Rooms that got another name, since theirs reads like that of another room. */
+    /** Rooms that were renamed because their name looks like another room's. */
     left_out?: LeftOut[];
     /** Rooms, in the order of their names. */
     rooms: RoomId[];
@@ -50,23 +50,23 @@ export type ArchiveNames = {
     users?: string[] | undefined;
 };
 
-/** An actor that was asked. */
+/** The result of querying an actor. */
 export type AskedRelayActor = {
     state: "not_here";
 } | {
     state: "silent";
 } | {
-    /** The newest seq handed on. */
+    /** The newest seq forwarded. */
     head: Seq;
-    /** Sessions that are sent events. */
+    /** Sessions that receive events. */
     live: number;
-    /** Sessions that are sent counts. */
+    /** Sessions that receive counts. */
     unread: number;
 } & {
     state: "here";
 };
 
-/** An actor that was asked. */
+/** The result of querying an actor. */
 export type AskedRoomActor = {
     state: "not_here";
 } | {
@@ -74,21 +74,21 @@ export type AskedRoomActor = {
 } | {
     /** The newest seq on disk. */
     head: Seq;
-    /** Requests that wait for something to be read. */
+    /** Requests waiting for a read to finish. */
     held: number;
-    /** Events on their way to the disk. */
+    /** Events being written to disk. */
     in_flight: number;
 } & {
     state: "here";
 };
 
-/** An actor that was asked. */
+/** The result of querying an actor. */
 export type AskedSessionActor = {
     state: "not_here";
 } | {
     state: "silent";
 } | {
-    /** Whether its client is connected, rather than waited for. */
+    /** Whether its client is connected; otherwise the session is waiting for it. */
     connected: boolean;
     /** Connections it has had. */
     connections: number;
@@ -102,19 +102,19 @@ export type AskedSessionActor = {
     state: "here";
 };
 
-/** An actor that was asked. */
+/** The result of querying an actor. */
 export type AskedUserActor = {
     state: "not_here";
 } | {
     state: "silent";
 } | {
-    /** Whether the last device has gone, and not for long enough to say so. */
+    /** Whether the last device has disconnected, but too recently for that to be announced. */
     away: boolean;
     /** Devices that are connected. */
     devices: number;
-    /** What the user said last. */
+    /** The status that the user last set. */
     status: Status;
-    /** Sessions that are told of the user's presence. */
+    /** Sessions that watch the user's presence. */
     watchers: number;
 } & {
     state: "here";
@@ -136,6 +136,26 @@ export type Attachment = {
     width?: number;
 };
 
+/** One action. */
+export type AuditEntry = {
+    /** What was done, such as `member.banned`. */
+    action: string;
+    /** Who acted; null for automod. */
+    by: UserId | null;
+    /** The fields that changed, each as `{"old", "new"}`. */
+    changes: Record<string, unknown>;
+    /** Its id. */
+    id: EntryId;
+    /** The target's name at the time; null for a user. */
+    name: string | null;
+    /** The reason that was given. */
+    reason: string | null;
+    /** The id of the user, role, room, rule or community that it was done to, or the code of an invite. */
+    target: string | null;
+    /** When it happened. */
+    ts: Timestamp;
+};
+
 /** How many messages of a person match. */
 export type AuthorCount = {
     /** How many. */
@@ -144,87 +164,163 @@ export type AuthorCount = {
     user: UserId;
 };
 
+/** What happens to a message that matches a rule, from the mildest to the strictest. */
+export type AutomodAction = "alert" | "block" | "timeout";
+
+/** A condition of an automod rule. */
+export type AutomodCondition = "words" | "patterns" | "mentions" | "repeats" | "links";
+
+/** A rule of a community. */
+export type AutomodRule = {
+    /** Its id. */
+    id: EntryId;
+    /** What it matches and does. */
+    settings: AutomodSettings;
+};
+
+/** A message that matches a rule on trial. */
+export type AutomodSample = {
+    /** Its author. */
+    by: UserId;
+    /** The condition that it meets. */
+    condition: AutomodCondition;
+    /** Its room. */
+    room: RoomId;
+    /** Its position there. */
+    seq: Seq;
+    /** The start of its text. */
+    text: string;
+};
+
+/** The settings of a rule. A message matches if it meets any one of the conditions. */
+export type AutomodSettings = {
+    /** What happens on a match. */
+    action?: AutomodAction | undefined;
+    /** Domains whose links do not match, including their subdomains. */
+    allowed_domains?: string[] | undefined;
+    /** Exceptions to `words` and `patterns`, written like `words`. */
+    allowed_words?: string[] | undefined;
+    /** Whether it is switched on. */
+    enabled?: boolean | undefined;
+    /** Roles that it does not apply to. */
+    exempt_roles?: RoleId[] | undefined;
+    /** Rooms that it does not apply to, with their threads. */
+    exempt_rooms?: RoomId[] | undefined;
+    /** Whether links match. */
+    links?: boolean | undefined;
+    /** The most people and roles that a message may mention. */
+    mentions_max?: number | undefined;
+    /** Its name, which the author of a refused message is told. */
+    name?: string | undefined;
+    /** Regular expressions, without backreferences or lookaround. */
+    patterns?: string[] | undefined;
+    /** How often a member may send the same text in a row to a room, with pauses below a minute. */
+    repeats_max?: number | undefined;
+    /** The length of the timeout in seconds, for the action `timeout`. */
+    timeout_s?: number | undefined;
+    /** Whole words or phrases, in any case. `*` at the start or end stands for any more letters. */
+    words?: string[] | undefined;
+};
+
+/** What an automod rule would have matched among the newest messages. */
+export type AutomodTrial = {
+    /** How many messages were checked: at most 1,000. */
+    checked: number;
+    /** How many of them match. */
+    matched: number;
+    /** The newest 50 of these. */
+    samples: AutomodSample[];
+};
+
 /** A backup in a folder. */
 export type BackupFile = {
     /** Its size. */
     bytes: number;
-    /** The moment that it holds, as its name says. */
+    /** The time of the snapshot, taken from the file name. */
     cut: Timestamp;
     /** Messages and other events in it. */
     events: number | null;
     /** The file. */
     file: string;
-    /** Version of Hubbub that made it. */
+    /** Version of Hubbub that created it. */
     hubbub: string | null;
-    /** What is wrong with it at first sight. */
+    /** The result of a quick check. */
     state: BackupState;
-    /** Store that it is of. */
+    /** The store it was taken from. */
     store: string | null;
 };
 
-/** The backups that the node that answers can reach. */
+/** The backups that the responding node can access. */
 export type BackupFiles = {
     /** The folder on its machine. */
     folder: string;
-    /** The newest 100, the newest first. */
+    /** The newest 100, newest first. */
     items: BackupFile[];
     /** The node. */
     node: NodeId;
 };
 
-/** One line of the answer. */
+/** One line of the response. */
 export type BackupReport = {
-    /** It is being made. */
+    /** The backup is in progress. */
     progress: {
-        /** Rows that are in it. */
+        /** Rows written so far. */
         rows: number;
-        /** Rows that will be. */
+        /** Total rows. */
         rows_total: number;
     };
 } | {
-    /** It is made, and `backup.command` has run. */
+    /** The backup is complete, and `backup.command` has run. */
     done: CreatedBackup;
 } | {
     /** What has failed, and the remedy. */
     error: string;
 };
 
-/** How the backups of an installation stand. */
+/** The backup status of an installation. */
 export type BackupStanding = {
     /** Whether it has a `folder`, `passphrase_file` or `command` for them, scheduled or not. */
     configured?: boolean;
     /** When the next one is due. */
     due: Timestamp | null;
-    /** Why the last try of this node failed, or the command after it. */
+    /** Why this node's last attempt, or the command after it, failed. */
     failure: string | null;
-    /** The last one, by whichever node. */
+    /** The last backup by any node. */
     last: LastBackup | null;
-    /** Whether it should have been made by now. */
+    /** Whether it is overdue. */
     missed: boolean;
-    /** The one that the node that answers is making. */
+    /** The backup in progress on the responding node. */
     running: RunningBackup | null;
-    /** Whether the node that answers is set to make them. */
+    /** Whether the responding node is configured for scheduled backups. */
     scheduled: boolean;
 };
 
-/** What one look at a file tells. */
+/** The result of a quick check of a backup file. */
 export type BackupState = "complete" | "sealed" | "cut_short" | "newer" | "damaged" | "unreadable";
 
-/** The cluster, as the node that answers knows it. */
+/** A heading in the room list, with the overwrites that its rooms copy. */
+export type Category = {
+    /** Its name, which rooms have as their `category`. */
+    name: string;
+    /** Its overwrites, by id. */
+    overwrites: Overwrite[];
+};
+
+/** The cluster as seen by the responding node. */
 export type ClusterView = {
     /** The cluster's name, as in certificates. */
     cluster: string;
-    /** Whether the node goes on without word from a leader. */
+    /** Whether the node is running without contact with a leader. */
     coasting: boolean;
-    /** Who leads, if that is known. */
+    /** The leader, if known. */
     leader: NodeId | null;
-    /** The version of the map of shards. */
+    /** The version of the shard map. */
     map_version: number;
     /** The members by number. */
     members: MemberView[];
     /** How many of them are being handed over. */
     moving: number;
-    /** The node that answers. */
+    /** The responding node. */
     node: NodeId;
     /** How many shards there are. */
     shards: number;
@@ -232,19 +328,19 @@ export type ClusterView = {
     superseded: boolean;
     /** The format that every node may use. */
     version: number;
-    /** The newest format that every member speaks: `upgrade finalize` can go there. */
+    /** The newest format that every member supports, which `upgrade finalize` can activate. */
     version_possible: number;
-    /** Who votes. */
+    /** The voters. */
     voters: NodeId[];
-    /** What keeps the cluster from deciding anything, and which nodes would help; null while somebody leads. */
+    /** Why the cluster cannot make decisions, and which nodes would help; null while there is a leader. */
     waits_for: string | null;
 };
 
 /** A community. */
 export type Community = {
-    /** When it was made. */
+    /** When it was created. */
     created_at: Timestamp;
-    /** A line about it. */
+    /** A short description. */
     description: string;
     /** Its id. */
     id: CommunityId;
@@ -254,7 +350,7 @@ export type Community = {
     name: string;
     /** Its owner. */
     owner: UserId;
-    /** The caller's rights in it. Absent where there is no caller, and in the directory of open communities. */
+    /** The caller's permissions in it. Absent if there is no caller, and in the directory of open communities. */
     permissions?: string;
     /** Whether anyone may join. */
     public: boolean;
@@ -271,15 +367,33 @@ export type Correction = {
     word: string;
 };
 
-/** How a backup is to differ from a scheduled one. */
+/** Overrides of the scheduled backup settings. */
 export type CreateBackup = {
-    /** Seals it in place of `backup.passphrase_file`. */
+    /** The passphrase to encrypt with, instead of `backup.passphrase_file`. */
     passphrase?: string | undefined;
+};
+
+/** `PUT /v1/communities/{c}/bans/{user}`. */
+export type CreateBan = {
+    /** Its length in seconds; permanent when absent. */
+    for_s?: number | undefined;
+    /** Deletes the user's messages of the last so many seconds, at most 7 days. */
+    purge_s?: number | undefined;
+    /** The reason, for the audit log and the banned user; at most 512 characters. */
+    reason?: string | undefined;
+    /** Whether to revoke the invite that the user joined with. */
+    revoke_invite?: boolean | undefined;
+};
+
+/** `POST /v1/communities/{c}/categories`. */
+export type CreateCategory = {
+    /** Its name, 1–100 characters. */
+    name: string;
 };
 
 /** `POST /v1/communities`. */
 export type CreateCommunity = {
-    /** A line about it. */
+    /** A short description. */
     description?: string | undefined;
     /** Its name, 1–100 characters. */
     name: string;
@@ -295,22 +409,46 @@ export type CreateDm = {
 
 /** `POST /v1/communities/{c}/invites`. */
 export type CreateInvite = {
-    /** Seconds it is good for; for ever when absent. */
+    /** Seconds until it expires; never expires when absent. */
     expires_in_s?: number | undefined;
-    /** How often it may be used; no limit when absent. */
+    /** How many times it may be used; no limit when absent. */
     max_uses?: number | undefined;
-    /** Roles given to who joins by it. */
+    /** Roles given to members who join with it. */
     roles?: string[] | undefined;
 };
 
 /** `POST /v1/admin/join-tokens`. */
 export type CreateJoinToken = {
-    /** What its holders may become. */
+    /** The role that its holders may take. */
     role: TokenRole;
-    /** Milliseconds it is good for, up to a year. */
+    /** Its lifetime in milliseconds, up to a year. */
     ttl_ms: number;
     /** How many nodes it admits, 1 to 1,000. */
     uses: number;
+};
+
+/** `POST /v1/communities/{c}/reports`: a message, by `room` and `seq`, or a member, by `user`. */
+export type CreateReport = {
+    /** What is wrong, 1–512 characters. */
+    reason: string;
+    /** The room of the message. */
+    room?: RoomId | undefined;
+    /** The message. */
+    seq?: Seq | undefined;
+    /** The member. */
+    user?: UserId | undefined;
+};
+
+/** `POST /v1/communities/{c}/roles`. */
+export type CreateRole = {
+    /** Its colour, as `#rrggbb`. */
+    colour?: string | undefined;
+    /** Its name, 1–100 characters. */
+    name: string;
+    /** What it grants; nothing when absent. */
+    permissions?: string | undefined;
+    /** Its rank, from 1; below all other roles when absent. */
+    position?: number | undefined;
 };
 
 /** `POST /v1/communities/{c}/rooms`. */
@@ -333,13 +471,21 @@ export type CreateThread = {
     title?: string | undefined;
 };
 
+/** `PUT /v1/communities/{c}/timeouts/{user}`. */
+export type CreateTimeout = {
+    /** Its length in seconds, at most 28 days. */
+    for_s: number;
+    /** The reason, for the audit log and the member; at most 512 characters. */
+    reason?: string | undefined;
+};
+
 /** `POST /v1/admin/users/{id}/token`. */
 export type CreateToken = {
-    /** What the token is called in the lists, 1–100 characters; `api` when absent. */
+    /** The token's name in listings, 1–100 characters; `api` when absent. */
     device?: string | undefined;
-    /** When the token ends, instead of `ttl_ms`. */
+    /** When the token expires, as an alternative to `ttl_ms`. */
     expires_at?: Timestamp | undefined;
-    /** How long the access token is good for, in milliseconds: from a second to 365 days; as usual when absent. */
+    /** The access token's lifetime in milliseconds, from one second to 365 days; the usual lifetime when absent. */
     ttl_ms?: number | undefined;
 };
 
@@ -347,7 +493,7 @@ export type CreateToken = {
 export type CreateUser = {
     /** The name that is shown; `name` when absent. */
     display?: string | undefined;
-    /** A mail address. */
+    /** An email address. */
     email?: string | undefined;
     /** 3–32 of `a-z 0-9 _ . -`. */
     name: string;
@@ -361,7 +507,7 @@ export type CreateUser = {
 export type CreatedBackup = {
     /** Its size. */
     bytes: number;
-    /** The moment that it holds. */
+    /** The time of the snapshot. */
     cut: Timestamp;
     /** Messages and other events among them. */
     events: number;
@@ -371,11 +517,14 @@ export type CreatedBackup = {
     rows: number;
 };
 
-/** What a look at a node found. */
+/** The rule that decided about a right. */
+export type DecidingRule = "not_granted" | "not_member" | "owner" | "administrator" | "role" | "personal" | "everyone_overwrite" | "private_room" | "role_overwrite" | "member_overwrite" | "room_kind" | "timeout" | "raid_mode" | "hidden" | "conversation" | "blocked";
+
+/** The result of examining a node. */
 export type DoctorReport = {
     /** The findings. */
     findings: Finding[];
-    /** Whether the node runs; of one that does not, less can be known. */
+    /** Whether the node is running; less can be checked on a stopped node. */
     running: boolean;
     /** The worst of the findings. */
     state: State;
@@ -400,6 +549,9 @@ export type EditMessage = {
 /** An emoji in the form that is stored and compared. */
 export type Emoji = string;
 
+/** An opaque id: 13 characters of Crockford base32. */
+export type EntryId = string;
+
 /** Counts the activations of a shard; an append is accepted only under the newest. */
 export type Epoch = number;
 
@@ -414,19 +566,21 @@ export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_foun
 
 /** A page of a log. */
 export type EventPage = {
-    /** Events in the form of their pushes. */
+    /** Events, in the same form as when they are pushed. */
     items: unknown[];
-    /** `after` of the next page; null on the last. */
+    /** `after` for the next page; null on the last page. */
     next: string | null;
 };
 
-/** Whether a member may do something, and what says so. */
+/** A member's permissions and where they come from. */
 export type Explained = {
-    /** Where they come from. */
+    /** Where they come from, in English. */
     because: string[];
+    /** The decision about every right. */
+    decisions: RightDecision[];
     /** Their names. */
     names: string[];
-    /** The rights. */
+    /** The permissions. */
     permissions: string;
 };
 
@@ -443,7 +597,7 @@ export type FailingRoom = {
 /** An opaque id: 13 characters of Crockford base32. */
 export type FileId = string;
 
-/** Which format shall be used. */
+/** The format to activate. */
 export type Finalize = {
     /** The format. */
     version: number;
@@ -451,19 +605,19 @@ export type Finalize = {
 
 /** What one check found. */
 export type Finding = {
-    /** What was looked at, such as `disk`; docs/trouble.md lists them. */
+    /** The name of the check, such as `disk`; docs/trouble.md lists them. */
     check: string;
     /** What was found, as a sentence. */
     found: string;
     /** What to do; nothing when all is well. */
     remedy: string | null;
-    /** How it stands. */
+    /** The severity. */
     state: State;
 };
 
 /** `PUT /v1/communities/{c}/owner`. */
 export type HandOver = {
-    /** The member who owns it from now on. */
+    /** The member who becomes the owner. */
     user: UserId;
 };
 
@@ -484,13 +638,13 @@ export type History = {
 /** By what rooms are compared. */
 export type HotBy = "cpu" | "deliveries" | "bytes";
 
-/** What was done in a second. */
+/** Rates per second. */
 export type HotRates = {
     /** Bytes handed to connections, as JSON. */
     bytes_per_s: number;
-    /** Milliseconds at work, of one core: 10 are 1 %. Measured, by the clock on the wall: the room's actor and its relays with their writes to sockets, and its share, by deliveries, of what connections wrote later. */
+    /** Busy milliseconds of one core, so 10 is 1%. Measured in wall-clock time. Covers the room's actor, its relays including their socket writes, and a share of the connections' deferred writes in proportion to its deliveries. */
     cpu_ms_per_s: number;
-    /** Events times the connections they were handed to. */
+    /** Events multiplied by the connections they were delivered to. */
     deliveries_per_s: number;
     /** Events committed. */
     events_per_s: number;
@@ -502,67 +656,69 @@ export type HotRoom = HotRates & {
     community: CommunityId | null;
     /** Its name; null for conversations, and for the log of a community. */
     name: string | null;
-    /** The nodes that told of it. */
+    /** The nodes that reported it. */
     nodes: NodeId[];
     /** The node that orders it. */
     owner: NodeId;
     /** The room, or the log of a community. */
     room: RoomId;
-    /** How much more it may have been, by what rooms are compared by. */
+    /** How much higher the true rate may be, in the measure used for ranking. */
     unsure_per_s: number;
 };
 
 /** The rooms that cost most. */
 export type HotRooms = {
-    /** By what they are compared. */
+    /** The measure used for ranking. */
     by: HotBy;
-    /** The time that the figures are of, in milliseconds. */
+    /** The period that the figures cover, in milliseconds. */
     period_ms: number;
-    /** The dearest first. */
+    /** Most expensive first. */
     rooms: HotRoom[];
-    /** Nodes that were asked and did not answer within 1.5 s: their part is missing. A member that is down is not asked. */
+    /** Nodes that did not respond within 1.5 s, so their share is missing. Members that are down are not queried. */
     silent: NodeId[];
     /** What all rooms of all nodes cost together. */
     total: HotRates;
 };
 
-/** Where a message of an archive came from: what an export needs to write it back unchanged. */
+/** The origin of an imported message: what an export needs to write it back unchanged. */
 export type Imported = {
     /** Whether a bot wrote it. */
     bot?: boolean;
     /** Whether it had been edited. */
     edited?: boolean;
-    /** What the emoji of the reactions that came with it were called there, in their order; none when all were written as they are. */
+    /** The archive's names for the emoji of its reactions, in order; empty when all were written literally. */
     emoji?: string[];
-    /** The id it had. */
+    /** Its id in the archive. */
     id: string;
     /** `join`, `system`, `action` or `deleted`; none for a plain message. */
     kind?: string;
-    /** The id there of the message it answers. */
+    /** The archive's id of the message it replies to. */
     reply_to?: string;
-    /** Its thread there. */
+    /** Its thread in the archive. */
     thread?: string;
-    /** Its time, to the digit. */
+    /** Its time, exactly as the archive wrote it. */
     ts: string;
-    /** Name of its author there, when an account could not carry it. */
+    /** Its author's name in the archive, if that could not be used as an account name. */
     user?: string;
 };
 
-/** An invite, as who may make invites sees it. */
+/** An invite, as seen by members who may create invites. */
 export type Invite = {
-    /** Who made it. */
+    /** Who created it. */
     by: UserId;
-    /** What is passed around. */
+    /** The code to share. */
     code: string;
-    /** Where it leads. */
+    /** The community it invites to. */
     community: CommunityId;
-    /** When it was made. */
+    /** When it was created. */
     created_at: Timestamp;
-    /** When it ends. */
+    /** When it expires. */
     expires_at: Timestamp | null;
-    /** How often it may be used. */
+    /** How many times it may be used. */
     max_uses: number | null;
-    /** How often it was. */
+    /** The roles that it gives. */
+    roles: RoleId[];
+    /** How many times it has been used. */
     uses: number;
 };
 
@@ -570,25 +726,25 @@ export type Invite = {
 export type InvitePreview = {
     /** The code. */
     code: string;
-    /** Where it leads. */
+    /** The community it invites to. */
     community: Community;
 };
 
 /** A token, without its secret. */
 export type JoinTokenFacts = {
-    /** Whether it still admits anybody. */
+    /** Whether it can still be used. */
     admits: boolean;
-    /** When it ends. */
+    /** When it expires. */
     expires_at: Timestamp;
     /** Its public half. */
     id: string;
-    /** What its holders may become. */
+    /** The role that its holders may take. */
     role: TokenRole;
     /** How many nodes it may still admit. */
     uses_left: number;
 };
 
-/** What accepting an invite, or joining, gives. */
+/** The result of joining or of accepting an invite. */
 export type Joined = {
     /** The community. */
     community: Community;
@@ -600,7 +756,7 @@ export type Joined = {
 export type LastBackup = {
     /** Its size. */
     bytes: number;
-    /** The moment that it holds. */
+    /** The time of the snapshot. */
     cut: Timestamp;
     /** Its file, on the machine of the node that made it. */
     file: string;
@@ -610,7 +766,7 @@ export type LastBackup = {
 
 /** `POST /v1/admin/users/{id}/disable` and `…/demote`. */
 export type Leave = {
-    /** Who is next, by id or name: the owner of the account's communities, and of the installation if nobody else is. */
+    /** The successor, by id or name. Takes over the account's communities, and the installation if it has no other owner. */
     successor?: string | undefined;
 };
 
@@ -618,7 +774,7 @@ export type Leave = {
 export type LeftOut = {
     /** How many lines. */
     count: number;
-    /** The numbers of the first of them; none where it is about the name of a room. */
+    /** The first few line numbers; empty if the reason concerns a room's name. */
     lines: number[];
     /** Why. */
     why: string;
@@ -638,9 +794,9 @@ export type Limits = {
 
 /** The levels of a node's log. */
 export type LogLevel = {
-    /** Those that the node started with, and has again after a restart. */
+    /** The levels that the node started with, which a restart restores. */
     configured: string;
-    /** The levels by module that hold now. */
+    /** The current levels by module. */
     filter: string;
 };
 
@@ -654,11 +810,11 @@ export type Login = {
     totp?: string | undefined;
 };
 
-/** A token, told once. */
+/** A new token, shown only once. */
 export type MadeJoinToken = {
     /** Its public half. */
     id: string;
-    /** The whole of it, for `hubbub join --token`. */
+    /** The complete token, for `hubbub join --token`. */
     token: string;
 };
 
@@ -682,10 +838,14 @@ export type Me = User & {
 export type Member = {
     /** True for an author of an imported archive, who cannot sign in; absent otherwise. */
     imported?: boolean;
-    /** Since when, in a community. */
+    /** When the member joined, for a community. */
     joined_at?: Timestamp;
+    /** Permissions that the member has personally, besides those of roles; absent if there are none. */
+    personal_permissions?: string;
     /** Roles held. */
     roles: string[];
+    /** The end of the member's timeout; absent if there is none. */
+    timed_out_until?: Timestamp;
     /** Who. */
     user: User;
 };
@@ -700,21 +860,21 @@ export type MemberView = {
     name: string;
     /** Its number. */
     node: NodeId;
-    /** What it may become. */
+    /** The role that it may take. */
     role: TokenRole;
     /** How many shards it orders. */
     shards: number;
-    /** How long the node that answers has not heard it, in milliseconds. */
+    /** Milliseconds since the responding node last heard from it. */
     silence_ms: number | null;
-    /** Whether it stands by: it follows what the voters agree on, to take the place of one that is lost. */
+    /** Whether it is a standby: it follows the voters' decisions so that it can replace a lost voter. */
     stands_by: boolean;
     /** `joining`, `up`, `draining` or `down`. */
     state: string;
-    /** Whether its store took writes, as it said last; only the leader knows. */
+    /** Whether its store accepted writes at its last report; only the leader knows. */
     storage_ok: boolean | null;
-    /** The newest format it speaks. */
+    /** The newest format it supports. */
     version_max: number;
-    /** The oldest format it speaks. */
+    /** The oldest format it supports. */
     version_min: number;
     /** Whether it votes. */
     votes: boolean;
@@ -732,7 +892,7 @@ export type Mentions = {
     users: UserId[];
 };
 
-/** A message as history answers it. */
+/** A message as returned by history. */
 export type Message = {
     /** Its author. */
     by: UserId;
@@ -742,7 +902,7 @@ export type Message = {
     edited_at: Timestamp | null;
     /** Its files. */
     files: Attachment[];
-    /** Where it came from, for a message of an archive. */
+    /** Its origin, if it was imported from an archive. */
     imported?: Imported;
     /** The author's key. */
     key: string | null;
@@ -752,15 +912,15 @@ export type Message = {
     pinned: boolean;
     /** Reactions, in order of first use. */
     reactions: ReactionSummary[];
-    /** The message it answers. */
+    /** The message it replies to. */
     reply_to: Seq | null;
     /** The room. */
     room: RoomId;
-    /** Its place there. */
+    /** Its position in the room. */
     seq: Seq;
-    /** The text now; empty when deleted. */
+    /** The current text; empty when deleted. */
     text: string;
-    /** The thread that grew out of it. */
+    /** The thread started from it. */
     thread: ThreadSummary | null;
     /** When it was sent. */
     ts: Timestamp;
@@ -770,17 +930,37 @@ export type Message = {
 export type MessageContent = {
     /** Its files. */
     files: Attachment[];
-    /** Where it came from, for a message of an archive. */
+    /** Its origin, if it was imported from an archive. */
     imported?: Imported;
     /** Whom it mentions. */
     mentions: Mentions;
-    /** The message it answers, in the same room. */
+    /** The message it replies to, in the same room. */
     reply_to?: Seq;
     /** The text as it was sent. */
     text: string;
 };
 
-/** Where a shard shall go. */
+/** A report that waits for a moderator. */
+export type ModerationReport = {
+    /** When it was made. */
+    created_at: Timestamp;
+    /** Its id. */
+    id: EntryId;
+    /** The reporter's words, or the name of the automod rule. */
+    reason: string;
+    /** Who reported; null for automod. */
+    reporter: UserId | null;
+    /** The room, if the report is about a message. */
+    room: RoomId | null;
+    /** The message; null if automod refused it. */
+    seq: Seq | null;
+    /** The message's current text, or the start of a refused one. Null if it is deleted or the caller may not read the room. */
+    text: string | null;
+    /** Who is reported. */
+    user: UserId;
+};
+
+/** Where to move a shard. */
 export type MoveShard = {
     /** The node. */
     to: NodeId;
@@ -798,17 +978,17 @@ export type NamedRoom = {
     room: RoomId;
 };
 
-/** A line that is to be sent, with what its names stand for. */
+/** A line to send, with its names resolved. */
 export type New = {
-    /** What it answers, if that is here. */
+    /** The message it replies to, if that is stored here. */
     answers: unknown[] | null;
     /** Its author. */
     by: UserId;
-    /** The name that its keys are made of. */
+    /** The name that its keys are derived from. */
     name: string;
     /** Its number. */
     number: number;
-    /** Who reacted, one for each of its reactions; none where nobody is named. */
+    /** The user for each of its reactions; none for an anonymous reaction. */
     reacted: (UserId | null)[];
     /** Its room. */
     room: RoomId;
@@ -820,7 +1000,7 @@ export type New = {
 export type NewBackup = {
     /** Its size. */
     bytes: number;
-    /** The moment that it holds. */
+    /** The time of the snapshot. */
     cut: Timestamp;
     /** Its file. */
     file: string;
@@ -836,7 +1016,7 @@ export type NewToken = {
 
 /** `PUT /v1/admin/communities/{c}/owner`. */
 export type NextOwner = {
-    /** Who owns it from now on, by id or name; becomes a member if need be. */
+    /** The new owner, by id or name. Added as a member if necessary. */
     user: string;
 };
 
@@ -844,7 +1024,7 @@ export type NextOwner = {
 export type Node = Standing & {
     /** Its number. */
     node: NodeId;
-    /** Whether it is the one that answers. */
+    /** Whether it is the responding node. */
     this: boolean;
 };
 
@@ -853,11 +1033,11 @@ export type NodeId = number;
 
 /** The nodes. */
 export type Nodes = {
-    /** Those that answered, by number. */
+    /** The nodes that responded, sorted by number. */
     items: Node[];
-    /** Always null: all nodes are told at once. */
+    /** Always null: all nodes are returned on one page. */
     next: string | null;
-    /** Those that were asked and did not answer within 1.5 s. A member that is down is not asked. */
+    /** Nodes that did not respond within 1.5 s. Members that are down are not queried. */
     silent: NodeId[];
 };
 
@@ -873,7 +1053,19 @@ export type OpenCommunity = Community & {
     joined: boolean;
 };
 
-/** A community and whose it is. */
+/** Permissions that a role or member gains and loses in one room. */
+export type Overwrite = {
+    /** Permissions gained. */
+    allow: string;
+    /** Permissions lost; none of them is in `allow`. */
+    deny: string;
+    /** The role or the user. */
+    id: SubjectId;
+    /** Which of the two it is. */
+    kind: SubjectKind;
+};
+
+/** A community and its owner. */
 export type OwnedCommunity = {
     /** Its id. */
     id: CommunityId;
@@ -883,21 +1075,21 @@ export type OwnedCommunity = {
     owner: User;
 };
 
-/** The message a thread grew out of. */
+/** The message a thread was started from. */
 export type Parent = {
     /** The room of the message. */
     room: RoomId;
-    /** Its place there. */
+    /** Its position in that room. */
     seq: Seq;
 };
 
 /** An account whose password was reset. */
 export type PasswordReset = Account & {
-    /** Until when it is good. */
+    /** When it expires. */
     expires_at: Timestamp;
-    /** The password that is good once, unless one was given. It is told once. */
+    /** The one-time password, unless a password was given. It is shown only once. */
     one_time_password: string;
-    /** The page where its person chooses the next password, as a path of any node. */
+    /** The path, on any node, of the page where the user chooses a new password. */
     path: string;
 };
 
@@ -927,7 +1119,7 @@ export type Presence = {
     emoji?: Emoji;
     /** `online`, `idle`, `dnd` or `offline`. */
     status: Status;
-    /** A line of the user's own. */
+    /** The user's custom status text. */
     text?: string;
     /** Who. */
     user: UserId;
@@ -935,36 +1127,36 @@ export type Presence = {
 
 /** Counts of an import. */
 export type Progress = {
-    /** Bytes of the archive read, as they came. */
+    /** Raw bytes read from the archive. */
     bytes: number;
-    /** Messages and rooms that were there in an earlier state, and are as the archive has them now. */
+    /** Existing messages and rooms that were updated to match the archive. */
     changed?: number;
-    /** What was not taken over; told at the end. */
+    /** What was not imported; reported at the end. */
     left_out?: LeftOut[];
-    /** Lines dealt with. */
+    /** Lines processed. */
     lines: number;
     /** Messages stored. */
     messages: number;
-    /** Rooms made. */
+    /** Rooms created. */
     rooms: number;
-    /** Messages that were there already. */
+    /** Messages that were already stored. */
     skipped: number;
-    /** Threads begun. */
+    /** Threads started. */
     threads: number;
-    /** Titles of threads set. */
+    /** Thread titles set. */
     titles: number;
-    /** Accounts made. */
+    /** Accounts created. */
     users: number;
 };
 
-/** Every push but that of a room's event. */
+/** Any push other than a room event. */
 export type Push = {
     ev: "hello";
     heartbeat_ms: number;
     limits: Limits;
     node: string;
     protocol: number;
-    /** When the store was last restored from a backup. A client that knew another time drops what it remembers. */
+    /** When the store was last restored from a backup. A client that last saw a different time discards its cached state. */
     restored_at?: Timestamp;
     time: Timestamp;
     version: string;
@@ -1017,13 +1209,21 @@ export type Push = {
     ev: "resumed";
 };
 
+/** Raid mode: while it is on, nobody joins and newcomers may only read. */
+export type RaidMode = {
+    /** Members without a role who joined after this time are newcomers. */
+    joined_after: Timestamp | null;
+    /** When it ends; null while it is off. */
+    until: Timestamp | null;
+};
+
 /** One emoji on a message, as `me` sees it. */
 export type ReactionSummary = {
     /** How many people. */
     count: number;
     /** The emoji. */
     emoji: Emoji;
-    /** Whether the asker is one of them. */
+    /** Whether the caller is one of them. */
     me: boolean;
 };
 
@@ -1086,25 +1286,36 @@ export type ReplacePassword = {
 
 /** One line of the answer to `POST /v1/admin/import`. */
 export type Report = {
-    /** On the way. */
+    /** Still running. */
     progress: Progress;
 } | {
-    /** All is stored. */
+    /** Everything is stored. */
     done: Progress;
 } | {
-    /** It ended; what was stored stays. */
+    /** The import failed; what it stored is kept. */
     error: Refusal;
 };
 
+/** A moderator's verdict on a report. */
+export type ReportOutcome = "upheld" | "dismissed";
+
 /** `POST /v1/admin/users/{id}/reset-password`. */
 export type ResetPassword = {
-    /** The new password, at least 10 characters; one that is good once is made when absent. */
+    /** The new password, at least 10 characters. When absent, a one-time password is generated. */
     password?: string | undefined;
+};
+
+/** `POST /v1/communities/{c}/reports/{id}/resolve`. */
+export type ResolveReport = {
+    /** The verdict. */
+    outcome: ReportOutcome;
+    /** The reason, for the audit log; at most 512 characters. */
+    reason?: string | undefined;
 };
 
 /** The answer to `resume`. */
 export type Resumed = {
-    /** How far each of these rooms is read; other devices may have read meanwhile. */
+    /** Each room's read marker, which other devices may have moved in the meantime. */
     markers?: Record<string, ReadMarker>;
     /** By room. */
     rooms: Record<string, ResumedRoom>;
@@ -1114,25 +1325,56 @@ export type Resumed = {
     threads?: RoomState[];
 };
 
-/** What became of one room of a `resume`. */
+/** The result of a `resume` for one room. */
 export type ResumedRoom = {
     /** Set when too much was missed, or the cursor was beyond the head: load pages. */
     gap?: boolean;
     /** Its newest seq. */
     head: Seq;
-    /** Events that follow. */
+    /** The number of events that will be replayed. */
     replay?: number;
 };
 
-/** A room, as REST answers it. */
+/** Whether a user has one right, and why. */
+export type RightDecision = {
+    /** Whether the user has it. */
+    allowed: boolean;
+    /** The name of the right. */
+    right: string;
+    /** The role of that rule, if it has one. */
+    role: RoleId | null;
+    /** The name of that role. */
+    role_name: string | null;
+    /** The rule that decided. */
+    rule: DecidingRule;
+};
+
+/** A named set of permissions that members can be given. */
+export type Role = {
+    /** Its colour, as `#rrggbb`. */
+    colour: string | null;
+    /** Its id; that of the community for the role of everyone. */
+    id: RoleId;
+    /** Its name. */
+    name: string;
+    /** What it grants. */
+    permissions: string;
+    /** Its rank: a role manages those with a lower position. The role of everyone has 0. */
+    position: number;
+};
+
+/** An opaque id: 13 characters of Crockford base32. */
+export type RoleId = string;
+
+/** A room, as returned by REST. */
 export type Room = {
-    /** Whether it takes no more messages. */
+    /** Whether it is closed to new messages. */
     archived: boolean;
     /** The category it is listed under. */
     category: string | null;
     /** The community it belongs to; none for conversations. */
     community: CommunityId | null;
-    /** When it was made. */
+    /** When it was created. */
     created_at: Timestamp;
     /** The seq of its newest event; 0 when there is none. */
     head: Seq;
@@ -1142,9 +1384,9 @@ export type Room = {
     kind: RoomKind;
     /** Its name; empty for conversations. */
     name: string;
-    /** For a thread, the message it grew out of. */
+    /** For a thread, the message it was started from. */
     parent: Parent | null;
-    /** The caller's rights in it. Absent if the caller has just lost access to it. */
+    /** The caller's permissions in it. Absent if the caller has just lost access to it. */
     permissions?: string;
     /** Its place in the list, from 0. */
     position: number;
@@ -1154,7 +1396,7 @@ export type Room = {
     published: boolean;
     /** Seconds a member waits between two sends; 0 for none. */
     slow_mode_s: number;
-    /** A line about it. */
+    /** Its topic. */
     topic: string;
 };
 
@@ -1202,7 +1444,7 @@ export type RoomState = {
     mode: string;
     /** Its name. */
     name: string;
-    /** For a thread, the message it grew out of. */
+    /** For a thread, the message it was started from. */
     parent?: Parent;
     /** The newest seq the user has read. */
     read: Seq;
@@ -1210,14 +1452,28 @@ export type RoomState = {
     room: RoomId;
 };
 
-/** A backup that is being made. */
+/** A backup in progress. */
 export type RunningBackup = {
-    /** Rows that are in it. */
+    /** Rows written so far. */
     rows: number;
-    /** Rows that will be; 0 until they are counted. */
+    /** Total rows; 0 until they are counted. */
     rows_total: number;
-    /** When it was begun. */
+    /** When it started. */
     since: Timestamp;
+};
+
+/** A ban or a timeout. */
+export type Sanction = {
+    /** The moderator; null for automod, and when the caller is the sanctioned user. */
+    by: UserId | null;
+    /** When it began. */
+    created_at: Timestamp;
+    /** The reason that was given. */
+    reason: string | null;
+    /** When it ends; null for a permanent ban. */
+    until: Timestamp | null;
+    /** Who is banned or in a timeout. */
+    user: User;
 };
 
 /** A page of messages that were found. */
@@ -1319,7 +1575,7 @@ export type Sent = {
     ts: Timestamp;
 };
 
-/** The place of an event in its room: 1, 2, 3, … without a gap; 0 stands before the first. */
+/** An event's position in its room: 1, 2, 3, … without gaps; 0 means before the first. */
 export type Seq = number;
 
 /** A signed-in device. */
@@ -1345,9 +1601,9 @@ export type Session = {
 /** An opaque id: 13 characters of Crockford base32. */
 export type SessionId = string;
 
-/** What the levels are to be. */
+/** The new log levels. */
 export type SetLogLevel = {
-    /** Levels by module, such as `info,hubbub_actors=debug`; absent are those that the node started with. */
+    /** Levels by module, such as `info,hubbub_actors=debug`. When absent, the startup levels are restored. */
     filter?: string | undefined;
 };
 
@@ -1357,9 +1613,23 @@ export type SetNotificationLevel = {
     level: NotificationLevel;
 };
 
-/** What an operator may know of how a node runs: `GET /v1/admin/settings`. */
+/** `PUT …/overwrites/{id}`. Allowing and denying nothing removes the overwrite. */
+export type SetOverwrite = {
+    /** Permissions gained. */
+    allow?: string | undefined;
+    /** Permissions lost. */
+    deny?: string | undefined;
+};
+
+/** `PUT /v1/communities/{c}/members/{user}/permissions`. */
+export type SetPersonalPermissions = {
+    /** What the member may do besides what roles grant. */
+    permissions: string;
+};
+
+/** The settings that an operator may see: `GET /v1/admin/settings`. */
 export type Settings = {
-    /** Seconds an access token is good for. */
+    /** The lifetime of an access token, in seconds. */
     access_ttl_s: number;
     /** Milliseconds between two heartbeats of a client. */
     heartbeat_ms: number;
@@ -1367,11 +1637,11 @@ export type Settings = {
     listen: string;
     /** Whether rate limits are on. */
     rate_limits: boolean;
-    /** Who may make an account. */
+    /** Who may create an account. */
     registration: Registration;
-    /** Where the store is, without what would open it: `sqlite` or the like. */
+    /** The store's location, without credentials: `sqlite` or the like. */
     store: string;
-    /** Whether they speak TLS there. */
+    /** Whether that listener uses TLS. */
     tls: boolean;
     /** The product's version. */
     version: string;
@@ -1389,7 +1659,7 @@ export type Setup = {
     token: string;
 };
 
-/** A shard, and who orders it. */
+/** A shard and the node that orders it. */
 export type Shard = {
     /** The epoch in its fence; 0 when nothing was ever written to it. */
     epoch: Epoch;
@@ -1401,7 +1671,7 @@ export type Shard = {
     shard: number;
 };
 
-/** The place of an event in its shard's feed, dense from 1. */
+/** An event's position in its shard's feed, from 1 without gaps. */
 export type ShardSeq = number;
 
 /** What signing in gives. */
@@ -1446,11 +1716,27 @@ export type Standing = {
     version: string;
 };
 
-/** How something stands, from well to bad. */
+/** `PUT /v1/communities/{c}/raid-mode`. */
+export type StartRaidMode = {
+    /** Its length in seconds, at most a day; an hour when absent. */
+    for_s?: number | undefined;
+    /** Members without a role who joined in the last so many seconds may only read; an hour when absent. */
+    newcomers_s?: number | undefined;
+    /** The reason, for the audit log; at most 512 characters. */
+    reason?: string | undefined;
+};
+
+/** The severity of a finding, from best to worst. */
 export type State = "ok" | "warning" | "fault";
 
-/** Whether somebody is there. */
+/** A user's presence status. */
 export type Status = "online" | "idle" | "dnd" | "invisible" | "offline";
+
+/** An opaque id: 13 characters of Crockford base32. */
+export type SubjectId = string;
+
+/** What the subject of an overwrite is. */
+export type SubjectKind = "role" | "member";
 
 /** The answer to `subscribe`. */
 export type Subscribed = {
@@ -1489,11 +1775,11 @@ export type Suggestions = {
     items: Suggestion[];
 };
 
-/** What supervisors know of faults. */
+/** The faults known to the supervisors. */
 export type Supervisors = {
     /** Rooms that failed within the last minute. */
     failing: FailingRoom[];
-    /** Users and sessions that failed since the start; null when their supervisor is silent. */
+    /** Users and sessions that have failed since startup; null if their supervisor did not respond. */
     people_failed: number | null;
     /** Shards whose supervisor did not answer. */
     silent: number[];
@@ -1542,7 +1828,7 @@ export type TokenRole = "worker" | "voter";
 
 /** `PATCH /v1/communities/{c}`. */
 export type UpdateCommunity = {
-    /** A line about it. */
+    /** A short description. */
     description?: string | undefined;
     /** Its name. */
     name?: string | undefined;
@@ -1564,6 +1850,18 @@ export type UpdateMe = {
     password?: string | undefined;
     /** Whether pages of published rooms call one "a member". */
     unnamed_on_web?: boolean | undefined;
+};
+
+/** `PATCH /v1/communities/{c}/roles/{role}`. Of the role of everyone, only the permissions can be changed. */
+export type UpdateRole = {
+    /** Its colour, as `#rrggbb`; empty for none. */
+    colour?: string | undefined;
+    /** Its name. */
+    name?: string | undefined;
+    /** What it grants. */
+    permissions?: string | undefined;
+    /** Its rank, from 1. */
+    position?: number | undefined;
 };
 
 /** `PATCH /v1/rooms/{r}`. */
@@ -1611,9 +1909,9 @@ export type UserActors = {
 /** An opaque id: 13 characters of Crockford base32. */
 export type UserId = string;
 
-/** What a wish has come to. */
+/** The status of an operation. */
 export type WishView = {
-    /** Whether it is fulfilled; else it goes on, and asking again waits for it. */
+    /** Whether it has finished. If not, it continues, and repeating the request waits for it. */
     done: boolean;
 };
 
@@ -1627,7 +1925,7 @@ export type EventData = {
         target: Seq;
         text: string;
     };
-    /** A message was deleted; its place stays. */
+    /** A message was deleted; it keeps its position. */
     "message.deleted": {
         reason?: string | undefined;
         target: Seq;
@@ -1638,13 +1936,13 @@ export type EventData = {
         to: Seq;
         user?: UserId | undefined;
     };
-    /** Somebody reacted. `count` stands for so many people unnamed by an archive. */
+    /** Somebody reacted. `count` is the number of people whose reactions an archive recorded without names. */
     "reaction.added": {
         count?: number | undefined;
         emoji: Emoji;
         target: Seq;
     };
-    /** Somebody took a reaction back. */
+    /** Somebody removed their reaction. */
     "reaction.removed": {
         emoji: Emoji;
         target: Seq;
@@ -1657,7 +1955,7 @@ export type EventData = {
     "message.unpinned": {
         target: Seq;
     };
-    /** A thread grew out of a message; `room` is the thread's own room. */
+    /** A thread was started from a message; `room` is the thread's own room. */
     "thread.created": {
         room: RoomId;
         target: Seq;
@@ -1677,14 +1975,14 @@ export type EventData = {
         reason?: string | undefined;
         user: UserId;
     };
-    /** A member's roles changed. */
+    /** In a community's log: a member's roles or personal permissions changed. */
     "member.updated": {
         roles: string[];
         user: UserId;
     };
-    /** The room's settings changed; the fields that did, with their new values. */
+    /** The room's settings changed. Holds the changed fields with their new values. */
     "room.updated": Record<string, unknown>;
-    /** In a community's log: a room was made. */
+    /** In a community's log: a room was created. */
     "room.created": {
         kind: RoomKind;
         name: string;
@@ -1695,11 +1993,42 @@ export type EventData = {
         name: string;
         room: RoomId;
     };
-    /** In a community's log: its settings changed; the fields that did, with their new values. */
+    /** In a community's log: its settings changed. Holds the changed fields with their new values. */
     "community.updated": Record<string, unknown>;
-    /** In a community's log: an invite was made or revoked. */
+    /** In a community's log: an invite was created or revoked. */
     "invite.updated": {
         code: string;
         revoked: boolean;
+    };
+    /** In a community's log: a role was created, changed or deleted. */
+    "role.updated": {
+        deleted: boolean;
+        role: RoleId;
+    };
+    /** In a community's log: the overwrites of a room or a category changed, or a category was created or deleted. */
+    "overwrites.updated": {
+        category?: string | undefined;
+        room?: RoomId | undefined;
+    };
+    /** In a community's log: a user was banned, and removed if a member. Without `until` the ban is permanent. */
+    "member.banned": {
+        reason?: string | undefined;
+        until?: Timestamp | undefined;
+        user: UserId;
+    };
+    /** In a community's log: a ban was lifted. */
+    "member.unbanned": {
+        user: UserId;
+    };
+    /** In a community's log: a member got a timeout. Without `until` it was lifted. */
+    "member.timed_out": {
+        reason?: string | undefined;
+        until?: Timestamp | undefined;
+        user: UserId;
+    };
+    /** In a community's log: an automod rule was created, changed or deleted. */
+    "automod.updated": {
+        deleted: boolean;
+        rule: EntryId;
     };
 };
