@@ -1,6 +1,7 @@
 import { banMember, type CommunityId, removeMember, timeOutMember, type UserId } from "@hubbub/sdk";
 import { client, useUser } from "@/lib/client.ts";
 import { DAY, HOUR, MINUTE } from "@/lib/duration.ts";
+import { given } from "@/lib/given.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -26,14 +27,20 @@ export default function SanctionDialog({ community, user, action, onClose }: San
         const reason = values.reason?.trim() || null;
         const for_s = Number(values.for_s);
         if (action === "kick") await removeMember(client.api, community, user, reason ?? "");
-        else if (action === "timeout") await timeOutMember(client.api, community, user, { for_s, reason });
+        else if (action === "timeout")
+            await timeOutMember(client.api, community, user, { for_s, ...given({ reason }) });
         else {
-            await banMember(client.api, community, user, {
-                reason,
-                for_s: for_s || null,
-                purge_s: Number(values.purge_s) || null,
-                revoke_invite: values.revoke_invite === "on",
-            });
+            await banMember(
+                client.api,
+                community,
+                user,
+                given({
+                    reason,
+                    for_s: for_s || null,
+                    purge_s: Number(values.purge_s) || null,
+                    revoke_invite: values.revoke_invite === "on",
+                }),
+            );
         }
         toast(text(`moderation.${action}Done`, { name }));
     };

@@ -8,6 +8,7 @@ import {
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
 import { durationOf, MINUTE } from "@/lib/duration.ts";
+import { type Given, given } from "@/lib/given.ts";
 import { text } from "@/lib/text/text.ts";
 import { TIMEOUTS } from "@/parts/moderation/sanction-dialog.tsx";
 import { Choices } from "@/parts/roles/choices.tsx";
@@ -20,7 +21,12 @@ import { useCommunityRooms } from "../use-community-rooms.ts";
 import { Trial } from "./automod-trial.tsx";
 
 const ACTIONS = ["alert", "block", "timeout"] as const;
-const NEW_RULE: Required<AutomodSettings> = {
+
+type Limit = "mentions_max" | "repeats_max" | "timeout_s";
+/** A rule in the form, where a limit that is not set is null. */
+type Draft = Omit<Required<Given<AutomodSettings>>, Limit> & Record<Limit, number | null>;
+
+const NEW_RULE: Draft = {
     name: "",
     enabled: false,
     words: [],
@@ -45,14 +51,14 @@ interface AutomodDialogProps {
 }
 
 export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDialogProps) {
-    const [initial] = useState({ ...NEW_RULE, ...rule?.settings });
+    const [initial] = useState<Draft>({ ...NEW_RULE, ...given(rule?.settings ?? {}) });
     const [settings, setSettings] = useState(initial);
-    const change = (changes: Partial<typeof settings>) => setSettings((before) => ({ ...before, ...changes }));
+    const change = (changes: Partial<Draft>) => setSettings((before) => ({ ...before, ...changes }));
     const roles = useRoles(community)?.filter(({ id }) => id !== community) ?? [];
     const rooms = useCommunityRooms(community).map(({ id, name }) => ({ id, name: `#${name}` }));
     const save = async () => {
-        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings });
-        else await createAutomodRule(client.api, community, settings);
+        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings: given(settings) });
+        else await createAutomodRule(client.api, community, given(settings));
         await onSaved();
     };
     const lines = (field: "words" | "patterns" | "allowed_words" | "allowed_domains") => (
@@ -153,7 +159,7 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
                         chosen={settings.exempt_rooms}
                         onChange={(exempt_rooms) => change({ exempt_rooms })}
                     />
-                    <Trial community={community} settings={settings} />
+                    <Trial community={community} settings={given(settings)} />
                     <div data-form="">
                         <Switch
                             label={text("automod.enabled")}

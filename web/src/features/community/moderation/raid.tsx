@@ -2,6 +2,7 @@ import { endRaidMode, readRaidMode, startRaidMode } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { DAY, HOUR, MINUTE } from "@/lib/duration.ts";
 import { shortMomentOf } from "@/lib/format.ts";
+import { given } from "@/lib/given.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
@@ -23,7 +24,7 @@ export function Raid({ id }: SectionProps) {
     const form = useForm({
         run: async ({ for_s, newcomers_s, reason = "" }) => {
             const lengths = { for_s: Number(for_s), newcomers_s: Number(newcomers_s) };
-            await startRaidMode(client.api, id, { ...lengths, reason: reason.trim() || null });
+            await startRaidMode(client.api, id, given({ ...lengths, reason: reason.trim() || null }));
             await reload();
         },
     });

@@ -2,6 +2,7 @@ import { type CommunityId, type ModerationReport, resolveReport } from "@hubbub/
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
 import { shortMomentOf } from "@/lib/format.ts";
+import { given } from "@/lib/given.ts";
 import { useRights } from "@/lib/rights.ts";
 import { text } from "@/lib/text/text.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
@@ -26,7 +27,8 @@ export function Reports({ id }: SectionProps) {
     const [asked, ask] = useState<{ report: ModerationReport; step: Step } | null>(null);
     useAfterDialog(list.reload);
     const run = async ({ room, seq, id: report }: ModerationReport, step: Step, reason: string) => {
-        if (step !== "delete") await resolveReport(client.api, id, report, { outcome: step, reason: reason || null });
+        if (step !== "delete")
+            await resolveReport(client.api, id, report, { outcome: step, ...given({ reason: reason || null }) });
         else if (room && seq) await client.delete(room, seq, reason);
         await list.reload();
     };

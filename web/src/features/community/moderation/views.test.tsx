@@ -23,7 +23,7 @@ test("a ban is permanent by default, and sends its reason, purge and invite choi
     await click("switch", "Revoke the invite they came with");
     await click("button", "Ban");
     await waitFor(() => expect(bans).toHaveLength(1));
-    expect(bans[0]?.body).toEqual({ reason: "Spam", for_s: null, purge_s: 3_600, revoke_invite: true });
+    expect(bans[0]?.body).toEqual({ reason: "Spam", purge_s: 3_600, revoke_invite: true });
 });
 
 test("a ban is lifted with a reason", async () => {
@@ -60,7 +60,7 @@ test("a new report appears as plain text without a reload, and leaves the queue 
     await click("button", "Dismiss");
     fireEvent.submit(screen.getByLabelText("Reason").closest("form") as HTMLFormElement);
     await screen.findByText("No reports are waiting.");
-    expect(resolved[0]?.body).toEqual({ outcome: "dismissed", reason: null });
+    expect(resolved[0]?.body).toEqual({ outcome: "dismissed" });
 });
 
 test("the result of a trial goes away when the rule is changed", async () => {
@@ -90,7 +90,7 @@ test("raid mode can be started and ended", async () => {
     await click("button", "Start raid mode");
     await click("button", "End raid mode");
     await screen.findByRole("button", { name: "Start raid mode" });
-    expect(started[0]?.body).toEqual({ for_s: 3_600, newcomers_s: 3_600, reason: null });
+    expect(started[0]?.body).toEqual({ for_s: 3_600, newcomers_s: 3_600 });
 });
 
 test("the audit log names added and removed rights, and shows unknown actions as they are", async () => {
