@@ -10,7 +10,7 @@
 //!   (`floor/wire.rs`), so both servers do the same wire work for a delivery.
 //!
 //! # Failure
-//! A member whose socket blocks for [`BACKLOG_FRAMES_MAX`] frames is dropped without explanation.
+//! A member whose socket blocks for `BACKLOG_FRAMES_MAX` frames is dropped without explanation.
 
 mod member;
 pub(crate) mod wire;

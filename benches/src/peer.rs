@@ -3,7 +3,7 @@
 //!
 //! Everything else (reading pushes, the ledger, the clock) is shared. A peer is one running server, with one
 //! process or many; successive runs on it use fresh rooms. A new peer needs a [`Kind`], a file under `peer/` and an
-//! arm in [`start`].
+//! arm in `launch::start`.
 
 pub(crate) mod accounts;
 mod ejabberd;

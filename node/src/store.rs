@@ -38,7 +38,7 @@ pub fn check_restored(file: &Path) -> Result<(), Failure> {
 /// Opens the file in `data`, or the database that the URL names, and creates the store if there is none.
 ///
 /// # Errors
-/// A sentence with the remedy. A store of an earlier release is refused, see [`upgrade`]; so is one that the node has
+/// A sentence with the remedy. A store of an earlier release is refused, see `store_upgrade`; so is one that the node has
 /// moved away from, see [`location`].
 pub fn open<'a>(data: &'a DataDir, config: &'a StoreConfig) -> BoxFuture<'a, Result<Arc<dyn Store>, Failure>> {
     // Boxed so that it is compiled, and optimised, in this crate.

@@ -58,7 +58,7 @@ pub struct Request {
     /// Restricts the search to rooms in these shard ranges; if empty, all shards that the node follows are
     /// searched.
     pub shards: Vec<Range<u32>>,
-    /// Maximum hits to return, up to [`HITS_MAX`].
+    /// Maximum hits to return, up to `HITS_MAX`.
     pub limit: usize,
     /// Where the previous page ended.
     pub after: Option<Cursor>,

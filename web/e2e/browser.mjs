@@ -57,7 +57,8 @@ function peopleOf(browser, node) {
         },
         async takePictures(name) {
             const folder = await mkdtemp(join(tmpdir(), `journey-${name}-`));
-            for (const [at, page] of pages.entries()) {
+            const open = pages.flatMap((page) => page.context().pages?.() ?? [page]);
+            for (const [at, page] of open.entries()) {
                 await page.screenshot({ path: join(folder, `${at}.png`) }).catch(() => {});
             }
             return folder;

@@ -30,6 +30,8 @@ const SHORT = [
     "switcher",
     "notification-levels",
     "open-communities",
+    "roles",
+    "sanctions",
     "accessible",
 ];
 /** The journeys that run in every browser. */

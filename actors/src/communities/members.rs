@@ -29,10 +29,13 @@ impl Communities {
         limit: usize,
         prefix: Option<&str>,
     ) -> Result<Vec<rest::Member>, Refusal> {
-        self.require(caller, id, Permissions::NONE, "see the members").await?;
+        let context = self.require(caller, id, Permissions::NONE, "see the members").await?;
         let read = self.deps.env.store.members(id, after, limit, prefix).await;
         let members = read.or_unavailable()?;
-        Ok(members.iter().map(|(member, user)| rest_member(Some(member), user, self.deps.env.now())).collect())
+        Ok(members
+            .iter()
+            .map(|(member, user)| rest_member(Some(member), user, &context.policy, context.now))
+            .collect())
     }
 
     /// One member.
@@ -40,10 +43,10 @@ impl Communities {
     /// # Errors
     /// `not_found`, `forbidden`, `unavailable`.
     pub async fn member(&self, caller: Caller, id: CommunityId, user: UserId) -> Result<rest::Member, Refusal> {
-        self.require(caller, id, Permissions::NONE, "see the members").await?;
+        let context = self.require(caller, id, Permissions::NONE, "see the members").await?;
         let member = self.deps.directory.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
         let user = self.deps.directory.user(user).await?.ok_or_else(|| Refusal::not_found("member"))?;
-        Ok(rest_member(Some(&member), &user, self.deps.env.now()))
+        Ok(rest_member(Some(&member), &user, &context.policy, context.now))
     }
 
     /// Removes a member: either the caller or someone with a lower role.
@@ -78,11 +81,18 @@ impl Communities {
 }
 
 /// A user in a list of members; participants of conversations have no `member`.
-pub(super) fn rest_member(member: Option<&facts::Member>, user: &facts::User, now: Timestamp) -> rest::Member {
+pub(super) fn rest_member(
+    member: Option<&facts::Member>,
+    user: &facts::User,
+    policy: &facts::Policy,
+    now: Timestamp,
+) -> rest::Member {
+    // A cached member may still name a deleted role.
+    let roles = member.iter().flat_map(|member| &member.roles).filter(|role| policy.role(**role).is_some());
     rest::Member {
         user: user_brief(user),
         joined_at: member.map(|member| member.joined_at),
-        roles: member.iter().flat_map(|member| &member.roles).map(ToString::to_string).collect(),
+        roles: roles.map(ToString::to_string).collect(),
         personal_permissions: member.map(|member| member.extra_permissions).filter(|own| *own != Permissions::NONE),
         timed_out_until: member.and_then(|member| member.timed_out_until).filter(|until| *until > now),
         imported: user.imported,

@@ -1,5 +1,7 @@
 //! The member lists of private rooms and conversations. All other rooms have the members of their community.
 
+use std::sync::Arc;
+
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -45,6 +47,10 @@ impl Communities {
                 let read = self.deps.env.store.room_members(facts.id, after, limit, prefix).await;
                 let users = read.or_unavailable()?;
                 self.deps.directory.read_ahead(&users.iter().map(|user| user.id).collect::<Vec<_>>()).await;
+                let policy = match facts.community {
+                    Some(community) => self.deps.directory.policy(community).await?.policy.clone(),
+                    None => Arc::default(),
+                };
                 let mut shown = Vec::with_capacity(users.len());
                 for user in &users {
                     let member = match facts.community {
@@ -53,7 +59,7 @@ impl Communities {
                     };
                     shown.push(rest::Member {
                         joined_at: None,
-                        ..rest_member(member.as_deref(), user, self.deps.env.now())
+                        ..rest_member(member.as_deref(), user, &policy, self.deps.env.now())
                     });
                 }
                 Ok(shown)

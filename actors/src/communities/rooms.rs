@@ -269,7 +269,7 @@ impl Communities {
         if let Err(refusal) = self.deps.rooms.record(room, caller.user, told, Vec::new()).await {
             tracing::warn!(room.id = %room, %refusal, "a room's log does not tell that its settings changed");
         }
-        self.push_room_change(community, room, changed, !before.private).await;
+        self.push_room_change(community, room, changed, after.private && !before.private).await;
         Ok(after)
     }
 

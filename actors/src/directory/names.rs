@@ -4,10 +4,12 @@ use futures_util::future::join_all;
 use hubbub_protocol::{
     ids::RoomId,
     markdown::{Named, named_in},
+    permissions::Permissions,
     room::RoomKind,
 };
 
 use super::Directory;
+use crate::rights::is_open;
 
 /// Names read for one text: more do not fit into a title of 100 characters.
 const NAMES_MAX: usize = 50;
@@ -27,15 +29,20 @@ impl Directory {
         join_all(named_in(text).into_iter().take(NAMES_MAX).map(read)).await;
     }
 
-    /// A name as every reader of `room` may know it, if it is cached. Private rooms, threads and rooms of other
-    /// communities have none.
+    /// A name as every reader of `room` may know it, if it is cached. Threads, rooms of other communities and rooms
+    /// that not all members see have none.
     pub(crate) fn cached_name(&self, room: RoomId, named: Named) -> Option<String> {
         match named {
             Named::User(user) => Some(self.users.get(&user)??.display.clone()),
             Named::Room(other) => {
                 let (room, other) = (self.cached_room(room)?, self.cached_room(other)?);
                 let is_listed = !matches!(other.kind, RoomKind::Thread | RoomKind::Community);
-                let is_known = other.id == room.id || other.community == room.community && !other.private;
+                let community = room
+                    .community
+                    .filter(|id| other.community == Some(*id))
+                    .and_then(|id| self.communities.get(&id)?);
+                let is_known = other.id == room.id
+                    || community.is_some_and(|community| is_open(&other, &community, Permissions::VIEW));
                 (is_listed && is_known).then(|| other.name.clone())
             }
         }

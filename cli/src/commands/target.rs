@@ -7,7 +7,7 @@
 //! | no data directory there | for chat commands: the one at the listen address in the configuration (`--config`), with a notice |
 //!
 //! A notice is also printed if the configuration describes a different node from the one in the default data
-//! directory; see [`choice`].
+//! directory.
 
 use std::{
     io::Read,

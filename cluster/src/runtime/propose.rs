@@ -2,7 +2,7 @@
 //!
 //! # Failure
 //!
-//! A proposal whose answer was lost is sent again under the same [`RequestId`], so it is applied once. After a timeout the
+//! A proposal whose answer was lost is sent again under the same `RequestId`, so it is applied once. After a timeout the
 //! outcome is unknown: it may still be applied, until this node uses the same id for a later request.
 
 use std::{sync::atomic::Ordering, time::Duration};

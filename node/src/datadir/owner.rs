@@ -12,7 +12,7 @@
 //! # Failure
 //!
 //! Files left by a killed command still belong to root. The node's next start reports the file and the remedy: see
-//! [`check`].
+//! `access::check`.
 
 use std::{
     fs::{self, File, Metadata},

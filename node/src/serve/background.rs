@@ -39,7 +39,7 @@ impl Background {
 /// How soon an idle node reconnects after its database restarts.
 const RECONNECT_EVERY: Duration = Duration::from_secs(2);
 
-/// Keeps a single node connected to its database while it is idle, so that [`ensure_unused`] finds it.
+/// Keeps a single node connected to its database while it is idle, so that `ensure_unused` finds it.
 async fn stay_connected(app: App, stopping: CancellationToken) {
     if app.member.get().is_some() || app.settings.store == urls::EMBEDDED {
         return;

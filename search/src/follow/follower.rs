@@ -55,7 +55,7 @@ pub(crate) struct Follower {
     pub(super) committer: Arc<Committer>,
     /// Decodes events and analyses texts.
     pub(super) analysing: Background,
-    /// Runs the jobs of [`Upkeep`].
+    /// Runs the jobs of `Upkeep`.
     pub(super) writing: Background,
     pub(super) places: Places,
     pub(crate) people: Mutex<People>,

@@ -39,7 +39,7 @@ impl From<NamedRoom> for Room {
 /// Finds a room by id if that id exists, or else by name, with or without `#`.
 ///
 /// # Errors
-/// As [`member`], plus any error from the link.
+/// As [`one_of`], plus any error from the link.
 pub(super) async fn room(link: &AdminLink, text: &str, community: Option<&str>) -> Result<Room, Failure> {
     let id: Option<RoomId> = if text.starts_with('#') { None } else { text.parse().ok() };
     if let Some(id) = id {

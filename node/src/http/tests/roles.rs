@@ -46,6 +46,7 @@ async fn a_role_grants_its_rights_until_it_is_changed_taken_or_deleted() {
         lab.done(ada, &request, body).await;
         assert_eq!(lab.code(bob, &pin, Null).await, code, "after {request}");
     }
+    assert_eq!(lab.done(bob, "GET ~/members/@me", Null).await["roles"], json!([]));
     let entry = lab.items(&format!("~/audit-log?action=role.updated&target={role}")).await.pop().expect("an entry");
     assert_eq!([&entry["by"], &entry["reason"], &entry["name"]], [id_of(ada), "tidy", "Helper"]);
     let changes = json!({"colour": {"old": null, "new": "#aabbcc"}, "permissions": {"old": P::PIN, "new": "0"}});
