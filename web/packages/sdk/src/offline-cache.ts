@@ -106,7 +106,10 @@ export class OfflineCache implements AccountStorage {
         const { storage } = this;
         const me = (await storage.get("account")) as Me | undefined;
         if (!me || (this.owner ?? me.id) !== me.id) return;
-        this.owner = me.id;
+        if (this.owner === null) {
+            this.owner = me.id;
+            this.saveOutgoing();
+        }
         const [directory, people, recent, outgoing, drafts, markers] = await Promise.all([
             this.read("directory") as Promise<KeptDirectory | undefined>,
             this.read("people") as Promise<User[] | undefined>,
@@ -151,12 +154,15 @@ export class OfflineCache implements AccountStorage {
 
     /** Called once the server has identified the account. Clears any other account's data. */
     async own(me: Me | User): Promise<void> {
+        const isNew = this.owner !== me.id;
         this.owner = me.id;
         const before = (await this.storage.get("account").catch(() => undefined)) as Me | undefined;
         if (before && before.id !== me.id) await this.storage.clear().catch(() => {});
         else if (this.isLeft) await this.load().catch(() => {});
         this.isLeft = false;
-        if (this.owner === me.id) this.touch("directory");
+        if (this.owner !== me.id) return;
+        this.touch("directory");
+        if (isNew) this.saveOutgoing();
     }
 
     /** Shows a room's cached messages, unless newer ones have loaded. */
@@ -232,6 +238,13 @@ export class OfflineCache implements AccountStorage {
             else this.rooms.save(what.slice("room/".length));
         }
         this.changed.clear();
+    }
+
+    /** Stores the messages that were written before the account was known. */
+    private saveOutgoing(): void {
+        for (const room of this.state.timelines.keys()) {
+            for (const row of this.options.timelines.get(room).outgoing) this.outgoing(room, row.key, row);
+        }
     }
 
     private saveDrafts(owner: UserId): void {
