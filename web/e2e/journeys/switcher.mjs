@@ -55,6 +55,24 @@ export default async function switcher({ node, visit }) {
             ]);
             await page.keyboard.press("Escape");
         },
+        async "Ctrl-K right after Escape opens it again, on a busy page too"() {
+            await jump("noor");
+            await page.getByRole("option", { name: /Noor Al/ }).waitFor();
+            await page.evaluate(() => {
+                // The browser then handles both keys before it reports that the dialog has closed.
+                const stall = () => {
+                    for (const end = performance.now() + 300; performance.now() < end; );
+                };
+                addEventListener("keydown", stall, { once: true });
+            });
+            const { keyboard } = page;
+            await Promise.all([keyboard.down("Escape"), keyboard.down("Control"), keyboard.down("k")]);
+            for (const key of ["k", "Control", "Escape"]) await keyboard.up(key);
+            await keyboard.type("zoe");
+            await page.getByRole("option", { name: /Zoe Falk/ }).waitFor();
+            await keyboard.press("Escape");
+            assert.equal(await composer(page).inputValue(), "");
+        },
         async "Enter waits for the people of these letters, and what follows reaches nobody else"() {
             between.trouble = { json, delayMs: 250 };
             await jump("zoe\nsee you\n");

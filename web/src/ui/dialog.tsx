@@ -1,56 +1,38 @@
 import { X } from "lucide-react";
-import { type ReactNode, useId, useLayoutEffect, useRef } from "react";
+import { type ReactNode, useId, useLayoutEffect } from "react";
 import { text } from "@/lib/text/text.ts";
 import { takeTyped } from "@/lib/typed-ahead.ts";
 import { IconButton } from "./button.tsx";
 import css from "./dialog.module.css";
 import { enterTyped } from "./enter-typed.ts";
+import { useModal } from "./use-modal.ts";
 
 interface DialogProps {
     title: string;
     onClose: () => void;
     children: ReactNode;
-    /** Buttons at its end. */
+    /** Buttons in the footer. */
     actions?: ReactNode;
     size?: "small" | "medium" | "large";
 }
 
-/** The browser's own dialog: it keeps the focus inside, ends by Escape, and gives the focus back. */
+/** A native modal dialog: it traps the focus, closes on Escape and restores the focus. */
 export function Dialog({ title, onClose, children, actions, size = "medium" }: DialogProps) {
-    const dialog = useRef<HTMLDialogElement>(null);
+    const modal = useModal(onClose);
     const id = useId();
-    // At once: what is typed before it is open would go elsewhere.
     useLayoutEffect(() => {
-        const before = document.activeElement;
-        dialog.current?.showModal();
-        // Where there is something to type, that is what it was opened for.
-        const field = dialog.current?.querySelector<HTMLInputElement>("form input:not([type=hidden]), [type=search]");
+        // A dialog with a field was opened to type into it.
+        const dialog = modal.props.ref.current;
+        const field = dialog?.querySelector<HTMLInputElement>("form input:not([type=hidden]), [type=search]");
         field?.focus();
         enterTyped(field, takeTyped());
-        return () => {
-            if (before instanceof HTMLElement && before.isConnected) before.focus();
-        };
     }, []);
     return (
-        // biome-ignore lint/a11y/useKeyWithClickEvents: Escape closes a dialog by itself
-        <dialog
-            ref={dialog}
-            className={`${css.dialog} ${css[size]}`}
-            aria-labelledby={id}
-            onClose={onClose}
-            onClick={(event) => {
-                // A click beside the content is one on the dialog itself.
-                if (event.target === dialog.current) dialog.current?.close();
-            }}
-        >
+        <dialog {...modal.props} className={`${css.dialog} ${css[size]}`} aria-labelledby={id}>
             <div className={css.content}>
                 <header className={css.header}>
                     <h2 id={id}>{title}</h2>
-                    <IconButton
-                        label={text("common.close")}
-                        icon={<X size={18} />}
-                        onClick={() => dialog.current?.close()}
-                    />
+                    <IconButton label={text("common.close")} icon={<X size={18} />} onClick={modal.close} />
                 </header>
                 <div className={css.body}>{children}</div>
                 {actions && <footer className={css.actions}>{actions}</footer>}

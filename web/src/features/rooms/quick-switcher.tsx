@@ -6,6 +6,7 @@ import { text } from "@/lib/text/text.ts";
 import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
+import { useModal } from "@/ui/use-modal.ts";
 import { searchTarget, type Target, useTargets } from "./jump-targets.tsx";
 import { find, isCertain, isStrong } from "./quick-search.ts";
 import css from "./quick-switcher.module.css";
@@ -15,7 +16,7 @@ const SHOWN_MAX = 12;
 
 /** Finds rooms, people and actions by a few letters. */
 export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
-    const dialog = useRef<HTMLDialogElement>(null);
+    const modal = useModal(onClose);
     const list = useRef<HTMLDivElement>(null);
     // Input typed while this was loading: the query, and any text after Enter.
     const [[first = "", ...entered]] = useState(() => takeTyped().split("\n"));
@@ -35,12 +36,9 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
     const isDecided = pointedAt >= 0 || !query.trim() || (target !== undefined && isCertain(query, target));
 
     useLayoutEffect(() => {
-        const before = document.activeElement;
-        dialog.current?.showModal();
         if (enter) typeAhead();
         return () => {
             going.current = null;
-            if (before instanceof HTMLElement && before.isConnected) before.focus();
         };
     }, []);
     useEffect(() => {
@@ -90,14 +88,7 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
         event.preventDefault();
     };
     return (
-        // biome-ignore lint/a11y/useKeyWithClickEvents: Escape closes a dialog by itself
-        <dialog
-            ref={dialog}
-            className={css.switcher}
-            aria-label={text("switcher.title")}
-            onClose={onClose}
-            onClick={(event) => event.target === dialog.current && dialog.current?.close()}
-        >
+        <dialog {...modal.props} className={css.switcher} aria-label={text("switcher.title")}>
             <div className={css.field}>
                 <Search size={18} aria-hidden="true" />
                 <input
