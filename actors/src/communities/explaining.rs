@@ -11,7 +11,7 @@ use hubbub_protocol::{
 use super::Communities;
 use crate::{
     caller::Caller,
-    rights::{explain_conversation, in_conversation},
+    rights::{MemberContext, explain_conversation, in_conversation},
 };
 
 impl Communities {
@@ -37,15 +37,25 @@ impl Communities {
             directory.room(room).await?.filter(|room| room.kind != RoomKind::Community).ok_or_else(missing)?;
         let above = directory.above(&room).await?;
         let is_listed = directory.room_member(above.id, user).await?;
+        let because = |membership: &str| {
+            let mut lines = vec![format!("the room is of kind {}", room.kind.as_str()), membership.to_owned()];
+            if room.own_membership() {
+                let listed = if is_listed { "one" } else { "not one" };
+                lines.push(format!("the room has members of its own, and the user is {listed}"));
+            }
+            lines
+        };
         let Some(community) = room.community else {
             let is_blocked = directory.is_blocked(&room).await?;
             return Ok(explained(
+                because("people of a conversation may do all of this in it"),
                 in_conversation(is_listed, is_blocked),
                 explain_conversation(is_listed, is_blocked),
             ));
         };
         let context = directory.context(user, community).await?.ok_or_else(missing)?;
         Ok(explained(
+            because(membership(&context)),
             context.in_room(room.kind, &above, is_listed),
             context.explain_room(room.kind, &above, is_listed),
         ))
@@ -65,20 +75,44 @@ impl Communities {
         self.require(caller, id, right, "see the rights of others").await?;
         let context =
             self.deps.directory.context(user, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
-        Ok(explained(context.in_community(), context.explain_community()))
+        Ok(explained(vec![membership(&context).to_owned()], context.in_community(), context.explain_community()))
     }
 }
 
-fn explained(permissions: Permissions, decisions: Vec<RightDecision>) -> Explained {
+fn membership(context: &MemberContext) -> &'static str {
+    match (context.is_owner(), context.is_member()) {
+        (true, _) => "the user owns the community",
+        (_, true) => "the user is a member of the community",
+        _ => "the user is no member of the community",
+    }
+}
+
+/// Whether a decision needs more explanation than the kind of room and the user's membership.
+fn is_particular(decision: &RightDecision) -> bool {
+    match decision.rule {
+        DecidingRule::Role => decision.role_name.as_deref() != Some(MemberContext::EVERYONE),
+        DecidingRule::NotGranted
+        | DecidingRule::NotMember
+        | DecidingRule::Owner
+        | DecidingRule::PrivateRoom
+        | DecidingRule::RoomKind
+        | DecidingRule::Hidden
+        | DecidingRule::Conversation => false,
+        _ => true,
+    }
+}
+
+/// Adds a line to `because` for each role, overwrite or sanction that has decided something.
+fn explained(mut because: Vec<String>, permissions: Permissions, decisions: Vec<RightDecision>) -> Explained {
     let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
-    for decision in decisions.iter().filter(|decision| decision.rule != DecidingRule::NotGranted) {
+    for decision in decisions.iter().filter(|decision| is_particular(decision)) {
         let heading = format!("{} ({})", if decision.allowed { "allowed" } else { "denied" }, decision.reason());
         match groups.iter_mut().find(|(known, _)| *known == heading) {
             Some((_, rights)) => rights.push(&decision.right),
             None => groups.push((heading, vec![&decision.right])),
         }
     }
-    let because = groups.iter().map(|(heading, rights)| format!("{heading}: {}", rights.join(", "))).collect();
+    because.extend(groups.iter().map(|(heading, rights)| format!("{heading}: {}", rights.join(", "))));
     let names =
         decisions.iter().filter(|decision| decision.allowed).map(|decision| decision.right.clone()).collect();
     Explained { permissions, names, because, decisions }
