@@ -19,7 +19,7 @@ use crate::meters::{
 };
 
 /// Series that a node shows at most: about 700 KB of text for one that has served every route and op in every way.
-pub const SERIES_MAX: usize = 6_500;
+pub const SERIES_MAX: usize = 7_500;
 /// Peers that are shown, by number: a cluster is a few dozen nodes.
 pub const PEERS_MAX: usize = 64;
 /// Series of one histogram: its bounds, the one without, sum and count.
