@@ -34,8 +34,10 @@ pub struct AutomodSettings {
     /// Exceptions to `words` and `patterns`, written like `words`.
     pub allowed_words: Vec<String>,
     /// The most people and roles that a message may mention.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub mentions_max: Option<u32>,
     /// How often a member may send the same text in a row to a room, with pauses below a minute.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub repeats_max: Option<u32>,
     /// Whether links match.
     pub links: bool,
@@ -44,6 +46,7 @@ pub struct AutomodSettings {
     /// What happens on a match.
     pub action: AutomodAction,
     /// The length of the timeout in seconds, for the action `timeout`.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub timeout_s: Option<u64>,
     /// Roles that it does not apply to.
     pub exempt_roles: Vec<RoleId>,
