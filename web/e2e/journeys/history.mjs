@@ -6,7 +6,7 @@ import { act, article, choose, pane, sees } from "../room.mjs";
 import { inOwnRoom } from "../stage.mjs";
 
 export default async function history(journey) {
-    for (const step of [importedDays, linkKeepsPlace, deleted]) await step(journey);
+    for (const step of [importedDays, linkKeepsPlace, clickWhileScrolling, deleted]) await step(journey);
 }
 
 /** 100 messages a day from 20 April 2020 on. */
@@ -34,6 +34,26 @@ const isInView = (page, found) =>
     until(async () => {
         const [list, box] = [await log(page).boundingBox(), await found.boundingBox()];
         return list && box && box.y >= list.y && box.y + box.height <= list.y + list.height;
+    });
+
+/** The last step of a scroll can fall between pressing and releasing the button. */
+export const clickWhileScrolling = (journey) =>
+    inOwnRoom(journey, "moorings", async (room) => {
+        for (let berth = 0; berth < 20; berth++) await room.say("ana", `Berth ${berth}\nis free`);
+        const { seq } = await room.say("ana", "Who takes the last one?");
+        await room.say("tomas", "I do.", await room.threadOf(seq));
+        const page = await journey.open("ana", { path: room.path });
+        await page.getByRole("link", { name: /1 reply/ }).hover();
+        await page.mouse.down();
+        await log(page).evaluate(
+            (list) =>
+                new Promise((resolve) => {
+                    list.addEventListener("scroll", () => resolve(), { once: true });
+                    list.scrollTop -= 2;
+                }),
+        );
+        await page.mouse.up();
+        await pane(page).getByText("I do.").waitFor();
     });
 
 export const importedDays = (journey) =>

@@ -16,7 +16,7 @@ const BEYOND_PX = 900;
 const STEP = 8;
 /** So often in a row more or less is drawn, for one change from outside. */
 const LOOKS_MAX = 10;
-/** So long after the last step of a scroll nothing below the pointer hears of it: rows would light up as they pass. */
+/** Rows ignore the pointer for this long after a scroll event, so that they are not highlighted as they pass. */
 const SCROLL_ENDS_MS = 150;
 /** Space above a row that is gone to, so that one sees it is not the first. */
 const ABOVE_PX = 64;
@@ -168,16 +168,17 @@ export class RowWindow {
     scrolled(): void {
         if (!this.scroller?.clientHeight) return;
         this.looks = 0;
-        // Where the list has moved by itself, somebody may be pressing something already.
-        if (this.isBusy || this.anchor?.scrollTop !== this.scroller.scrollTop) this.passBy();
+        // A scroll that only corrects the position leaves the rows clickable.
+        if (this.isBusy || this.anchor?.scrollTop !== this.scroller.scrollTop) this.suspendHover();
         this.latch.scrolled();
         this.note();
         this.look();
     }
 
-    private passBy(): void {
+    /** Suspends hover effects during a scroll, except under a pressed button, whose click would be lost. */
+    private suspendHover(): void {
         const { box } = this;
-        if (!box) return;
+        if (!box || box.matches(":active")) return;
         clearTimeout(this.scrollEnds);
         box.style.pointerEvents = "none";
         this.scrollEnds = setTimeout(this.scrollEnded, SCROLL_ENDS_MS);
@@ -187,7 +188,7 @@ export class RowWindow {
         if (this.box) this.box.style.pointerEvents = "";
     };
 
-    /** Who moves the pointer means a row, however soon after a scroll. */
+    /** Moving the pointer restores hover effects at once. */
     private pointed = ({ movementX, movementY }: PointerEvent): void => {
         if (movementX || movementY) this.scrollEnded();
     };
