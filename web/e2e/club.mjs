@@ -1,5 +1,6 @@
 /** For journeys that change who may do what: a community of their own, with new accounts. */
 
+import assert from "node:assert/strict";
 import { call, PASSWORD } from "./node.mjs";
 
 /** Runs `play` with a public community that the first of `names` owns, and deletes it if that succeeds. */
@@ -8,6 +9,7 @@ export async function inOwnCommunity(node, names, play) {
     for (const name of names) {
         const display = name[0].toUpperCase() + name.slice(1);
         accounts[name] = await call(node.url, null, "POST", "/v1/auth/register", { name, display, password: PASSWORD });
+        assert.equal(accounts[name].user.display, display, `another journey has registered ${name}`);
     }
     const as = (name, ...request) => call(node.url, accounts[name].access_token, ...request);
     const [owner, ...members] = names;

@@ -1,5 +1,6 @@
 /** For journeys that are about one room: a room of their own, a line that can be held up, and pages set up in advance. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { call, until } from "./node.mjs";
 
 /** Runs `play` with a new room of the community, and deletes that afterwards: other journeys count on the list of rooms. */
@@ -46,6 +47,16 @@ export async function holdBack(page, pattern) {
         });
     });
     return resolve;
+}
+
+/** Delays each request that matches. The page may close meanwhile. */
+export function delayRequests(page, pattern, ms) {
+    return page.route(pattern, async (route) => {
+        await sleep(ms);
+        await route.continue().catch(() => {
+            // The page no longer wants it.
+        });
+    });
 }
 
 function resolvers() {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { until } from "../node.mjs";
 import { chooseFrom, roomLink, sees, write } from "../room.mjs";
+import { delayRequests } from "../stage.mjs";
 
 export default async function rooms({ open, as, community: { community } }) {
     const settings = `/communities/${community.id}/settings/rooms`;
@@ -12,10 +13,7 @@ export default async function rooms({ open, as, community: { community } }) {
     assert.equal(await tomas.getByRole("link", { name: "Ownership" }).count(), 0);
     await tomas.getByRole("link", { name: "Back to chat" }).click();
 
-    await ana.route("**/assets/new-room-dialog-*.js", async (route) => {
-        await ana.waitForTimeout(500);
-        await route.continue();
-    });
+    await delayRequests(ana, "**/assets/new-room-dialog-*.js", 500);
     await ana.getByRole("button", { name: "New room" }).click();
     // What is typed while the dialog is on its way is for it.
     await ana.keyboard.type("tides\n");

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { composer, pane, sees, toEnd, write } from "../room.mjs";
+import { delayRequests } from "../stage.mjs";
 
 export default async function search({ open, community: { rooms } }) {
     const page = await open("ana", { path: `/rooms/${rooms.general}` });
@@ -29,10 +30,7 @@ export default async function search({ open, community: { rooms } }) {
     // Who types on while the search is still on its way, and the keys for it too, says nothing in the room.
     const yuki = await open("yuki", { path: "/appearance.js" });
     for (const file of ["search-pane", "soon"]) {
-        await yuki.route(`**/assets/${file}-*.js`, async (route) => {
-            await yuki.waitForTimeout(500);
-            await route.continue();
-        });
+        await delayRequests(yuki, `**/assets/${file}-*.js`, 500);
     }
     await yuki.goto(new URL(`/rooms/${rooms.general}`, yuki.url()).href);
     await composer(yuki).press("Control+f");

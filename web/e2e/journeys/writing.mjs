@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { article, composer, toEnd } from "../room.mjs";
+import { delayRequests } from "../stage.mjs";
 
 export default async function writing({ open, community: { rooms } }) {
     const page = await open("maren", { path: `/rooms/${rooms.general}` });
@@ -50,10 +51,7 @@ export default async function writing({ open, community: { rooms } }) {
 
     // Each Enter sends its own message, even while most of the page is still loading.
     const early = await open("priya", { path: "/appearance.js" });
-    await early.route("**/assets/soon-*.js", async (route) => {
-        await early.waitForTimeout(1_500);
-        await route.continue();
-    });
+    await delayRequests(early, "**/assets/soon-*.js", 1_500);
     await early.goto(new URL(`/rooms/${rooms.general}`, early.url()).href);
     await composer(early).pressSequentially("The kayak is back.\nIt needs a wash.\nWho ");
     for (const text of [/The kayak is back\.$/, /It needs a wash\.$/]) await article(early, text).first().waitFor();
