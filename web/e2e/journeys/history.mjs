@@ -41,7 +41,7 @@ export const clickWhileScrolling = (journey) =>
     inOwnRoom(journey, "moorings", async (room) => {
         for (let berth = 0; berth < 20; berth++) await room.say("ana", `Berth ${berth}\nis free`);
         const { seq } = await room.say("ana", "Who takes the last one?");
-        await room.say("tomas", "I do.", await room.threadOf(seq));
+        await room.say("ana", "I do.", await room.threadOf(seq));
         const page = await journey.open("ana", { path: room.path });
         await page.getByRole("link", { name: /1 reply/ }).hover();
         await page.mouse.down();
