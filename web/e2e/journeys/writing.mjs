@@ -37,6 +37,12 @@ export default async function writing({ open, community: { rooms } }) {
     await field.press("Shift+Enter");
     await holds("high water\n- boots\n- ");
 
+    // The browser may abort the database writes of a page that is unloading.
+    await page.evaluate(() => {
+        IDBTransaction.prototype.commit = function () {
+            if (document.visibilityState === "hidden") this.abort();
+        };
+    });
     await page.reload();
     await toEnd(page);
     await page.waitForFunction(() => document.querySelector("[data-field] textarea")?.value.includes("boots"));

@@ -1,3 +1,5 @@
+import { PendingWrites } from "./pending-writes.ts";
+
 /** Where a client keeps what it wants to find again. All of it may fail: then it is simply not there. */
 export interface Storage {
     get(key: string): Promise<unknown>;
@@ -38,6 +40,7 @@ const OPEN_MS_MAX = 5_000;
 /** The browser's IndexedDB. */
 export function browserStorage(name = "hubbub"): Storage {
     let opening: Promise<IDBDatabase> | null = null;
+    const pending = new PendingWrites(name);
 
     function open(): Promise<IDBDatabase> {
         opening ??= new Promise<IDBDatabase>((resolve, reject) => {
@@ -75,6 +78,18 @@ export function browserStorage(name = "hubbub"): Storage {
         });
     }
 
+    async function set(key: string, value: unknown): Promise<void> {
+        const stored = pending.begin(key, value);
+        await run("readwrite", (store) => {
+            if (value === undefined) store.delete(key);
+            else store.put(value, key);
+            return stored;
+        });
+    }
+
+    // Transactions run in the order they were created, so these precede every read.
+    for (const [key, value] of pending.take()) set(key, value).catch(() => {});
+
     return {
         get: (key) =>
             run("readonly", (store) => {
@@ -87,17 +102,14 @@ export function browserStorage(name = "hubbub"): Storage {
                 const [keys, values] = [store.getAllKeys(range), store.getAll(range)];
                 return () => keys.result.map((key, at) => [String(key), values.result[at]]);
             }),
-        set: (key, value) =>
-            run("readwrite", (store) => {
-                if (value === undefined) store.delete(key);
-                else store.put(value, key);
-                return () => {};
-            }),
-        clear: () =>
-            run("readwrite", (store) => {
+        set,
+        clear: () => {
+            pending.take();
+            return run("readwrite", (store) => {
                 store.clear();
                 return () => {};
-            }),
+            });
+        },
         join: (hear) => {
             const tabs = new BroadcastChannel(name);
             tabs.onmessage = ({ data }) => hear(data);
