@@ -18,7 +18,7 @@ use crate::meters::{
     routes::{CLASSES, ROUTES_MAX},
 };
 
-/// Series that a node shows at most: about 700 KB of text for one that has served every route and op in every way.
+/// The most series that a node exports, even after it has served every route and op with every outcome.
 pub const SERIES_MAX: usize = 7_500;
 /// Peers that are shown, by number: a cluster is a few dozen nodes.
 pub const PEERS_MAX: usize = 64;
