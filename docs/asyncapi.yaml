@@ -127,6 +127,8 @@ channels:
       UnreadPush: {$ref: "#/components/messages/UnreadPush"}
       ReadPush: {$ref: "#/components/messages/ReadPush"}
       NotificationLevelPush: {$ref: "#/components/messages/NotificationLevelPush"}
+      ThreadPush: {$ref: "#/components/messages/ThreadPush"}
+      ReminderPush: {$ref: "#/components/messages/ReminderPush"}
       UserPush: {$ref: "#/components/messages/UserPush"}
       CommunityPush: {$ref: "#/components/messages/CommunityPush"}
       NotifyPush: {$ref: "#/components/messages/NotifyPush"}
@@ -157,6 +159,8 @@ channels:
       RoleUpdatedEvent: {$ref: "#/components/messages/RoleUpdatedEvent"}
       OverwritesUpdatedEvent: {$ref: "#/components/messages/OverwritesUpdatedEvent"}
       AutomodUpdatedEvent: {$ref: "#/components/messages/AutomodUpdatedEvent"}
+      PollVotedEvent: {$ref: "#/components/messages/PollVotedEvent"}
+      PollClosedEvent: {$ref: "#/components/messages/PollClosedEvent"}
 operations:
   identify:
     action: receive
@@ -370,6 +374,8 @@ operations:
       - {$ref: "#/channels/socket/messages/UnreadPush"}
       - {$ref: "#/channels/socket/messages/ReadPush"}
       - {$ref: "#/channels/socket/messages/NotificationLevelPush"}
+      - {$ref: "#/channels/socket/messages/ThreadPush"}
+      - {$ref: "#/channels/socket/messages/ReminderPush"}
       - {$ref: "#/channels/socket/messages/UserPush"}
       - {$ref: "#/channels/socket/messages/CommunityPush"}
       - {$ref: "#/channels/socket/messages/NotifyPush"}
@@ -405,6 +411,8 @@ operations:
       - {$ref: "#/channels/socket/messages/RoleUpdatedEvent"}
       - {$ref: "#/channels/socket/messages/OverwritesUpdatedEvent"}
       - {$ref: "#/channels/socket/messages/AutomodUpdatedEvent"}
+      - {$ref: "#/channels/socket/messages/PollVotedEvent"}
+      - {$ref: "#/channels/socket/messages/PollClosedEvent"}
 components:
   messages:
     IdentifyRequest:
@@ -541,6 +549,7 @@ components:
           reply_to: {"$ref": "#/components/schemas/Seq"}
           files: {type: array, items: {type: string}, maxItems: 10}
           retry: {type: boolean}
+          also_to_room: {type: boolean}
     SendAnswer:
       name: SendAnswer
       summary: "The answer to `send`."
@@ -915,6 +924,27 @@ components:
           ev: {const: notification_level}
           room: {"$ref": "#/components/schemas/RoomId"}
           level: {enum: [all, mentions, none, null]}
+          until: {"$ref": "#/components/schemas/Time"}
+    ThreadPush:
+      name: ThreadPush
+      summary: "Somebody else has written in a thread that the user follows."
+      payload:
+        type: object
+        required: [ev, room, seq]
+        properties:
+          ev: {const: thread}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+    ReminderPush:
+      name: ReminderPush
+      summary: "The time has come to remind the user of a saved message."
+      payload:
+        type: object
+        required: [ev, room, seq]
+        properties:
+          ev: {const: reminder}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
     UserPush:
       name: UserPush
       summary: "One's own account changed; the changed fields."
@@ -986,7 +1016,7 @@ components:
           type: {const: message.created}
           by: {"$ref": "#/components/schemas/UserId"}
           key: {"$ref": "#/components/schemas/Key"}
-          data: {type: object, required: [text, files, mentions], properties: {text: {"$ref": "#/components/schemas/Text"}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reply_to: {"$ref": "#/components/schemas/Seq"}, imported: {"$ref": "#/components/schemas/Imported"}}}
+          data: {type: object, required: [text, files, mentions], properties: {text: {"$ref": "#/components/schemas/Text"}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reply_to: {"$ref": "#/components/schemas/Seq"}, imported: {"$ref": "#/components/schemas/Imported"}, poll: {"$ref": "#/components/schemas/Poll"}, forwarded: {"$ref": "#/components/schemas/Forwarded"}, also_to_room: {type: boolean}}}
     MessageEditedEvent:
       name: MessageEditedEvent
       summary: "Its text changed."
@@ -1309,6 +1339,34 @@ components:
           type: {const: automod.updated}
           by: {"$ref": "#/components/schemas/UserId"}
           data: {type: object, required: [rule, deleted], properties: {rule: {type: string}, deleted: {type: boolean}}}
+    PollVotedEvent:
+      name: PollVotedEvent
+      summary: "Somebody voted, or withdrew the vote; with the new totals."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: poll.voted}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [target, answers, counts, voters], properties: {target: {"$ref": "#/components/schemas/Seq"}, answers: {type: array, items: {type: integer, minimum: 0}}, counts: {type: array, items: {type: integer, minimum: 0}}, voters: {type: integer, minimum: 0}}}
+    PollClosedEvent:
+      name: PollClosedEvent
+      summary: "A poll was closed before its time."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: poll.closed}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [target], properties: {target: {"$ref": "#/components/schemas/Seq"}}}
   schemas:
     RoomId: {type: string, description: "A room, a thread or a conversation.", pattern: "^[0-9A-HJKMNP-TV-Z]{13}$"}
     UserId: {type: string, description: "A user.", pattern: "^[0-9A-HJKMNP-TV-Z]{13}$"}
@@ -1319,14 +1377,17 @@ components:
     Text: {type: string, description: "At most 8,000 characters and 32 KiB; no NUL.", maxLength: 8000}
     Emoji: {type: string, description: "One Unicode emoji, or `:custom_name:`."}
     Cursors: {type: object, description: "The last seq that was handled, by room.", additionalProperties: {"$ref": "#/components/schemas/Seq"}}
-    Mentions: {type: object, required: [users, roles, everyone], properties: {users: {type: array, items: {"$ref": "#/components/schemas/UserId"}}, roles: {type: array, items: {type: string}}, everyone: {type: boolean}}}
+    Mentions: {type: object, required: [users, roles, everyone], properties: {users: {type: array, items: {"$ref": "#/components/schemas/UserId"}}, roles: {type: array, items: {type: string}}, everyone: {type: boolean}, here: {type: boolean}}}
     User: {type: object, required: [id, name, display, avatar, created_at], properties: {id: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, display: {type: string}, avatar: {type: [string, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}}}
     Community: {type: object, required: [id, name, description, owner, public, created_at, permissions], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0, description: "Absent in the answer to `identify`."}, permissions: {type: string, description: "The user's own rights in the community, as the decimal sum of their bits."}}}
     RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}, parent: {"$ref": "#/components/schemas/Parent"}}}
     Parent: {type: object, required: [room, seq], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}}}
     ResumedRoom: {type: object, required: [head], properties: {head: {"$ref": "#/components/schemas/Seq"}, replay: {type: integer, minimum: 0}, gap: {type: boolean}}}
     Presence: {type: object, required: [user, status], properties: {user: {"$ref": "#/components/schemas/UserId"}, status: {enum: [online, idle, dnd, invisible, offline]}, text: {type: string}, emoji: {"$ref": "#/components/schemas/Emoji"}}}
-    Message: {type: object, required: [room, seq, ts, by, key, text, edited_at, deleted, reply_to, files, mentions, reactions, thread, pinned], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, key: {type: [string, "null"]}, text: {type: string}, edited_at: {type: [string, "null"]}, deleted: {type: boolean}, reply_to: {type: [integer, "null"]}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reactions: {type: array, items: {type: object, required: [emoji, count, me], properties: {emoji: {"$ref": "#/components/schemas/Emoji"}, count: {type: integer, minimum: 0}, me: {type: boolean}}}}, thread: {type: [object, "null"], required: [room, title, replies, last_ts], properties: {room: {"$ref": "#/components/schemas/RoomId"}, title: {type: string}, replies: {type: integer, minimum: 0}, last_ts: {type: [string, "null"]}}}, pinned: {type: boolean}, imported: {"$ref": "#/components/schemas/Imported"}}}
+    Message: {type: object, required: [room, seq, ts, by, key, text, edited_at, deleted, reply_to, files, mentions, reactions, thread, pinned], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, key: {type: [string, "null"]}, text: {type: string}, edited_at: {type: [string, "null"]}, deleted: {type: boolean}, reply_to: {type: [integer, "null"]}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reactions: {type: array, items: {type: object, required: [emoji, count, me], properties: {emoji: {"$ref": "#/components/schemas/Emoji"}, count: {type: integer, minimum: 0}, me: {type: boolean}}}}, thread: {type: [object, "null"], required: [room, title, replies, last_ts], properties: {room: {"$ref": "#/components/schemas/RoomId"}, title: {type: string}, replies: {type: integer, minimum: 0}, last_ts: {type: [string, "null"]}}}, pinned: {type: boolean}, imported: {"$ref": "#/components/schemas/Imported"}, poll: {"$ref": "#/components/schemas/PollResults"}, forwarded: {"$ref": "#/components/schemas/Forwarded"}, also_to_room: {type: boolean}}}
+    Poll: {type: object, required: [answers, multiple, closes_at], properties: {answers: {type: array, items: {type: string}}, multiple: {type: boolean}, closes_at: {"$ref": "#/components/schemas/Time"}}}
+    PollResults: {type: object, required: [answers, multiple, closes_at, counts, voters, mine], properties: {answers: {type: array, items: {type: string}}, multiple: {type: boolean}, closes_at: {"$ref": "#/components/schemas/Time"}, counts: {type: array, items: {type: integer, minimum: 0}}, voters: {type: integer, minimum: 0}, mine: {type: array, items: {type: integer, minimum: 0}}}}
+    Forwarded: {type: object, description: "The message whose text is repeated.", required: [room, seq, by, ts], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, by: {"$ref": "#/components/schemas/UserId"}, ts: {"$ref": "#/components/schemas/Time"}, from_thread: {type: boolean}}}
     Attachment: {type: object, required: [id, name, type, size], properties: {id: {type: string}, name: {type: string, description: "For display; never a path."}, type: {type: string, description: "The media type."}, size: {type: integer, minimum: 0, description: "In bytes."}, width: {type: integer, minimum: 0}, height: {type: integer, minimum: 0}}}
     Imported: {type: object, description: "Where a message of an archive came from.", required: [id, ts], properties: {id: {type: string}, ts: {type: string}, user: {type: string}, kind: {type: string}, reply_to: {type: string}, thread: {type: string}, bot: {type: boolean}, edited: {type: boolean}, emoji: {type: array, items: {type: string}}}}
     Hit: {type: object, required: [room, seq, ts, by, text, highlights, score], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, text: {type: string}, highlights: {type: array, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}, score: {type: number, minimum: 0, maximum: 1}}}

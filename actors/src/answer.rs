@@ -127,6 +127,17 @@ pub fn busy() -> Refusal {
     Refusal::new(ErrorCode::Busy, "there is too much to do: repeat with the same key").after_ms(250)
 }
 
+/// Turns a final refusal into `None`, and passes on those that a retry may overcome.
+///
+/// # Errors
+/// `unavailable`, `busy` and the like.
+pub fn unless_refused<T>(result: Result<T, Refusal>) -> Result<Option<T>, Refusal> {
+    match result {
+        Err(refusal) if refusal.code.retryable() => Err(refusal),
+        result => Ok(result.ok()),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

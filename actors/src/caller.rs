@@ -11,3 +11,11 @@ pub struct Caller {
     /// The device: `sid` of the access token.
     pub device: DeviceId,
 }
+
+impl Caller {
+    /// A user on whose behalf the node acts later, as for a scheduled message.
+    #[must_use]
+    pub const fn without_device(user: UserId) -> Self {
+        Self { user, device: DeviceId::from_raw(0) }
+    }
+}

@@ -2,7 +2,8 @@
 //! the community's log together with the facts that it changes.
 //!
 //! * Here: communities. `members`, `joining`, [`invites`], `discovery` and `owner`: who belongs to them.
-//! * [`rooms`], [`room_members`], [`conversations`] and `blocks`.
+//! * [`rooms`], `unlisted_rooms`, [`threads`], [`room_members`], `viewers`, [`conversations`] and `blocks`.
+//! * `welcome` and `emoji`.
 //! * `roles`, `overwrites`, `categories` and `explaining`: who may do what.
 //! * `sanctions`, `purging`, `raid_mode`, `reports`, `automod` and `audit_log`: moderation.
 //! * `changing` and `governing` serialise changes; `notifying` pushes them.
@@ -25,6 +26,7 @@ mod categories;
 mod changing;
 pub mod conversations;
 mod discovery;
+mod emoji;
 mod explaining;
 mod governing;
 pub mod invites;
@@ -42,7 +44,11 @@ pub mod room_members;
 pub mod rooms;
 mod sanctions;
 mod settings;
+pub mod threads;
 mod trial;
+mod unlisted_rooms;
+mod viewers;
+mod welcome;
 
 use std::{collections::HashSet, sync::Arc};
 
@@ -67,6 +73,7 @@ use crate::{
     caller::Caller,
     directory::Directory,
     env::Env,
+    member_lists::MemberLists,
     peers::{Fact, Invalidator, Notifier},
     rights::MemberContext,
     room::Rooms,
@@ -92,6 +99,8 @@ pub struct Dependencies {
     pub(crate) rooms: Rooms,
     /// Communities whose moderators are about to be told of new reports.
     pub(crate) announcing_reports: Mutex<HashSet<CommunityId>>,
+    /// Who belongs to communities.
+    pub(crate) member_lists: Arc<MemberLists>,
 }
 
 /// Automod violations that may wait for their report or timeout, at about 500 bytes each.

@@ -193,6 +193,11 @@ impl Directory {
         self.cached(&self.users, id, || self.reads.users.get(id)).await
     }
 
+    /// Whether the cached account of a user says that they are invisible.
+    pub(crate) fn is_known_to_be_invisible(&self, id: UserId) -> bool {
+        self.users.get(&id).flatten().is_some_and(|user| user.invisible)
+    }
+
     /// The rooms of a community, excluding threads.
     ///
     /// # Errors

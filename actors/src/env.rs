@@ -1,7 +1,7 @@
 //! What the actors of a node are given as it starts, and what they count.
 
 use std::{
-    fmt,
+    fmt::{self, Debug},
     sync::{
         Arc, OnceLock,
         atomic::{AtomicU64, Ordering},
@@ -22,7 +22,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{HintCache, Store};
 
-use crate::{answer::unavailable, caller::Caller, meter::Meters};
+use crate::{answer::unavailable, caller::Caller, invisible::InvisibleUsers, meter::Meters};
 
 /// Makes and opens the opaque tokens by which a session is resumed.
 pub trait SessionTokens: Send + Sync + fmt::Debug {
@@ -132,6 +132,8 @@ pub struct Env {
     pub counters: Counters,
     /// Times.
     pub meters: Arc<Meters>,
+    /// The invisible users on this node.
+    pub invisible: InvisibleUsers,
 }
 
 impl fmt::Debug for Env {
@@ -145,7 +147,7 @@ impl Env {
     #[must_use]
     pub fn new(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> Self {
         let meters = Arc::new(Meters::new(config.measure));
-        Self { store, ports, config, counters: Counters::default(), meters }
+        Self { store, ports, config, counters: Counters::default(), meters, invisible: InvisibleUsers::default() }
     }
 
     /// The time now.

@@ -26,9 +26,10 @@ use crate::{
     directory::Directory,
     env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
     meter::Meters,
-    notification_levels::NotificationLevels,
+    notifications::Notifications,
     peers::{Fact, HubInbox},
     people::{PeopleActor, PeopleState},
+    personal::Personal,
     room::Rooms,
     session::{Sessions, snapshots::KEEP_MS},
     shard::ShardActor,
@@ -46,6 +47,7 @@ pub struct Hub {
     parts: Arc<Parts>,
     sessions: Sessions,
     communities: Communities,
+    notifications: Notifications,
     /// Background tasks, including write-behind and budget enforcement.
     keepers: Arc<Mutex<Vec<JoinHandle<()>>>>,
 }
@@ -124,7 +126,13 @@ impl Hub {
                 tokio::spawn(parts.member_lists.clone().run()),
             ];
             let keepers: Vec<_> = keepers.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
-            Ok(Self { parts, sessions, communities, keepers: Arc::new(Mutex::new(keepers)) })
+            Ok(Self {
+                notifications: parts::notifications(&parts),
+                parts,
+                sessions,
+                communities,
+                keepers: Arc::new(Mutex::new(keepers)),
+            })
         })
     }
 
@@ -175,10 +183,16 @@ impl Hub {
         self.communities.clone()
     }
 
-    /// The notification levels.
+    /// Notifications and their settings.
     #[must_use]
-    pub fn notification_levels(&self) -> NotificationLevels {
-        parts::notification_levels(&self.parts)
+    pub const fn notifications(&self) -> &Notifications {
+        &self.notifications
+    }
+
+    /// Favourites, saved messages and scheduled messages.
+    #[must_use]
+    pub fn personal(&self) -> Personal {
+        parts::personal(&self.parts)
     }
 
     /// The sessions.

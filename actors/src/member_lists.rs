@@ -8,6 +8,8 @@
 
 mod publishing;
 mod reading;
+mod roster;
+mod rosters;
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -18,6 +20,7 @@ use hubbub_protocol::ids::{CommunityId, RoomId, SessionId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
+use self::rosters::Rosters;
 use crate::{connection::Connection, directory::Directory, env::Env, peers::wire::Fact};
 
 /// A list of members.
@@ -64,11 +67,19 @@ pub(crate) struct MemberLists {
     directory: Arc<Directory>,
     watched: Mutex<Watched>,
     news: Notify,
+    /// All members of communities, with their roles.
+    pub(crate) rosters: Rosters,
 }
 
 impl MemberLists {
     pub(crate) fn new(env: Arc<Env>, directory: Arc<Directory>) -> Self {
-        Self { env, directory, watched: Mutex::default(), news: Notify::new() }
+        Self {
+            rosters: Rosters::new(env.store.clone()),
+            env,
+            directory,
+            watched: Mutex::default(),
+            news: Notify::new(),
+        }
     }
 
     /// A session watches the members of a room.
@@ -103,7 +114,11 @@ impl MemberLists {
     pub(crate) fn facts_changed(&self, facts: &[Fact]) {
         for fact in facts {
             match fact {
-                Fact::Member { community, user } => self.note(MemberList::Community(*community), *user),
+                Fact::Member { community, user } => {
+                    self.rosters.note(Some(*community), *user);
+                    self.note(MemberList::Community(*community), *user);
+                }
+                Fact::RoomsOfMember { rooms, user } if rooms.is_empty() => self.rosters.note(None, *user),
                 Fact::RoomMember { room, user } => self.note(MemberList::Room(*room), *user),
                 Fact::RoomsOfMember { rooms, user } => {
                     rooms.iter().for_each(|room| self.note(MemberList::Room(*room), *user));

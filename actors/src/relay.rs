@@ -27,7 +27,7 @@ mod ring;
 mod unread;
 
 use std::{
-    collections::{BTreeSet, HashMap, VecDeque},
+    collections::{BTreeSet, HashMap, HashSet, VecDeque},
     sync::Arc,
     time::Duration,
 };
@@ -39,10 +39,6 @@ use hubbub_protocol::{
 use ractor::{Actor, ActorProcessingErr, ActorRef, ActorRuntime};
 
 use self::news::{News, UnreadFollower};
-pub use self::{
-    delivery::Delivery,
-    message::{Follower, RelayMessage, RelayStatus, Reply, Subscription},
-};
 use crate::{
     directory::Directory,
     env::{Counters, Env},
@@ -53,6 +49,11 @@ use crate::{
     room::Rooms,
     slots::Slots,
     supervision::{Orphans, Supervisors},
+};
+
+pub use self::{
+    delivery::Delivery,
+    message::{Follower, RelayMessage, RelayStatus, Reply, Subscription},
 };
 
 /// Events kept for those who subscribe or heal: a few minutes of a busy room, about 100 KB.
@@ -170,6 +171,8 @@ pub struct RelayState {
     live: Vec<Follower>,
     /// How many live sessions each user has here.
     people: HashMap<UserId, u32>,
+    /// Those of them who are invisible, as of this version of the node's set.
+    invisible: (HashSet<UserId>, u64),
     /// Whether the owner has told how many people follow elsewhere since the relay last subscribed.
     counted_meanwhile: bool,
     /// How many people follow on other nodes, as the owner there says.
@@ -223,6 +226,7 @@ impl Actor for RelayActor {
             healing: false,
             live: Vec::new(),
             people: HashMap::new(),
+            invisible: Default::default(),
             elsewhere: 0,
             counted: 0,
             reported: 0,

@@ -8,7 +8,8 @@
 //! 3. In a private room, `view` is granted to those on its member list and taken from all others.
 //! 4. The overwrites for the member's roles: all denials, then all allowances.
 //! 5. The overwrite for the member.
-//! 6. The kind of room, then a timeout or raid mode. Without `view`, nothing is left.
+//! 6. The kind of room, then a timeout, raid mode or rules that were not accepted. Without `view`, nothing is left.
+//! 7. The lock of a thread.
 //!
 //! `explain` takes the same steps and records which one decided; `hierarchy` says who may manage whom.
 
@@ -28,7 +29,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::facts::{Community, Member, Policy, Room};
 
-pub use self::explain::explain_conversation;
+pub use self::explain::{explain_conversation, explain_lock};
 
 /// The facts that decide a user's permissions in a community, at one moment.
 #[derive(Debug, Clone)]
@@ -104,9 +105,19 @@ impl MemberContext {
         self.timed_out_until().max(self.newcomer_until())
     }
 
+    /// Whether the member has yet to accept the community's rules.
+    #[must_use]
+    pub fn has_rules_pending(&self) -> bool {
+        self.member.as_ref().is_some_and(|member| member.rules_pending) && !self.policy.welcome.rules.is_empty()
+    }
+
     fn restricted(&self, rights: Permissions) -> Permissions {
-        let applies = self.restricted_until().is_some() && !rights.has(Permissions::ADMINISTRATOR);
-        if applies { rights.within(Permissions::TIMED_OUT) } else { rights }
+        let applies = self.restricted_until().is_some() || self.has_rules_pending();
+        if applies && !rights.has(Permissions::ADMINISTRATOR) {
+            rights.within(Permissions::TIMED_OUT)
+        } else {
+            rights
+        }
     }
 
     /// The user's permissions in the community as a whole.
@@ -175,6 +186,13 @@ fn for_kind(kind: RoomKind, rights: Permissions) -> Permissions {
         RoomKind::Thread => rights.without(Permissions::SEND),
         _ => rights,
     }
+}
+
+/// What is left of `rights` in `room`: a locked thread is read-only for those who do not manage threads.
+#[must_use]
+pub fn with_lock(room: &Room, rights: Permissions) -> Permissions {
+    let writing = Permissions::SEND | Permissions::SEND_IN_THREADS | Permissions::REACT;
+    if room.locked && !rights.has(Permissions::MANAGE_THREADS) { rights.without(writing) } else { rights }
 }
 
 /// The permissions in a conversation. A block leaves only reading to both sides.

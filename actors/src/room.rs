@@ -5,6 +5,7 @@
 //! * [`actor`] the shell: mailbox → rules → appender → relay.
 //! * [`core`] the rules: pure, no async, no clock, no randomness; [`change`] the rules for changing a message;
 //!   [`keys`] the remembered message keys.
+//! * `extras` polls, forwards and replies that also go to the room; [`poll`] the rules for votes.
 //! * [`mentions`] how events change who is mentioned; [`side_effects`] the other effects of events.
 //! * [`reads`] history and similar reads, which query the store instead of the actor.
 
@@ -12,11 +13,13 @@ pub mod actor;
 pub mod change;
 pub mod core;
 mod dependencies;
+mod extras;
 pub mod handle;
 pub mod json;
 pub mod keys;
 pub mod mentions;
 pub mod message;
+pub mod poll;
 pub mod reads;
 pub mod request;
 pub mod side_effects;
@@ -25,5 +28,5 @@ pub use self::{
     dependencies::Dependencies,
     handle::Rooms,
     message::{RoomMessage, RoomRef, RoomStatus},
-    request::{Change, ImportedEvent, NewPost, RoomReply, RoomRequest},
+    request::{Change, ImportedEvent, NewPost, PostExtras, RoomReply, RoomRequest},
 };

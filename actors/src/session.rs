@@ -29,6 +29,18 @@ mod watching;
 use std::sync::Arc;
 
 use self::snapshots::Snapshots;
+use crate::{
+    directory::Directory,
+    env::{Callbacks, Env},
+    markers::Markers,
+    member_lists::MemberLists,
+    peers::{Invalidator, Peers, notifier::Notifier},
+    relay::Relays,
+    room::Rooms,
+    supervision::Supervisors,
+    user::Users,
+};
+
 pub use self::{
     message::{SessionMessage, SessionStatus},
     registry::SessionRegistry,
@@ -36,17 +48,6 @@ pub use self::{
     state::SessionActor,
 };
 pub use crate::env::SessionTokens;
-use crate::{
-    directory::Directory,
-    env::{Callbacks, Env},
-    markers::Markers,
-    member_lists::MemberLists,
-    peers::{Peers, notifier::Notifier},
-    relay::Relays,
-    room::Rooms,
-    supervision::Supervisors,
-    user::Users,
-};
 
 /// What sessions use.
 #[derive(Debug)]
@@ -77,4 +78,6 @@ pub struct Dependencies {
     pub(crate) peers: Peers,
     /// What searches.
     pub(crate) callbacks: Arc<Callbacks>,
+    /// Propagates changed facts to every node.
+    pub(crate) invalidator: Arc<Invalidator>,
 }

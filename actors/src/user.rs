@@ -90,6 +90,8 @@ impl Users {
     /// Lets the user's home on another node know that a device is here, so that whoever has an answer from here on is
     /// sent what is pushed.
     pub(crate) async fn expect(&self, user: UserId, session: SessionId) {
+        // The user's actor finds the account in the cache then, and so knows whether to stay invisible.
+        let _ = self.0.directory.user(user).await;
         if self.0.homes.is_local(user) {
             return;
         }

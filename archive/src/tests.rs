@@ -282,6 +282,7 @@ async fn what_was_written_here_is_exported_and_known_again() {
         reply_to: Some(Seq(1)),
         files: Vec::new(),
         retry: false,
+        extras: None,
     };
     let sent = world.hub.rooms().post(caller, room, post).await.expect("sent");
     let archive = export(&world).await;

@@ -192,6 +192,7 @@ impl Client {
             reply_to: *reply_to,
             files: files.clone(),
             retry,
+            also_to_room: false,
         };
         let answer = self.until_answered(within, op).await?;
         serde_json::from_value(answer).map_err(|_| RequestError::Unreadable)

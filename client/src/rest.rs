@@ -244,7 +244,13 @@ impl Rest {
     /// # Errors
     /// [`RestError`].
     pub async fn send_message(&self, room: RoomId, key: MessageKey, text: &str) -> Result<Message, RestError> {
-        let body = rest::PostMessage { text: text.to_owned(), reply_to: None, files: Vec::new() };
+        let body = rest::PostMessage {
+            text: text.to_owned(),
+            reply_to: None,
+            files: Vec::new(),
+            also_to_room: false,
+            poll: None,
+        };
         let request = self.request(Method::POST, &format!("/v1/rooms/{room}/messages"));
         self.read(request.header("Idempotency-Key", key.to_string()).json(&body)).await
     }

@@ -30,24 +30,35 @@ pub mod body;
 pub mod communities;
 pub mod cookies;
 pub mod directory;
+pub mod emoji;
 pub mod error;
 pub mod events;
+pub mod forwards;
 pub mod guard;
+pub mod inbox;
 pub mod invites;
+pub mod member_lists;
 pub mod messages;
 pub mod notification_levels;
 pub mod overwrites;
 pub mod path;
 pub mod peer;
+pub mod polls;
+pub mod push;
 pub mod query;
 pub mod reports;
 pub mod roles;
+pub mod room_preferences;
 pub mod rooms;
 pub mod sanctions;
+pub mod saved;
+pub mod scheduled;
 pub mod search;
 pub mod signed_in;
+pub mod threads;
 pub mod tokens;
 pub mod users;
+pub mod welcome;
 pub mod well_known;
 
 use std::sync::Arc;
@@ -109,6 +120,17 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(reports::routes())
         .merge(roles::routes())
         .merge(sanctions::routes())
+        .merge(threads::routes())
+        .merge(polls::routes())
+        .merge(forwards::routes())
+        .merge(room_preferences::routes())
+        .merge(saved::routes())
+        .merge(scheduled::routes())
+        .merge(inbox::routes())
+        .merge(welcome::routes())
+        .merge(emoji::routes())
+        .merge(member_lists::routes())
+        .merge(push::routes())
         .merge(tokens::routes())
         .merge(well_known::routes())
         .merge(admin::routes())

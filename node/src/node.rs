@@ -31,6 +31,8 @@ use crate::{
     member::Member,
     membership::{self, Membership},
     meters::Routes,
+    outgoing::OutgoingClient,
+    push::WebPush,
     search::{SearchInbox, SearchService},
     startup::Startup,
     state::{App, AppState, DoctorSettings, Settings},
@@ -129,6 +131,7 @@ impl Node {
             proxies: startup.proxies.clone(),
             member: member.map(Into::into).unwrap_or_default(),
             search,
+            push: WebPush::new(hub.clone(), OutgoingClient::new(config.outgoing.allowed_networks.clone())),
             hub,
         });
         Ok(Self { app, data })

@@ -28,6 +28,7 @@ use crate::{
     member::Member,
     meters::Routes,
     net::Proxies,
+    push::WebPush,
     search::SearchService,
 };
 
@@ -105,6 +106,8 @@ pub struct AppState {
     pub member: OnceLock<Arc<Member>>,
     /// Searches messages.
     pub search: Arc<SearchService>,
+    /// Sends notifications to browsers.
+    pub push: WebPush,
     /// The actors.
     pub hub: Hub,
 }

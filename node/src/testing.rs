@@ -33,12 +33,16 @@ use crate::{
     backup::status::Backups,
     config::{
         NodeConfig, SearchSettings,
+        networks::Networks,
+        setting::Setting as _,
         values::{Connections, Registration},
     },
     http,
     limits::Limits,
     logs::Levels,
     meters::Routes,
+    outgoing::OutgoingClient,
+    push::WebPush,
     search::SearchService,
     state::{App, AppState, DoctorSettings, Settings},
 };
@@ -160,7 +164,11 @@ impl World {
             rate_limits,
             &SearchSettings::default(),
         );
+        // Tests run their own push services.
+        let loopback = Networks::read(&"127.0.0.1".into()).expect("an address");
+        let push = WebPush::new(hub.clone(), OutgoingClient::new(loopback));
         let app = Arc::new(AppState {
+            push,
             auth: auth.await.expect("a store in memory opens"),
             store: store.clone(),
             clock: clock.clone(),

@@ -23,7 +23,7 @@ pub use self::error::EventError;
 pub use self::{
     body::{EventBody, EventKind},
     class::EventClass,
-    content::{Imported, MessageContent},
+    content::{Forwarded, Imported, MessageContent},
     head::Head,
 };
 use crate::{
@@ -178,6 +178,8 @@ mod tests {
             EventBody::MemberUnbanned { user },
             EventBody::MemberTimedOut { user, reason: None, until: Some(Timestamp(5)) },
             EventBody::AutomodUpdated { rule: EntryId::from_raw(8), deleted: true },
+            EventBody::PollVoted { target: Seq(3), answers: vec![1], counts: vec![0, 1], voters: 1 },
+            EventBody::PollClosed { target: Seq(3) },
         ];
         assert_eq!(bodies.len(), EventKind::ALL.len(), "a kind is missing from this test");
         for body in bodies {

@@ -18,6 +18,7 @@ pub mod notification;
 pub mod op;
 pub mod peer;
 pub mod permissions;
+pub mod poll;
 pub mod ports;
 pub mod push;
 pub mod rest;

@@ -66,3 +66,27 @@ pub const OVERWRITES_MAX: usize = 500;
 pub const AUTOMOD_RULES_MAX: usize = 16;
 /// Longest timeout: 28 days, in seconds.
 pub const TIMEOUT_S_MAX: u64 = 28 * 24 * 3_600;
+
+/// Answers of a poll.
+pub const POLL_ANSWERS_MAX: usize = 10;
+
+/// Longest poll: 32 days, in seconds.
+pub const POLL_S_MAX: u64 = 32 * 24 * 3_600;
+
+/// Tags that a forum offers.
+pub const FORUM_TAGS_MAX: usize = 20;
+
+/// Tags of one post.
+pub const POST_TAGS_MAX: usize = 5;
+
+/// Keywords of a user.
+pub const KEYWORDS_MAX: usize = 30;
+
+/// Saved messages of a user.
+pub const SAVED_MAX: u64 = 1_000;
+
+/// Scheduled messages of a user.
+pub const SCHEDULED_MAX: usize = 100;
+
+/// Custom emoji of a community.
+pub const CUSTOM_EMOJI_MAX: usize = 500;

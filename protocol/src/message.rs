@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 use crate::{
     attachment::Attachment,
     emoji::Emoji,
-    event::{Event, EventBody, Imported, MessageContent, redaction::clear_words},
+    event::{Event, EventBody, Forwarded, Imported, MessageContent, redaction::clear_words},
     ids::{MessageKey, RoomId, Seq, UserId},
+    poll::{PollResults, PollState},
     text::Mentions,
     thread_title::{contains_words, is_beginning_of},
     time::Timestamp,
@@ -53,6 +54,12 @@ pub struct MessageState {
     pub pinned: bool,
     /// Its origin, if it was imported from an archive.
     pub imported: Option<Imported>,
+    /// Its poll; none once deleted.
+    pub poll: Option<Box<PollState>>,
+    /// The message whose text it repeats; none once deleted.
+    pub forwarded: Option<Forwarded>,
+    /// Whether a copy appears in its thread's parent room.
+    pub also_to_room: bool,
 }
 
 /// One emoji on a message.
@@ -73,7 +80,8 @@ impl MessageState {
         let EventBody::MessageCreated(created) = &event.body else {
             return None;
         };
-        let MessageContent { text, reply_to, files, mentions, imported } = (**created).clone();
+        let MessageContent { text, reply_to, files, mentions, imported, poll, forwarded, also_to_room } =
+            (**created).clone();
         let mut begun = Self {
             room: event.room,
             seq: event.seq,
@@ -92,6 +100,9 @@ impl MessageState {
             named_thread: false,
             pinned: false,
             imported,
+            poll: poll.map(PollState::new).map(Box::new),
+            forwarded,
+            also_to_room,
         };
         begun.mention(mentions, event.seq);
         Some(begun)
@@ -120,6 +131,10 @@ impl MessageState {
             EventBody::ReactionRemoved { emoji, .. } => self.unreact(emoji, event.by),
             EventBody::MessagePinned { .. } => self.pinned = true,
             EventBody::MessageUnpinned { .. } => self.pinned = false,
+            EventBody::PollVoted { answers, .. } => {
+                self.poll.iter_mut().for_each(|poll| poll.vote(event.by, answers))
+            }
+            EventBody::PollClosed { .. } => self.poll.iter_mut().for_each(|state| state.poll.closes_at = event.ts),
             EventBody::ThreadCreated { room, title, .. } => {
                 self.thread = Some((*room, if self.deleted { String::new() } else { title.clone() }));
             }
@@ -158,6 +173,7 @@ impl MessageState {
         self.pinned = false;
         clear_words(&mut self.text);
         self.files.clear();
+        (self.poll, self.forwarded) = (None, None);
         self.reactions.clear();
         self.mention(Mentions::default(), self.seq);
         if let Some((_, title)) = &mut self.thread {
@@ -173,7 +189,7 @@ impl MessageState {
             let known = self.mentioned.iter().find(|(known, _)| *known == whom);
             known.map_or(seq, |(_, since)| *since)
         };
-        let everyone = mentions.everyone.then(|| since(None));
+        let everyone = mentions.has_all_members().then(|| since(None));
         let users = mentions.users.iter().map(|user| Some(*user));
         let users = users.map(|user| (user, everyone.unwrap_or_else(|| since(user))));
         self.mentioned = users.chain(everyone.map(|since| (None, since))).collect();
@@ -263,6 +279,17 @@ pub struct Message {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub imported: Option<Imported>,
+    /// Its poll; the text is the question.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub poll: Option<PollResults>,
+    /// The message whose text it repeats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub forwarded: Option<Forwarded>,
+    /// In a thread: whether a copy appears in the thread's parent room.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub also_to_room: bool,
 }
 
 impl Message {
@@ -297,6 +324,9 @@ impl MessageState {
             reactions: self.reactions.into_iter().map(summary).collect(),
             thread,
             pinned: self.pinned,
+            poll: self.poll.map(|poll| poll.seen_by(me)),
+            forwarded: self.forwarded,
+            also_to_room: self.also_to_room,
             imported: self.imported,
         }
     }

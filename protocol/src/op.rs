@@ -114,7 +114,15 @@ pub enum Op {
     /// Stops following a room.
     Unsubscribe { room: RoomId },
     /// Sends a message.
-    Send { room: RoomId, key: MessageKey, text: String, reply_to: Option<Seq>, files: Vec<String>, retry: bool },
+    Send {
+        room: RoomId,
+        key: MessageKey,
+        text: String,
+        reply_to: Option<Seq>,
+        files: Vec<String>,
+        retry: bool,
+        also_to_room: bool,
+    },
     /// Edits the user's own message.
     Edit { room: RoomId, seq: Seq, text: String },
     /// Deletes a message.

@@ -144,7 +144,17 @@ pub enum Push {
     /// A message triggered a notification for the user.
     Notify { room: RoomId, seq: Seq, reason: NotifyReason },
     /// The user has set a room's notification level; `null` is the default level.
-    NotificationLevel { room: RoomId, level: Option<NotificationLevel> },
+    NotificationLevel {
+        room: RoomId,
+        level: Option<NotificationLevel>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[schema(nullable = false)]
+        until: Option<Timestamp>,
+    },
+    /// Somebody else has written in a thread that the user follows.
+    Thread { room: RoomId, seq: Seq },
+    /// The time has come to remind the user of a saved message.
+    Reminder { room: RoomId, seq: Seq },
     /// Events `from` to `to` were not sent; fetch them.
     Gap { room: RoomId, from: Seq, to: Seq },
     /// Reconnect after this delay.

@@ -13,24 +13,34 @@ mod accounts;
 mod communities;
 mod directory;
 mod masked;
+mod member_lists;
 mod messages;
 mod moderation;
 mod notifications;
 mod roles;
 mod rooms;
+mod saved;
 mod search;
+mod threads;
 mod tokens;
+mod web_push;
+mod welcome;
 
 pub use accounts::*;
 pub use communities::*;
 pub use directory::*;
+pub use member_lists::*;
 pub use messages::*;
 pub use moderation::*;
 pub use notifications::*;
 pub use roles::*;
 pub use rooms::*;
+pub use saved::*;
 pub use search::*;
+pub use threads::*;
 pub use tokens::*;
+pub use web_push::*;
+pub use welcome::*;
 
 /// A page of a list.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]

@@ -23,6 +23,12 @@ pub struct Role {
     pub colour: Option<String>,
     /// Its rank: a role manages those with a lower position. The role of everyone has 0.
     pub position: u32,
+    /// Whether its members have a group of their own in member lists.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub listed_separately: bool,
+    /// Whether anyone may mention it, and not only those who may mention everyone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mentionable: bool,
 }
 
 /// What the subject of an overwrite is.

@@ -57,6 +57,9 @@ pub struct Mentions {
     pub roles: Vec<UserId>,
     /// `@everyone` or `@here`.
     pub everyone: bool,
+    /// Whether that is only `@here`, which means the members who are connected.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub here: bool,
 }
 
 impl Mentions {
@@ -76,7 +79,10 @@ impl Mentions {
         visit(&parse(text), &mut |node| match node {
             Inline::User(id) => add(&mut mentions.users, id),
             Inline::Role(id) => add(&mut mentions.roles, id),
-            Inline::Everyone(_) => mentions.everyone = true,
+            Inline::Everyone(word) => {
+                mentions.here = word.ends_with("here") && !mentions.has_all_members();
+                mentions.everyone = true;
+            }
             _ => {}
         });
         mentions
@@ -87,7 +93,14 @@ impl Mentions {
     pub fn allowed(text: &str, rights: Permissions) -> Self {
         let mut mentions = Self::of(text);
         mentions.everyone &= rights.has(Permissions::MENTION_EVERYONE);
+        mentions.here &= mentions.everyone;
         mentions
+    }
+
+    /// Whether all members are meant, connected or not.
+    #[must_use]
+    pub const fn has_all_members(&self) -> bool {
+        self.everyone && !self.here
     }
 }
 

@@ -18,13 +18,16 @@ pub mod fence;
 mod fixtures;
 pub mod fold;
 pub mod history;
+pub mod inbox;
 pub mod invites;
 pub mod keys;
 pub mod markers;
+pub mod member_search;
 pub mod moderation;
 pub mod newest;
 pub mod notifications;
 pub mod open_communities;
+pub mod personal;
 pub mod race;
 pub mod random;
 pub mod rooms;
@@ -180,6 +183,23 @@ macro_rules! conformance_tests {
                 the_messages_of_one_author_are_found_in_a_range,
                 a_block_has_a_direction_and_shows_in_a_conversation,
             ;
+            inbox:
+                decisions_are_stored_once_with_their_position,
+                a_push_is_due_until_it_is_postponed_or_finished,
+                a_subscription_lasts_as_long_as_its_session_and_its_browser,
+                settings_are_found_by_user_and_by_time,
+            ;
+            personal:
+                a_preference_is_listed_while_any_part_of_it_is_set,
+                changing_an_account_keeps_it_invisible,
+                threads_are_listed_by_activity_filtered_and_followed,
+                a_reminder_is_due_until_it_is_given_and_again_when_it_is_moved,
+                a_scheduled_message_is_replaced_by_its_key,
+            ;
+            member_search:
+                members_are_found_by_prefix_in_a_community_of_any_size,
+                grants_are_paged_and_rules_are_accepted,
+            ;
             notifications:
                 a_level_is_set_replaced_paged_and_reset,
                 a_level_is_deleted_with_its_room_or_community,
@@ -229,6 +249,9 @@ mod tests {
         ("open_communities", include_str!("conformance/open_communities.rs")),
         ("rooms", include_str!("conformance/rooms.rs")),
         ("invites", include_str!("conformance/invites.rs")),
+        ("inbox", include_str!("conformance/inbox.rs")),
+        ("personal", include_str!("conformance/personal.rs")),
+        ("member_search", include_str!("conformance/member_search.rs")),
         ("feed", include_str!("conformance/feed.rs")),
         ("moderation", include_str!("conformance/moderation.rs")),
         ("notifications", include_str!("conformance/notifications.rs")),

@@ -38,6 +38,9 @@ pub struct User {
     /// Whether pages of published rooms leave its name out.
     #[serde(default)]
     pub unnamed_on_web: bool,
+    /// Whether it has chosen to look offline. Only [`crate::PreferenceStore::set_invisible`] changes it.
+    #[serde(default)]
+    pub invisible: bool,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -57,6 +60,7 @@ impl User {
             disabled: false,
             imported: false,
             unnamed_on_web: false,
+            invisible: false,
             created_at,
         }
     }
@@ -170,6 +174,9 @@ pub struct Member {
     /// The code of the invite that the user joined with.
     #[serde(default)]
     pub invite: Option<String>,
+    /// Whether the community had rules when the user joined, which the user has not accepted yet.
+    #[serde(default)]
+    pub rules_pending: bool,
 }
 
 impl Member {
@@ -184,6 +191,7 @@ impl Member {
             timed_out_until: None,
             roles: Vec::new(),
             invite: None,
+            rules_pending: false,
         }
     }
 }
@@ -219,6 +227,21 @@ pub struct Room {
     /// Its overwrites, sorted by id. A thread has none and uses its parent's.
     #[serde(default)]
     pub overwrites: Vec<Overwrite>,
+    /// Of a forum, the tags that it offers; of a post, those that it has.
+    #[serde(default)]
+    pub tags: Vec<String>,
+    /// Whether a forum's posts need a tag.
+    #[serde(default)]
+    pub require_tag: bool,
+    /// Whether only those who manage threads may write in this thread.
+    #[serde(default)]
+    pub locked: bool,
+    /// Whether this thread's question has been answered.
+    #[serde(default)]
+    pub solved: bool,
+    /// Seconds without a message after which its threads are listed as archived; 0 for never.
+    #[serde(default)]
+    pub auto_archive_s: Option<u32>,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -247,6 +270,11 @@ impl Room {
             archived: false,
             published: false,
             overwrites: Vec::new(),
+            tags: Vec::new(),
+            require_tag: false,
+            locked: false,
+            solved: false,
+            auto_archive_s: None,
             created_at,
         }
     }

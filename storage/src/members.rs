@@ -5,12 +5,32 @@
 use std::{collections::BTreeMap, fmt::Debug};
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
+use hubbub_protocol::{
+    ids::{CommunityId, RoleId, RoomId, UserId},
+    permissions::Permissions,
+};
 
 use crate::{
     error::StoreError,
     facts::{Member, Room, User},
 };
+
+/// What a member has been given in a community.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct Grants {
+    /// The member's roles, sorted.
+    pub roles: Vec<RoleId>,
+    /// The member's personal permissions.
+    pub personal: Permissions,
+}
+
+impl Grants {
+    /// Those of `member`.
+    #[must_use]
+    pub fn of(member: &Member) -> Self {
+        Self { roles: member.roles.clone(), personal: member.extra_permissions }
+    }
+}
 
 /// Members of communities, private rooms and conversations.
 #[async_trait]
@@ -50,4 +70,25 @@ pub trait MemberStore: Send + Sync + Debug {
     ) -> Result<Vec<User>, StoreError>;
     /// The number of members of a private room or conversation.
     async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError>;
+
+    /// The members by id after `after`, at most `limit`, with only what decides their permissions. Much cheaper for each
+    /// member than [`MemberStore::members`].
+    async fn member_grants(
+        &self,
+        community: CommunityId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<(UserId, Grants)>, StoreError>;
+
+    /// Up to `limit` members whose name starts with `prefix` and as many whose display name does, ignoring ASCII case:
+    /// the first by that name. A member may come twice.
+    async fn members_by_name(
+        &self,
+        community: CommunityId,
+        prefix: &str,
+        limit: usize,
+    ) -> Result<Vec<User>, StoreError>;
+
+    /// Records that a member has accepted the rules of the community.
+    async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError>;
 }

@@ -11,17 +11,22 @@ pub(crate) mod effects;
 pub(crate) mod events;
 mod imported_spans;
 mod imports;
+mod inbox;
 mod invites;
 mod members;
 mod moderation;
 mod moderation_effects;
 pub(crate) mod newest;
 mod notifications;
+mod preferences;
+mod push;
 mod read_state;
 pub(crate) mod redaction;
 mod resume;
 mod rooms;
 pub(crate) mod rows;
+mod saved;
+mod scheduled;
 mod secrets;
 mod select;
 mod sessions;
@@ -29,6 +34,7 @@ pub(crate) mod statement;
 pub(crate) mod tally;
 #[cfg(test)]
 pub(crate) mod testing;
+mod threads;
 
 use std::fmt::Debug;
 

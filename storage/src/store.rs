@@ -1,8 +1,9 @@
 //! All subjects combined: everything a node needs from its database.
 
 use crate::{
-    accounts::AccountStore, blocks::BlockStore, communities::CommunityStore, effect::EffectStore,
-    imports::ImportStore, invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
+    InboxStore, PreferenceStore, PushStore, SavedStore, ScheduledStore, ThreadStore, accounts::AccountStore,
+    blocks::BlockStore, communities::CommunityStore, effect::EffectStore, imports::ImportStore,
+    invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
     notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore,
     secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
 };
@@ -24,6 +25,12 @@ pub trait Store:
     + MemberStore
     + ModerationStore
     + NotificationStore
+    + PreferenceStore
+    + ThreadStore
+    + SavedStore
+    + ScheduledStore
+    + PushStore
+    + InboxStore
     + ReadStateStore
     + ResumeStore
     + RoomStore
@@ -44,6 +51,12 @@ impl<T> Store for T where
         + MemberStore
         + ModerationStore
         + NotificationStore
+        + PreferenceStore
+        + ThreadStore
+        + SavedStore
+        + ScheduledStore
+        + PushStore
+        + InboxStore
         + ReadStateStore
         + ResumeStore
         + RoomStore

@@ -106,7 +106,7 @@ impl CompiledRule {
     #[must_use]
     pub fn check(&self, candidate: &Candidate<'_>) -> Option<AutomodCondition> {
         let mentions = || {
-            let Mentions { users, roles, everyone } = Mentions::of(candidate.text);
+            let Mentions { users, roles, everyone, .. } = Mentions::of(candidate.text);
             users.len() + roles.len() + usize::from(everyone)
         };
         if self.repeats_max.is_some_and(|max| candidate.repeats > max) {

@@ -5,6 +5,7 @@ use hubbub_protocol::{
     event::EventBody,
     ids::{RoomId, UserId},
     limits::GROUP_MEMBERS_MAX,
+    names,
     room::{Room, RoomKind},
 };
 use hubbub_storage::{Effect, facts};
@@ -19,6 +20,20 @@ impl Communities {
     /// `bad_request` for no users or too many, `not_found` for users with whom the caller shares nothing,
     /// `unavailable`.
     pub async fn create_dm(&self, caller: Caller, users: Vec<UserId>) -> Result<Room, Refusal> {
+        self.create_conversation(caller, users, None).await
+    }
+
+    /// The same; with a `name` it is always a new group.
+    ///
+    /// # Errors
+    /// Those of [`Communities::create_dm`].
+    pub async fn create_conversation(
+        &self,
+        caller: Caller,
+        users: Vec<UserId>,
+        name: Option<String>,
+    ) -> Result<Room, Refusal> {
+        let name = name.map(|name| names::checked("name", name)).transpose()?;
         let mut others: Vec<UserId> = users.into_iter().filter(|user| *user != caller.user).collect();
         others.sort_unstable();
         others.dedup();
@@ -35,8 +50,8 @@ impl Communities {
         // Both users of a pair take the same lock, so concurrent requests yield one conversation.
         let first = others.iter().copied().chain([caller.user]).min().unwrap_or(caller.user);
         let _lock = self.deps.user_locks.lock(first).await;
-        if let [other] = others[..]
-            && let Some(room) = self.deps.env.store.dm_of(caller.user, other).await.or_unavailable()?
+        if let ([other], None) = (&others[..], &name)
+            && let Some(room) = self.deps.env.store.dm_of(caller.user, *other).await.or_unavailable()?
         {
             return self.room(caller, room.id).await;
         }
@@ -45,8 +60,8 @@ impl Communities {
             ..facts::Room::new(
                 RoomId::from_raw(self.deps.env.next_id()),
                 None,
-                if others.len() == 1 { RoomKind::Dm } else { RoomKind::Group },
-                String::new(),
+                if others.len() == 1 && name.is_none() { RoomKind::Dm } else { RoomKind::Group },
+                name.unwrap_or_default(),
                 self.deps.env.now(),
             )
         };

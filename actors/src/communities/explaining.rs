@@ -11,7 +11,7 @@ use hubbub_protocol::{
 use super::Communities;
 use crate::{
     caller::Caller,
-    rights::{MemberContext, explain_conversation, in_conversation},
+    rights::{MemberContext, explain_conversation, explain_lock, in_conversation, with_lock},
 };
 
 impl Communities {
@@ -54,10 +54,11 @@ impl Communities {
             ));
         };
         let context = directory.context(user, community).await?.ok_or_else(missing)?;
+        let rights = context.in_room(room.kind, &above, is_listed);
         Ok(explained(
             because(membership(&context)),
-            context.in_room(room.kind, &above, is_listed),
-            context.explain_room(room.kind, &above, is_listed),
+            with_lock(&room, rights),
+            explain_lock(&room, rights, context.explain_room(room.kind, &above, is_listed)),
         ))
     }
 

@@ -125,7 +125,9 @@ impl Communities {
             }
             member.timed_out_until = sanction.until;
         }
-        let raid_mode = self.deps.directory.policy(id).await?.policy.raid_mode_until(now);
+        let policy = self.deps.directory.policy(id).await?.policy.clone();
+        member.rules_pending = !policy.welcome.rules.is_empty();
+        let raid_mode = policy.raid_mode_until(now);
         if let Some(until) = raid_mode.filter(|_| !matches!(admission, Admission::Operator)) {
             let message = format!("this community accepts no new members at the moment: try again after {until}");
             return Err(Refusal::new(ErrorCode::Forbidden, message));

@@ -85,7 +85,7 @@ impl Communities {
         let seq = self.deps.rooms.record(room, action.by, body, batch.effects).await?;
         let mut renamed = Vec::new();
         for SideEffects { mention_change, renamed_thread, .. } in batch.side_effects {
-            mention_change.iter().for_each(|change| self.deps.notifier.mentions_withdrawn(change, seq));
+            mention_change.iter().for_each(|change| self.deps.notifier.mentions_changed_late(change, seq));
             renamed.extend(
                 renamed_thread
                     .map(|renamed| Fact::Room { room: renamed.thread, community: Some(action.community) }),

@@ -44,9 +44,24 @@ impl Communities {
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
     pub async fn create_role(&self, action: &Action, wanted: rest::CreateRole) -> Result<Role, Refusal> {
         let id = RoleId::from_raw(self.deps.env.next_id());
-        let rest::CreateRole { name, permissions, colour, position } = wanted;
-        let change = rest::UpdateRole { name: Some(name), permissions: Some(permissions), colour, position };
-        let blank = Role { id, name: String::new(), permissions: Permissions::NONE, colour: None, position: 1 };
+        let rest::CreateRole { name, permissions, colour, position, listed_separately, mentionable } = wanted;
+        let change = rest::UpdateRole {
+            name: Some(name),
+            permissions: Some(permissions),
+            colour,
+            position,
+            listed_separately,
+            mentionable,
+        };
+        let blank = Role {
+            id,
+            name: String::new(),
+            permissions: Permissions::NONE,
+            colour: None,
+            position: 1,
+            listed_separately: false,
+            mentionable: false,
+        };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROLES, "manage roles")?;
             let (role, mut policy) = (changed(state, &blank, &change)?, state.policy().clone());
@@ -231,7 +246,15 @@ impl Communities {
 
 fn everyone(community: &facts::Community) -> Role {
     let (id, name) = (community.id.everyone(), MemberContext::EVERYONE.to_owned());
-    Role { id, name, permissions: community.member_permissions, colour: None, position: 0 }
+    Role {
+        id,
+        name,
+        permissions: community.member_permissions,
+        colour: None,
+        position: 0,
+        listed_separately: false,
+        mentionable: false,
+    }
 }
 
 /// A role of the community, including that of everyone.
@@ -290,6 +313,8 @@ fn changed(state: &State, before: &Role, change: &rest::UpdateRole) -> Result<Ro
         state.actor.check_above(position)?;
         role.position = position;
     }
+    role.listed_separately = change.listed_separately.unwrap_or(role.listed_separately);
+    role.mentionable = change.mentionable.unwrap_or(role.mentionable);
     if before.position == 0 && role != (Role { permissions: role.permissions, ..before.clone() }) {
         return Err(Refusal::field("role", "only the permissions of the role of everyone can be changed"));
     }

@@ -33,7 +33,12 @@ use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact, room::reque
 /// Members read at once when a room turns private.
 const OWN_MEMBERS_PAGE: usize = 1_000;
 
-fn rest_room_with(room: &facts::Room, head: Seq, archived: bool, permissions: Option<Permissions>) -> Room {
+pub(super) fn rest_room_with(
+    room: &facts::Room,
+    head: Seq,
+    archived: bool,
+    permissions: Option<Permissions>,
+) -> Room {
     Room {
         id: room.id,
         community: room.community,
@@ -50,6 +55,11 @@ fn rest_room_with(room: &facts::Room, head: Seq, archived: bool, permissions: Op
         head,
         created_at: room.created_at,
         permissions,
+        tags: room.tags.clone(),
+        require_tag: room.require_tag,
+        locked: room.locked,
+        solved: room.solved,
+        auto_archive_s: room.auto_archive_s,
     }
 }
 
@@ -178,11 +188,7 @@ impl Communities {
         change: rest::UpdateRoom,
     ) -> Result<Room, Refusal> {
         let (before, rights) = self.room_facts(caller, room).await?;
-        let right =
-            if before.kind == RoomKind::Thread { Permissions::MANAGE_THREADS } else { Permissions::MANAGE_ROOM };
-        if !rights.has(right) {
-            return Err(Refusal::forbidden("change this room"));
-        }
+        self.check_may_change(caller.user, &before, rights, &change).await?;
         if change.published == Some(true) && !before.published {
             self.check_may_publish(caller, &before).await?;
         }
@@ -201,12 +207,7 @@ impl Communities {
             Some(community) if before.parent.is_none() => {
                 self.update_listed_room(caller, community, room, &change, changed).await?
             }
-            _ => {
-                let effects = vec![Effect::PutRoom(Box::new(after.clone()))];
-                self.deps.rooms.record(room, caller.user, EventBody::RoomUpdated { changed }, effects).await?;
-                self.deps.rooms.settings_changed(&after).await;
-                after
-            }
+            _ => self.update_unlisted_room(caller.user, room, &change).await?,
         };
         Ok(self.rest_changed_room(caller, &after, &shown).await)
     }

@@ -17,7 +17,7 @@ use hubbub_storage::facts::{Community, Member, Room};
 use super::Directory;
 use crate::{
     automod::{CompiledPolicy, EXEMPTING_RIGHT, Screening},
-    rights::{MemberContext, in_conversation, is_open},
+    rights::{MemberContext, in_conversation, is_open, with_lock},
 };
 
 /// What a user may do in a room.
@@ -58,7 +58,7 @@ impl CommunityRoom {
             |member: &Arc<Member>| Screening { policy: policy.clone(), member: member.clone(), room: above.id };
         Access {
             room: room.clone(),
-            permissions: context.in_room(room.kind, above, *is_listed),
+            permissions: with_lock(room, context.in_room(room.kind, above, *is_listed)),
             screening: context.member.as_ref().filter(|_| is_screened).map(screening).map(Arc::new),
             version,
             expires_at: context.restricted_until(),

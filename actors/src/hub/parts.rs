@@ -10,6 +10,7 @@ use crate::{
     appender::Appenders,
     automod::Violation,
     budget::Budget,
+    changed_shards::ChangedShards,
     communities::{self, Communities},
     directory::Directory,
     env::{Callbacks, Env, HubConfig, Ports},
@@ -17,11 +18,12 @@ use crate::{
     local_shards::LocalShards,
     markers::Markers,
     member_lists::MemberLists,
-    notification_levels::NotificationLevels,
+    notifications::{self, Notifications},
     peers::{
         HubInbox, Invalidator, Notifier, Peers, Reachability, forward, homes::Homes, inbox, invalidator::Checks,
         room_links::RoomLinks,
     },
+    personal::Personal,
     relay::{self, Relays},
     room::{self, Rooms},
     session::{self, SessionRegistry, Sessions, snapshots::Snapshots},
@@ -108,6 +110,7 @@ pub(super) fn start(
         directory: directory.clone(),
     }));
     let notifier = Arc::new(Notifier {
+        changed_shards: ChangedShards::new(placement.shard_bits()),
         env: env.clone(),
         peers: peers.clone(),
         homes: homes.clone(),
@@ -192,6 +195,7 @@ pub(super) fn sessions(parts: &Arc<Parts>) -> Sessions {
         supervisors: parts.supervisors.clone(),
         registry: parts.sessions.clone(),
         snapshots: parts.snapshots.clone(),
+        invalidator: parts.invalidator.clone(),
         directory: parts.directory.clone(),
         markers: parts.markers.clone(),
         member_lists: parts.member_lists.clone(),
@@ -214,15 +218,28 @@ pub(super) fn communities(parts: &Arc<Parts>) -> Communities {
         invalidator: parts.invalidator.clone(),
         rooms: parts.rooms.clone(),
         announcing_reports: Mutex::default(),
+        member_lists: parts.member_lists.clone(),
     }))
 }
 
-pub(super) fn notification_levels(parts: &Parts) -> NotificationLevels {
-    NotificationLevels {
+pub(super) fn notifications(parts: &Parts) -> Notifications {
+    Notifications::new(notifications::Dependencies {
         env: parts.env.clone(),
         directory: parts.directory.clone(),
         user_locks: parts.user_locks.clone(),
         notifier: parts.notifier.clone(),
+        member_lists: parts.member_lists.clone(),
+        rooms: parts.rooms.clone(),
+    })
+}
+
+pub(super) fn personal(parts: &Parts) -> Personal {
+    Personal {
+        env: parts.env.clone(),
+        directory: parts.directory.clone(),
+        user_locks: parts.user_locks.clone(),
+        notifier: parts.notifier.clone(),
+        rooms: parts.rooms.clone(),
     }
 }
 

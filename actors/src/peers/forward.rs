@@ -153,8 +153,10 @@ fn answer(
         match replies.next() {
             Some(Err(refusal)) if refusal.code == ErrorCode::Moving => again.push((request, answer)),
             Some(reply) => {
-                if let (RoomRequest::Post { caller, .. }, Ok(RoomReply::Sent { seq, repeat: false, .. })) =
-                    (&request, &reply)
+                if let (
+                    RoomRequest::Post { caller, .. } | RoomRequest::PostWith { caller, .. },
+                    Ok(RoomReply::Sent { seq, repeat: false, .. }),
+                ) = (&request, &reply)
                 {
                     // An author on this node has read their own message.
                     rooms.shared().markers.sent(caller.user, room, *seq);

@@ -30,8 +30,15 @@ use super::{
     wire::{ConnectedUsers, GetConnectedUsers, Mentioned, MentionsChanged, PushToUsers, UserUpdate, ViaHome},
 };
 use crate::{
-    directory::Directory, env::Env, markers::Markers, relay::RelayMessage, room::mentions::MentionChange,
-    session::SessionRegistry, slots::Slots, user::UserMessage, user::UserRegistry,
+    changed_shards::ChangedShards,
+    directory::Directory,
+    env::Env,
+    markers::Markers,
+    relay::RelayMessage,
+    room::mentions::MentionChange,
+    session::SessionRegistry,
+    slots::Slots,
+    user::{UserMessage, UserRegistry},
 };
 
 /// The stream for it: one, so that what one node sends to a user keeps its order.
@@ -50,6 +57,7 @@ pub struct Notifier {
     pub(crate) markers: Arc<Markers>,
     pub(crate) directory: Arc<Directory>,
     pub(crate) slots: Arc<Slots>,
+    pub(crate) changed_shards: ChangedShards,
 }
 
 impl Notifier {
@@ -62,6 +70,11 @@ impl Notifier {
         let frame = Arc::new(Frame::of(push));
         self.push_here(users, &frame, except);
         self.send_elsewhere(users, || UserUpdate::Push { push: frame.payload_bytes(), except });
+    }
+
+    /// Sends a `user` push with one field.
+    pub(crate) fn push_user_field(&self, users: &[UserId], field: &str, value: serde_json::Value) {
+        self.push(users, &Push::User { changed: serde_json::Map::from_iter([(field.to_owned(), value)]) }, None);
     }
 
     fn push_here(&self, users: &[UserId], frame: &Arc<Frame>, except: Option<SessionId>) {
@@ -84,8 +97,8 @@ impl Notifier {
         }
     }
 
-    /// The same for a message that the purge `seq` has deleted. The relay has already passed that event on.
-    pub(crate) fn mentions_withdrawn(self: &Arc<Self>, mention_change: &MentionChange, seq: Seq) {
+    /// The same after the relay has passed the event `seq` on: for a purge, and for decisions about notifications.
+    pub(crate) fn mentions_changed_late(self: &Arc<Self>, mention_change: &MentionChange, seq: Seq) {
         self.mentions_changed(mention_change, seq);
         self.slots
             .with_relay(mention_change.room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());

@@ -124,6 +124,7 @@ fn requests() -> Vec<RoomRequest> {
         reply_to: Some(seq),
         files: vec!["f".into()],
         retry: true,
+        extras: None,
     };
     let changes = [
         Change::Edit("e".into()),

@@ -158,7 +158,8 @@ impl RelayState {
             (Some(after), _) if follower.mode == Mode::Live && after != head => None,
             _ => Some(Vec::new()),
         };
-        let online = self.online() + u64::from(!self.people.contains_key(&follower.user));
+        self.update_invisible();
+        let online = self.online() + u64::from(!self.is_counted(follower.user));
         let events = replay.as_ref().map_or(0, |events| events.len() as u64);
         reply(Subscription { head, online, replay: events, gap: replay.is_none() });
         for delivery in replay.into_iter().flatten() {
@@ -168,7 +169,7 @@ impl RelayState {
         }
         match follower.mode {
             Mode::Live => {
-                *self.people.entry(follower.user).or_default() += 1;
+                self.add_person(follower.user);
                 self.live.push(*follower);
             }
             Mode::Unread => {
@@ -202,7 +203,7 @@ impl RelayState {
             if let Some(sessions) = self.people.get_mut(&gone.user) {
                 *sessions -= 1;
                 if *sessions == 0 {
-                    self.people.remove(&gone.user);
+                    self.remove_person(gone.user);
                 }
             }
         }
@@ -276,7 +277,7 @@ impl RelayState {
     pub(super) fn remove_user(&mut self, user: UserId) {
         let gone = |follower: &Follower| follower.user == user;
         self.live.retain(|follower| !gone(follower));
-        self.people.remove(&user);
+        self.remove_person(user);
         self.unread.retain(|_, unread| !gone(&unread.follower));
         self.waiting.retain(|pending| !gone(&pending.follower));
         self.replaying.retain(|_, pending| !gone(&pending.follower));

@@ -2,9 +2,11 @@
 //!
 //! Each relay counts its own people and tells the room's owner; the owner tells each relay the sum of the others.
 //! So a count costs each node one message in [`REPORT_EVERY`], however many come and go. Who follows on two nodes
-//! counts twice: nobody sends lists of people.
+//! counts twice: nobody sends lists of people. Invisible people are not counted.
 
 use std::time::Duration;
+
+use hubbub_protocol::ids::UserId;
 
 use super::{RelayMessage, RelayState};
 use crate::{env::Counters, room::RoomMessage};
@@ -14,7 +16,34 @@ const REPORT_EVERY: Duration = Duration::from_secs(2);
 
 impl RelayState {
     fn people_here(&self) -> u64 {
-        self.people.len() as u64
+        (self.people.len() - self.invisible.0.len()) as u64
+    }
+
+    /// Takes note of those who have become visible or invisible.
+    pub(super) fn update_invisible(&mut self) {
+        let invisible = &self.deps.env.invisible;
+        let version = invisible.version();
+        if version != self.invisible.1 {
+            self.invisible = (invisible.among(&self.people), version);
+        }
+    }
+
+    /// Whether `user` is among those who are counted here.
+    pub(super) fn is_counted(&self, user: UserId) -> bool {
+        self.people.contains_key(&user) && !self.invisible.0.contains(&user)
+    }
+
+    /// Counts one more session of `user`.
+    pub(super) fn add_person(&mut self, user: UserId) {
+        *self.people.entry(user).or_default() += 1;
+        if self.deps.env.invisible.has(user) {
+            self.invisible.0.insert(user);
+        }
+    }
+
+    pub(super) fn remove_person(&mut self, user: UserId) {
+        self.people.remove(&user);
+        self.invisible.0.remove(&user);
     }
 
     /// People who follow, on all nodes.
@@ -32,6 +61,7 @@ impl RelayState {
             Counters::change(&self.deps.env.counters.subscriptions, self.followed, followed);
             self.followed = followed;
         }
+        self.update_invisible();
         let people = self.people_here();
         if people == self.counted {
             return;

@@ -9,7 +9,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::facts::Room;
 
-use super::{MemberContext, for_kind, in_conversation};
+use super::{MemberContext, for_kind, in_conversation, with_lock};
 
 /// A role's id and name.
 type NamedRole<'a> = Option<(RoleId, &'a str)>;
@@ -128,7 +128,11 @@ impl MemberContext {
     }
 
     fn explain_restriction(&self, decisions: &mut Decisions) {
-        let rule = if self.timed_out_until().is_some() { DecidingRule::Timeout } else { DecidingRule::RaidMode };
+        let rule = match (self.timed_out_until(), self.restricted_until()) {
+            (Some(_), _) => DecidingRule::Timeout,
+            (None, Some(_)) => DecidingRule::RaidMode,
+            (None, None) => DecidingRule::RulesNotAccepted,
+        };
         decisions.change_to(self.restricted(decisions.rights), rule, None);
     }
 }
@@ -140,5 +144,13 @@ pub fn explain_conversation(is_participant: bool, is_blocked: bool) -> Vec<Right
         Decisions::all_denied(if is_participant { DecidingRule::NotGranted } else { DecidingRule::NotMember });
     decisions.change_to(in_conversation(is_participant, false), DecidingRule::Conversation, None);
     decisions.change_to(in_conversation(is_participant, is_blocked), DecidingRule::Blocked, None);
+    decisions.decisions
+}
+
+/// Adds the step [`with_lock`] to the `decisions` that have led to `rights`.
+#[must_use]
+pub fn explain_lock(room: &Room, rights: Permissions, decisions: Vec<RightDecision>) -> Vec<RightDecision> {
+    let mut decisions = Decisions { rights, decisions };
+    decisions.change_to(with_lock(room, rights), DecidingRule::Locked, None);
     decisions.decisions
 }

@@ -22,7 +22,15 @@ fn room(kind: RoomKind, private: bool) -> Room {
 }
 
 fn role(id: RoleId, name: &str, permissions: Permissions) -> Role {
-    Role { id, name: name.to_owned(), permissions, colour: None, position: 1 }
+    Role {
+        id,
+        name: name.to_owned(),
+        permissions,
+        colour: None,
+        position: 1,
+        listed_separately: false,
+        mentionable: false,
+    }
 }
 
 fn overwrite(id: SubjectId, allow: Permissions, deny: Permissions) -> Overwrite {

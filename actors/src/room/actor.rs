@@ -47,7 +47,12 @@ use super::{
     request::{RoomReply, RoomRequest},
 };
 use crate::{
-    answer::Answer, automod::Repeats, hot::CostCounter, meter::Stamp, permit::Permit, relay::RelayMessage,
+    answer::{Answer, unavailable},
+    automod::Repeats,
+    hot::CostCounter,
+    meter::Stamp,
+    permit::Permit,
+    relay::RelayMessage,
 };
 
 /// How often an idle room checks whether to unload itself.
@@ -243,6 +248,7 @@ impl RoomState {
             RoomRequest::Record { .. } | RoomRequest::Import { .. } | RoomRequest::ImportNext(_) => {
                 self.record(*pending);
             }
+            RoomRequest::PostWith { .. } => pending.refuse(unavailable()),
         }
     }
 

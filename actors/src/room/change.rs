@@ -8,9 +8,10 @@ use hubbub_protocol::{
     message::MessageState,
     permissions::Permissions,
     text::{Mentions, Text},
+    time::Timestamp,
 };
 
-use super::request::Change;
+use super::{poll, request::Change};
 
 /// What should happen to a change.
 #[derive(Debug, Clone, PartialEq)]
@@ -32,6 +33,7 @@ pub fn decide(
     rights: Permissions,
     message: &MessageState,
     pins: usize,
+    now: Timestamp,
 ) -> Result<Verdict, Refusal> {
     if message.deleted {
         return Err(Refusal::not_found("message"));
@@ -44,6 +46,20 @@ pub fn decide(
     Ok(Verdict::Store(match change {
         Change::Edit(_) if !is_author => {
             return Err(Refusal::new(ErrorCode::NotAuthor, "only its author may edit a message"));
+        }
+        Change::Edit(_) if message.poll.is_some() || message.forwarded.is_some() => {
+            return Err(Refusal::new(
+                ErrorCode::Forbidden,
+                "polls and forwarded messages cannot be edited: delete it instead",
+            ));
+        }
+        Change::Vote(answers) => {
+            may()?;
+            return Ok(poll::vote(message, user, answers, now)?.map_or(Verdict::Repeat, Verdict::Store));
+        }
+        Change::ClosePoll => {
+            may()?;
+            return Ok(poll::close(message, now)?.map_or(Verdict::Repeat, Verdict::Store));
         }
         Change::Edit(text) => {
             may()?;
@@ -89,7 +105,9 @@ const fn needed_right(change: &Change, is_author: bool) -> Option<(Permissions, 
     match change {
         Change::Edit(_) => Some((Permissions::SEND, "send here")),
         Change::Delete(_) if !is_author => Some((Permissions::MANAGE_MESSAGES, "delete messages of others")),
-        Change::Delete(_) | Change::Unreact(_) => None,
+        Change::ClosePoll if !is_author => Some((Permissions::MANAGE_MESSAGES, "close polls of others")),
+        Change::Delete(_) | Change::Unreact(_) | Change::ClosePoll => None,
+        Change::Vote(_) => Some((Permissions::REACT, "vote here")),
         Change::React(_) => Some((Permissions::REACT, "react here")),
         Change::Pin | Change::Unpin => Some((Permissions::PIN, "pin messages")),
     }
@@ -118,7 +136,7 @@ mod tests {
     }
 
     fn judge(change: Change, user: UserId, message: &MessageState) -> Result<Verdict, ErrorCode> {
-        decide(&change, user, Permissions::MEMBER, message, 0).map_err(|refusal| refusal.code)
+        decide(&change, user, Permissions::MEMBER, message, 0, Timestamp(0)).map_err(|refusal| refusal.code)
     }
 
     #[test]
@@ -130,7 +148,7 @@ mod tests {
         assert_eq!(judge(Change::Delete(None), BOB, &message), Err(ErrorCode::Forbidden));
         assert!(judge(Change::Delete(None), ADA, &message).is_ok());
         let moderator = Permissions::MEMBER | Permissions::MANAGE_MESSAGES;
-        assert!(decide(&Change::Delete(None), BOB, moderator, &message, 0).is_ok());
+        assert!(decide(&Change::Delete(None), BOB, moderator, &message, 0, Timestamp(0)).is_ok());
     }
 
     #[test]
@@ -164,10 +182,10 @@ mod tests {
         let message = message();
         assert_eq!(judge(Change::Pin, ADA, &message), Err(ErrorCode::Forbidden));
         let rights = Permissions::MEMBER | Permissions::PIN;
-        assert!(decide(&Change::Pin, ADA, rights, &message, 99).is_ok());
-        let full = decide(&Change::Pin, ADA, rights, &message, 100).expect_err("full");
+        assert!(decide(&Change::Pin, ADA, rights, &message, 99, Timestamp(0)).is_ok());
+        let full = decide(&Change::Pin, ADA, rights, &message, 100, Timestamp(0)).expect_err("full");
         assert_eq!(full.code, ErrorCode::TooManyPins);
-        assert_eq!(decide(&Change::Unpin, ADA, rights, &message, 1), Ok(Verdict::Repeat));
+        assert_eq!(decide(&Change::Unpin, ADA, rights, &message, 1, Timestamp(0)), Ok(Verdict::Repeat));
     }
 
     #[test]

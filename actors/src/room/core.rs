@@ -139,14 +139,7 @@ impl RoomCore {
         if !post.files.is_empty() {
             return Err(Refusal::not_found("file"));
         }
-        let mentions = Mentions::allowed(text.as_str(), rights);
-        let created = MessageContent {
-            text: text.into_string(),
-            reply_to: post.reply_to,
-            files: Vec::new(),
-            mentions,
-            imported: None,
-        };
+        let created = content_of(post, text.into_string(), rights, now)?;
         let body = EventBody::MessageCreated(Box::new(created));
         Ok(Decision::Accept(Box::new(self.event(author, Some(post.key), body, now))))
     }
@@ -241,6 +234,29 @@ impl RoomCore {
     }
 }
 
+/// The content of the message that `post` becomes. A copy mentions nobody.
+pub(super) fn content_of(
+    post: &NewPost,
+    text: String,
+    rights: Permissions,
+    now: Timestamp,
+) -> Result<MessageContent, Refusal> {
+    let mut content = MessageContent {
+        reply_to: post.reply_to,
+        mentions: Mentions::allowed(&text, rights),
+        text,
+        ..MessageContent::default()
+    };
+    if let Some(extras) = &post.extras {
+        content.poll = extras.poll.as_ref().map(|poll| poll.opened(now)).transpose()?;
+        (content.forwarded, content.also_to_room) = (extras.forwarded, extras.also_to_room);
+        if content.forwarded.is_some() {
+            content.mentions = Mentions::default();
+        }
+    }
+    Ok(content)
+}
+
 /// Changes the pins of a room as an event does.
 pub(super) fn apply_to_pins(pins: &mut BTreeSet<Seq>, body: &EventBody) {
     match body {
@@ -278,7 +294,7 @@ mod tests {
     }
 
     fn post(n: u8, text: &str) -> NewPost {
-        NewPost { key: key(NOW, n), text: text.into(), reply_to: None, files: vec![], retry: false }
+        NewPost { key: key(NOW, n), text: text.into(), reply_to: None, files: vec![], retry: false, extras: None }
     }
 
     fn decide(room: &RoomCore, by: UserId, post: &NewPost, now: Timestamp) -> Result<Decision, ErrorCode> {

@@ -109,7 +109,12 @@ impl Rooms {
     }
 
     /// Sends a request and waits for the reply.
-    async fn ask(&self, room: RoomId, request: RoomRequest, access: Option<Access>) -> Result<RoomReply, Refusal> {
+    pub(super) async fn ask(
+        &self,
+        room: RoomId,
+        request: RoomRequest,
+        access: Option<Access>,
+    ) -> Result<RoomReply, Refusal> {
         let (answer, wait) = Answer::awaited();
         self.request(room, PendingRequest { request, access, answer });
         answered(wait).await
@@ -124,6 +129,11 @@ impl Rooms {
     pub async fn post_in_order(&self, caller: Caller, room: RoomId, post: NewPost, answer: Answer<RoomReply>) {
         match self.access(caller, room).await {
             Ok(access) => {
+                if post.extras.is_some()
+                    && let Err(refusal) = Box::pin(self.check_extras(caller.user, &access, &post)).await
+                {
+                    return answer.give(Err(refusal));
+                }
                 let request = RoomRequest::Post { caller, post };
                 self.request(room, PendingRequest { request, access: Some(access), answer });
             }
@@ -156,10 +166,17 @@ impl Rooms {
     /// The refusals of `send`.
     pub async fn post(&self, caller: Caller, room: RoomId, post: NewPost) -> Result<Sent, Refusal> {
         let access = self.access(caller, room).await?;
+        self.check_extras(caller.user, &access, &post).await?;
         self.ask(room, RoomRequest::Post { caller, post }, Some(access)).await?.sent()
     }
 
-    async fn change(&self, caller: Caller, room: RoomId, seq: Seq, change: Change) -> Result<Changed, Refusal> {
+    pub(super) async fn change(
+        &self,
+        caller: Caller,
+        room: RoomId,
+        seq: Seq,
+        change: Change,
+    ) -> Result<Changed, Refusal> {
         let access = self.access(caller, room).await?;
         let request = RoomRequest::Change { caller, seq, change };
         self.read_names_for(&request).await;

@@ -32,7 +32,7 @@ impl MentionChange {
             // Whoever was mentioned in an archive has read it elsewhere.
             (EventBody::MessageCreated(created), _) if created.imported.is_none() => {
                 let users = created.mentions.users.iter().map(|user| Some(*user));
-                let all = users.chain(created.mentions.everyone.then_some(None));
+                let all = users.chain(created.mentions.has_all_members().then_some(None));
                 (event.by, Vec::new(), all.map(|whom| (whom, event.seq)).collect())
             }
             (EventBody::MessageEdited { mentions, .. }, Some(message)) if message.mentions != *mentions => {

@@ -13,9 +13,10 @@ use hubbub_protocol::{
     audit::AuditEntry,
     emoji::Emoji,
     error::Refusal,
-    event::{Event, EventBody},
+    event::{Event, EventBody, Forwarded},
     frame::Frame,
     ids::{MessageKey, RoomId, Seq, UserId},
+    poll::NewPoll,
     rest::{Changed, Sent, Thread},
     time::Timestamp,
 };
@@ -39,6 +40,8 @@ pub enum RoomRequest {
     /// Store archive events starting at seq `first`, or refuse with `busy`. With no events, only return the next
     /// seq.
     Import { first: Seq, events: Vec<Json<ImportedEvent>>, effects: Json<Vec<Effect>> },
+    /// The wire form of a post with [`PostExtras`], which are given as JSON.
+    PostWith { caller: Caller, post: NewPost, extras: String },
     /// Store archive events that are built from the first event's seq. Sent as `Import` once that seq is known.
     #[serde(skip)]
     ImportNext(ImportBuilder),
@@ -72,6 +75,37 @@ pub struct NewPost {
     pub files: Vec<String>,
     /// Whether the client says that it sent this before.
     pub retry: bool,
+    /// What few messages have. Between nodes it travels in [`RoomRequest::PostWith`].
+    #[serde(skip)]
+    pub extras: Option<Box<PostExtras>>,
+}
+
+impl NewPost {
+    /// A post that is only a text.
+    #[must_use]
+    pub const fn of(key: MessageKey, text: String) -> Self {
+        Self { key, text, reply_to: None, files: Vec::new(), retry: false, extras: None }
+    }
+}
+
+/// The rare parts of a post. They are sent between nodes as JSON, so a new field needs only a default.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PostExtras {
+    /// A poll, not yet validated.
+    pub poll: Option<NewPoll>,
+    /// The message whose text the post repeats.
+    pub forwarded: Option<Forwarded>,
+    /// Whether a copy is to appear in the thread's parent room.
+    pub also_to_room: bool,
+}
+
+impl PostExtras {
+    /// These extras, unless there are none.
+    #[must_use]
+    pub fn if_any(self) -> Option<Box<Self>> {
+        (self != Self::default()).then(|| Box::new(self))
+    }
 }
 
 /// A thread on its way to the room of its message. Sent as the JSON of its room, which earlier releases can read.
@@ -110,6 +144,10 @@ pub enum Change {
     Pin,
     /// Unpin it.
     Unpin,
+    /// Choose these answers of its poll.
+    Vote(Vec<u32>),
+    /// Close its poll.
+    ClosePoll,
 }
 
 /// An event that was validated elsewhere.
@@ -175,7 +213,9 @@ impl RoomRequest {
     /// The user whose room permissions the request needs.
     pub(crate) const fn author(&self) -> Option<UserId> {
         match self {
-            Self::Post { caller, .. } | Self::Change { caller, .. } => Some(caller.user),
+            Self::Post { caller, .. } | Self::PostWith { caller, .. } | Self::Change { caller, .. } => {
+                Some(caller.user)
+            }
             Self::Thread { by, .. } => Some(*by),
             Self::Record { .. } | Self::Import { .. } | Self::ImportNext(_) => None,
         }
@@ -183,7 +223,7 @@ impl RoomRequest {
 
     /// Whether a retry is safe even if the first attempt was executed.
     pub(crate) const fn may_repeat(&self) -> bool {
-        matches!(self, Self::Post { .. })
+        matches!(self, Self::Post { .. } | Self::PostWith { .. })
     }
 
     /// Converts the request to wire form.
@@ -197,7 +237,20 @@ impl RoomRequest {
                 let events = events.into_iter().map(Json::encoded).collect();
                 Self::Import { first, events, effects: effects.encoded() }
             }
-            plain @ (Self::Post { .. } | Self::Change { .. } | Self::ImportNext(_)) => plain,
+            Self::Post { caller, mut post } => match post.extras.take() {
+                Some(extras) => Self::PostWith { caller, post, extras: serde_json::json!(extras).to_string() },
+                None => Self::Post { caller, post },
+            },
+            plain @ (Self::PostWith { .. } | Self::Change { .. } | Self::ImportNext(_)) => plain,
+        }
+    }
+
+    /// Converts a post back from wire form. One with unreadable extras stays as it is, and the room refuses it.
+    pub(crate) fn decoded(self) -> Self {
+        let Self::PostWith { caller, post, extras } = self else { return self };
+        match serde_json::from_str(&extras) {
+            Ok(extras) => Self::Post { caller, post: NewPost { extras: Some(extras), ..post } },
+            Err(_) => Self::PostWith { caller, post, extras },
         }
     }
 
@@ -207,6 +260,7 @@ impl RoomRequest {
             Self::Post { post, .. } => {
                 post.text.len() + post.files.iter().map(|file| file.len() + 8).sum::<usize>()
             }
+            Self::PostWith { post, extras, .. } => post.text.len() + extras.len(),
             Self::Change { change: Change::Edit(text), .. } => text.len(),
             Self::Change { .. } => 64,
             Self::Thread { thread, .. } => thread.len(),

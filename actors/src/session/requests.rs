@@ -12,7 +12,7 @@ use hubbub_protocol::{
     limits::SUBSCRIPTIONS_MAX,
     op::{Mode, Op},
     permissions::Permissions,
-    push::{Presence, Subscribed},
+    push::{Presence, Status, Subscribed},
 };
 use serde::Serialize;
 
@@ -21,12 +21,13 @@ use super::{
     state::SessionState,
 };
 use crate::{
-    answer::{Answer, busy},
+    answer::{Answer, OrUnavailable, busy},
     connection::Connection,
     directory::Access,
     markers::read_up_to,
+    peers::Fact,
     relay::{Follower, Subscription},
-    room::{Change, NewPost, Rooms},
+    room::{Change, NewPost, PostExtras, Rooms},
     user::UserMessage,
 };
 
@@ -45,8 +46,9 @@ impl SessionState {
         };
         let caller = self.caller;
         match op {
-            Op::Send { room, key, text, reply_to, files, retry } => {
-                let post = NewPost { key, text, reply_to, files, retry };
+            Op::Send { room, key, text, reply_to, files, retry, also_to_room } => {
+                let extras = PostExtras { also_to_room, ..PostExtras::default() }.if_any();
+                let post = NewPost { key, text, reply_to, files, retry, extras };
                 self.deps.rooms.post_in_order(caller, room, post, room_answer_to(connection, id)).await;
             }
             Op::Edit { room, seq, text } => self.change(id, room, seq, Change::Edit(text)).await,
@@ -81,7 +83,8 @@ impl SessionState {
             Op::Read { room, seq } => self.read(answer_to(connection, id), room, seq).await,
             Op::Presence { status, text, emoji } => {
                 self.deps.users.send(caller.user, UserMessage::SetStatus { status, text, emoji });
-                connection.reply(Frame::ok(id, &Empty {}));
+                let kept = Box::pin(self.keep_invisible(status == Status::Invisible)).await;
+                answer_to(connection, id).give(kept.map(|()| Empty {}));
             }
             Op::Watch(watched) => {
                 let presences = self.watch(&connection, watched).await;
@@ -105,6 +108,16 @@ impl SessionState {
                 connection.reply(Frame::refused(id, &Refusal::field("op", "the session has begun already")));
             }
         }
+    }
+
+    /// Stores whether the user is invisible, so that the next connection does not show them for a moment.
+    async fn keep_invisible(&self, invisible: bool) -> Result<(), Refusal> {
+        let (deps, user) = (&self.deps, self.caller.user);
+        if deps.directory.user(user).await?.is_some_and(|account| account.invisible != invisible) {
+            deps.env.store.set_invisible(user, invisible).await.or_unavailable()?;
+            deps.invalidator.facts_changed(vec![Fact::User(user)]).await;
+        }
+        Ok(())
     }
 
     /// Answers a request by a task of its own, so that it holds nothing up.

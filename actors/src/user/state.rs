@@ -11,6 +11,7 @@ use hubbub_protocol::{
     frame::Frame,
     ids::{NodeId, SessionId, UserId},
     push::{Presence, Push, Status},
+    time::Timestamp,
 };
 use ractor::{ActorCell, ActorRef};
 use smallvec::SmallVec;
@@ -206,6 +207,7 @@ impl UserState {
 
     fn expect(&mut self, session: SessionId, known: oneshot::Sender<()>) {
         self.expected.insert(session);
+        self.stay_invisible();
         self.absence = None;
         self.report();
         self.tell_when_known(known);
@@ -216,9 +218,18 @@ impl UserState {
         self.expected.remove(&session);
         self.devices.retain(|(other, _)| *other != session);
         self.devices.push((session, connection));
+        self.stay_invisible();
         self.absence = None;
         self.report();
         self.publish();
+    }
+
+    /// Restores the stored choice to be invisible, as older than any other choice.
+    fn stay_invisible(&mut self) {
+        if self.chosen.is_none() && self.deps.directory.is_known_to_be_invisible(self.user) {
+            let at = (Timestamp(0), self.deps.env.this_node());
+            self.chosen = Some(ChosenStatus { status: Status::Invisible, text: None, emoji: None, at });
+        }
     }
 
     fn detach(&mut self, session: SessionId) {
@@ -308,6 +319,8 @@ impl UserState {
 
     /// Tells watchers of a change, here and on other nodes, unless the last was told a moment ago: then soon.
     pub(super) fn publish(&mut self) {
+        let is_invisible = self.chosen.as_ref().is_some_and(|chosen| chosen.status == Status::Invisible);
+        self.deps.env.invisible.set(self.user, is_invisible);
         if self.publish_timer {
             return;
         }
@@ -323,5 +336,11 @@ impl UserState {
             self.publish_timer = true;
             self.send_later(PUBLISH_EVERY, || UserMessage::PublishChanges);
         }
+    }
+}
+
+impl Drop for UserState {
+    fn drop(&mut self) {
+        self.deps.env.invisible.set(self.user, false);
     }
 }

@@ -41,7 +41,7 @@ async fn the_rooms_used_least_lately_leave_and_go_on_where_they_were() {
         heads.push(world.say(ada, *room, "first").await);
     }
     let key = MessageKey(uuid::Uuid::now_v7());
-    let post = NewPost { key, text: "once".into(), reply_to: None, files: vec![], retry: false };
+    let post = NewPost { key, text: "once".into(), reply_to: None, files: vec![], retry: false, extras: None };
     let once = world.hub.rooms().post(ada, rooms[0], post.clone()).await.expect("stored");
 
     let gone = world.hub.sweep().expect("there are too many");

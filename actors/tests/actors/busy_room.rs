@@ -27,7 +27,7 @@ impl Author {
         let mut random = [0; 10];
         random[2..].copy_from_slice(&(number as u64).to_be_bytes());
         let key = MessageKey(uuid::Builder::from_unix_timestamp_millis(ms, &random).into_uuid());
-        NewPost { key, text: "goal".to_owned(), reply_to: None, files: vec![], retry: false }
+        NewPost { key, text: "goal".to_owned(), reply_to: None, files: vec![], retry: false, extras: None }
     }
 }
 

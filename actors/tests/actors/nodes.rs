@@ -4,6 +4,7 @@ mod cluster;
 mod dice;
 mod hot;
 mod moves;
+mod notifications;
 mod order;
 mod people;
 mod reading;
@@ -43,7 +44,8 @@ async fn talk(world: &World, by: Caller, room: RoomId, count: usize, pause: Dura
     let mut answers = Vec::new();
     for number in 0..count {
         let key = MessageKey(uuid::Uuid::now_v7());
-        let post = NewPost { key, text: format!("#{number}"), reply_to: None, files: vec![], retry: false };
+        let post =
+            NewPost { key, text: format!("#{number}"), reply_to: None, files: vec![], retry: false, extras: None };
         let (answer, wait) = hubbub_actors::answer::Answer::awaited();
         world.hub.rooms().post_in_order(by, room, post, answer).await;
         answers.push(wait);
@@ -149,6 +151,7 @@ async fn a_shard_that_is_taken_from_its_owner_goes_on_elsewhere() {
         reply_to: None,
         files: vec![],
         retry: false,
+        extras: None,
     };
     // The first node does not know that it was given up; the fence does.
     let refused = tokio::time::timeout(Duration::from_secs(20), one.hub.rooms().post(ada, general, late)).await;
@@ -180,6 +183,7 @@ async fn a_kick_through_one_node_holds_on_every_node() {
             reply_to: None,
             files: vec![],
             retry: false,
+            extras: None,
         };
         let refused = world.hub.rooms().post(bob, general, post).await.expect_err("no member");
         assert_eq!(refused.code.as_str(), "not_member");

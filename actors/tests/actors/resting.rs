@@ -43,7 +43,7 @@ async fn ada_and_bob(world: &World) -> (Client, Client, RoomId, hubbub_actors::c
 
 fn send(room: RoomId, text: &str) -> Op {
     let key = MessageKey(uuid::Uuid::now_v7());
-    Op::Send { room, key, text: text.into(), reply_to: None, files: vec![], retry: false }
+    Op::Send { room, key, text: text.into(), reply_to: None, files: vec![], retry: false, also_to_room: false }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

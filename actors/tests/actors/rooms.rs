@@ -139,7 +139,14 @@ async fn of_changes_of_a_room_that_come_at_once_none_undoes_another() {
 
 async fn may_write(world: &World, by: hubbub_actors::Caller, room: RoomId) -> Result<(), ErrorCode> {
     let key = hubbub_protocol::ids::MessageKey(uuid::Uuid::now_v7());
-    let post = hubbub_actors::room::NewPost { key, text: "hi".into(), reply_to: None, files: vec![], retry: false };
+    let post = hubbub_actors::room::NewPost {
+        key,
+        text: "hi".into(),
+        reply_to: None,
+        files: vec![],
+        retry: false,
+        extras: None,
+    };
     world.hub.rooms().post(by, room, post).await.map(drop).map_err(|refusal| refusal.code)
 }
 

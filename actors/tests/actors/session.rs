@@ -22,7 +22,7 @@ use serde_json::json;
 
 fn send(room: RoomId, text: &str) -> Op {
     let key = MessageKey(uuid::Uuid::now_v7());
-    Op::Send { room, key, text: text.to_owned(), reply_to: None, files: vec![], retry: false }
+    Op::Send { room, key, text: text.to_owned(), reply_to: None, files: vec![], retry: false, also_to_room: false }
 }
 
 async fn until_closed(connection: &Recorder) -> CloseCode {

@@ -37,7 +37,8 @@ async fn who_sends_while_the_store_is_silent_is_answered_after_five_seconds() {
     faults.hold_appends();
     faults.next_append(AppendFault::FailBefore);
     let key = MessageKey(uuid::Uuid::now_v7());
-    let post = NewPost { key, text: "meanwhile".to_owned(), reply_to: None, files: vec![], retry: false };
+    let post =
+        NewPost { key, text: "meanwhile".to_owned(), reply_to: None, files: vec![], retry: false, extras: None };
     let silence = async {
         faults.until_held(1).await;
         tokio::time::sleep(Duration::from_secs(4)).await;
@@ -71,6 +72,7 @@ async fn who_sends_when_the_store_is_back_does_not_wait_for_the_room() {
         reply_to: None,
         files: vec![],
         retry: false,
+        extras: None,
     };
     world.store.faults().fail_reads(true);
     for failures in 1..=3 {

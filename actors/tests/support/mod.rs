@@ -205,7 +205,8 @@ impl World {
     /// Sends a text.
     pub(crate) async fn say(&self, by: Caller, room: RoomId, text: &str) -> Seq {
         let key = MessageKey(uuid::Uuid::now_v7());
-        let post = NewPost { key, text: text.to_owned(), reply_to: None, files: vec![], retry: false };
+        let post =
+            NewPost { key, text: text.to_owned(), reply_to: None, files: vec![], retry: false, extras: None };
         self.hub.rooms().post(by, room, post).await.expect("a member may talk").seq
     }
 

@@ -89,7 +89,14 @@ impl Play {
             _ => {
                 let key = MessageKey(uuid::Uuid::from_u128(number as u128 + 1));
                 let reply_to = seq.filter(|_| self.dice.random_bool(0.3));
-                let post = hubbub_actors::room::NewPost { key, text, reply_to, files: Vec::new(), retry: false };
+                let post = hubbub_actors::room::NewPost {
+                    key,
+                    text,
+                    reply_to,
+                    files: Vec::new(),
+                    retry: false,
+                    extras: None,
+                };
                 if let Ok(sent) = rooms.post(caller, room, post).await {
                     self.rooms[at].1.push(sent.seq);
                 }
@@ -191,7 +198,14 @@ async fn rooms_of_one_name_stay_two_and_a_name_of_two_lines_is_one() {
     {
         let key = MessageKey(uuid::Uuid::from_u128(number));
         let text = format!("in {number}");
-        let post = hubbub_actors::room::NewPost { key, text, reply_to: None, files: Vec::new(), retry: false };
+        let post = hubbub_actors::room::NewPost {
+            key,
+            text,
+            reply_to: None,
+            files: Vec::new(),
+            retry: false,
+            extras: None,
+        };
         world.hub.rooms().post(caller, room, post).await.expect("sent");
     }
     let archive = exported(&world, "Old", false).await;

@@ -20,7 +20,15 @@ const FIRST_ID: u64 = 100;
 fn facts(roles: u64, step: usize, overwrites: u64) -> (MemberContext, Room) {
     let (id, user) = (CommunityId::from_raw(9), UserId::from_raw(FIRST_ID + 300));
     let ids = (FIRST_ID..FIRST_ID + roles).map(RoleId::from_raw);
-    let role = |id| Role { id, name: "role".to_owned(), permissions: Permissions::PIN, colour: None, position: 1 };
+    let role = |id| Role {
+        id,
+        name: "role".to_owned(),
+        permissions: Permissions::PIN,
+        colour: None,
+        position: 1,
+        listed_separately: false,
+        mentionable: false,
+    };
     let overwrite = |raw| Overwrite {
         id: SubjectId::from_raw(raw),
         kind: if raw < FIRST_ID + roles { SubjectKind::Role } else { SubjectKind::Member },

@@ -26,7 +26,7 @@ pub(crate) fn key() -> MessageKey {
 }
 
 pub(crate) fn post() -> NewPost {
-    NewPost { key: key(), text: TEXT.to_owned(), reply_to: None, files: Vec::new(), retry: false }
+    NewPost { key: key(), text: TEXT.to_owned(), reply_to: None, files: Vec::new(), retry: false, extras: None }
 }
 
 pub(crate) fn event() -> Event {

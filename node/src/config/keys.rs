@@ -287,6 +287,15 @@ keys! {
         enabled: bool = true, Rule::Any(SWITCH);
     }
 
+    /// Requests to addresses that users give, such as those of Web Push.
+    outgoing: OutgoingSettings {
+        /// Private or local networks that such requests may reach, as for a push service of your own.
+        /// Every user can then make the node send requests there.
+        allowed_networks: Networks = Networks::default(), Rule::Any(
+            "a list of addresses and networks, such as [\"10.0.0.7\"], and not all addresses there are"
+        );
+    }
+
     /// What the node measures, for `/metrics`.
     metrics: MetricSettings {
         /// Whether requests and deliveries are counted and timed.

@@ -168,7 +168,8 @@ async fn who_never_reads_is_closed_after_half_a_minute() {
     let room: RoomId = room.parse().expect("an id");
     for _ in 0..SYSTEM_BYTES / LONG + 200 {
         let key = MessageKey(Uuid::now_v7());
-        let post = NewPost { key, text: "x".repeat(LONG), reply_to: None, files: vec![], retry: false };
+        let post =
+            NewPost { key, text: "x".repeat(LONG), reply_to: None, files: vec![], retry: false, extras: None };
         scene.edge.hub.rooms().post(caller, room, post).await.expect("she may");
     }
     scene.pass(Duration::from_secs(28)).await;

@@ -5,7 +5,7 @@ use axum::{
     extract::State,
     http::{HeaderMap, StatusCode},
 };
-use hubbub_actors::room::NewPost;
+use hubbub_actors::room::{NewPost, request::PostExtras};
 use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
@@ -86,7 +86,7 @@ async fn history(
 
 /// The key from the header, or a fresh one. A fresh key carries the current time, which saves the room from
 /// searching for it.
-fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey, bool), Refusal> {
+pub(super) fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey, bool), Refusal> {
     let Some(value) = headers.get("idempotency-key") else {
         let ms = u64::try_from(now.0).unwrap_or_default();
         let fresh = uuid::Builder::from_unix_timestamp_millis(ms, &rand::random()).into_uuid();
@@ -121,8 +121,9 @@ async fn post(
     ApiJson(wanted): ApiJson<rest::PostMessage>,
 ) -> ApiResult<(StatusCode, Json<Message>)> {
     let (key, retry) = key_of(&headers, app.clock.now())?;
-    let rest::PostMessage { text, reply_to, files } = wanted;
-    let post = NewPost { key, text, reply_to, files, retry };
+    let rest::PostMessage { text, reply_to, files, poll, also_to_room } = wanted;
+    let extras = PostExtras { poll, also_to_room, forwarded: None }.if_any();
+    let post = NewPost { key, text, reply_to, files, retry, extras };
     let (message, was_there) = app.hub.rooms().post_and_show(caller, room, post).await?;
     let status = if was_there { StatusCode::OK } else { StatusCode::CREATED };
     Ok((status, Json(message)))

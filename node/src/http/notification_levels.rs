@@ -2,7 +2,7 @@
 
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_protocol::{
-    ids::RoomId,
+    ids::{CommunityId, RoomId},
     rest::{self, Page},
 };
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -20,9 +20,10 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(notification_levels))
         .routes(routes!(set_notification_level, reset_notification_level))
+        .routes(routes!(set_community_level, reset_community_level))
 }
 
-/// The notification levels that the caller has chosen, by room. All other rooms have the level `mentions`.
+/// The notification levels that the caller has chosen, by room or community. The default is `mentions`.
 #[utoipa::path(
     get, path = "/v1/users/@me/notification-levels", tag = "users", params(PageQuery),
     responses(
@@ -37,7 +38,7 @@ async fn notification_levels(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::RoomNotificationLevel>>> {
     let limit = query.limit()?;
-    let levels = app.hub.notification_levels().list(caller.user, query.after()?, limit + 1).await?;
+    let levels = app.hub.notifications().levels(caller.user, query.after()?, limit + 1).await?;
     Ok(Json(page(levels, limit, |level| level.room)))
 }
 
@@ -59,7 +60,7 @@ async fn set_notification_level(
     ApiPath(room): ApiPath<RoomId>,
     ApiJson(body): ApiJson<rest::SetNotificationLevel>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notification_levels().set(caller.user, room, body.level).await?;
+    app.hub.notifications().set_room_level(caller.user, room, body).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -77,6 +78,46 @@ async fn reset_notification_level(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notification_levels().reset(caller.user, room).await?;
+    app.hub.notifications().reset_level(caller.user, room).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Sets the caller's notification level for those rooms of a community that have none of their own.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/notification-level", tag = "communities",
+    params(("c" = CommunityId, Path)),
+    request_body = rest::SetNotificationLevel,
+    responses(
+        (status = 204, description = "The level is stored"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn set_community_level(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiJson(wanted): ApiJson<rest::SetNotificationLevel>,
+) -> ApiResult<StatusCode> {
+    app.hub.notifications().set_community_level(caller.user, id, wanted).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Returns a community to the default notification level.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/notification-level", tag = "communities",
+    params(("c" = CommunityId, Path)),
+    responses(
+        (status = 204, description = "It has the default level"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn reset_community_level(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<StatusCode> {
+    app.hub.notifications().reset_level(caller.user, id.log()).await?;
     Ok(StatusCode::NO_CONTENT)
 }

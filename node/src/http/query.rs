@@ -2,13 +2,15 @@
 //!
 //! A cursor is opaque to clients: it is whatever the list needs to find its place again.
 
-use std::str::FromStr;
+use std::{fmt, str::FromStr};
 
 use axum::{extract::FromRequestParts, http::request::Parts};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
+    ids::{RoomId, Seq},
     limits::PAGE_MAX,
     rest::{Page, limit_of},
+    time::Timestamp,
 };
 use serde::{Deserialize, de::DeserializeOwned};
 
@@ -78,6 +80,25 @@ impl PageQuery {
     pub fn after<T: FromStr>(&self) -> Result<Option<T>, Refusal> {
         let cursor = self.cursor.as_deref();
         cursor.map(|cursor| cursor.parse().map_err(|_| invalid_cursor())).transpose()
+    }
+}
+
+/// A cursor of a time, a room and, where the list needs one, a seq.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TimeCursor(pub Timestamp, pub RoomId, pub Seq);
+
+impl fmt::Display for TimeCursor {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}.{}", self.0.0, self.1, self.2)
+    }
+}
+
+impl FromStr for TimeCursor {
+    type Err = ();
+
+    fn from_str(text: &str) -> Result<Self, ()> {
+        let [ms, room, seq] = text.split('.').collect::<Vec<_>>()[..] else { return Err(()) };
+        Ok(Self(Timestamp(ms.parse().map_err(drop)?), room.parse().map_err(drop)?, Seq(seq.parse().map_err(drop)?)))
     }
 }
 

@@ -247,7 +247,10 @@ async fn create_dm(
     SignedIn(caller): SignedIn,
     ApiJson(wanted): ApiJson<rest::CreateDm>,
 ) -> ApiResult<(StatusCode, Json<Room>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.communities().create_dm(caller, wanted.users).await?)))
+    Ok((
+        StatusCode::CREATED,
+        Json(app.hub.communities().create_conversation(caller, wanted.users, wanted.name).await?),
+    ))
 }
 
 /// The caller's conversations.

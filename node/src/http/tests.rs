@@ -6,7 +6,9 @@ mod backups;
 mod clocks;
 mod communities;
 mod directory;
+mod inbox;
 mod invites;
+mod member_lists;
 mod messages;
 mod moderated;
 mod moderation;
@@ -16,13 +18,18 @@ mod owners;
 mod paging;
 mod passwords;
 mod people;
+mod personal;
+mod polls;
+mod push;
 mod refused;
 mod roles;
 mod rooms;
 mod sessions;
 mod signing_in;
+mod threads;
 mod tokens;
 mod typescript;
+mod welcome;
 
 use std::{collections::BTreeSet, fs, path::Path};
 

@@ -30,6 +30,7 @@ fn me_of(user: &User) -> rest::Me {
         email: user.email.clone(),
         owner: user.owner,
         unnamed_on_web: user.unnamed_on_web,
+        invisible: user.invisible,
     }
 }
 

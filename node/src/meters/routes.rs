@@ -18,7 +18,7 @@ use hubbub_actors::meter::{Histogram, Meters, Stamp};
 use utoipa::openapi::{OpenApi, PathItem};
 
 /// The maximum number of routes; there are about 160.
-pub const ROUTES_MAX: usize = 180;
+pub const ROUTES_MAX: usize = 220;
 /// The label for a request that matches no route.
 pub const OTHER: &str = "other";
 /// The label for all pages of published rooms.

@@ -35,6 +35,10 @@ pub(super) struct Said {
     pub(super) path: String,
     answers: Option<Answered>,
     reactions: Vec<(String, u64)>,
+    /// The answers of its poll.
+    poll: Vec<String>,
+    /// Whether its text is that of somebody's other message.
+    is_forwarded: bool,
     /// The thread that grew out of it, with its number of replies.
     thread: Option<(ThreadLink, u64)>,
 }
@@ -70,6 +74,8 @@ impl Said {
             seq: state.seq,
             ts: state.written_at(),
             edited_at: state.edited_at,
+            poll: state.poll.iter().flat_map(|state| state.poll.answers.clone()).collect(),
+            is_forwarded: state.forwarded.is_some_and(|from| !from.from_thread),
             by: state.by,
             blocks,
             length: state.text.len().min(length_max),
@@ -131,7 +137,17 @@ fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names, me
         html.markup("</header>");
     }
     html.markup("<div class='text'>");
+    if said.is_forwarded {
+        html.markup("<p><small>Forwarded</small></p>");
+    }
     markup::write(html, &said.blocks, names, medium);
+    if !said.poll.is_empty() {
+        html.markup("<ul>");
+        for answer in &said.poll {
+            html.markup("<li><bdi>").text(answer).markup("</bdi></li>");
+        }
+        html.markup("</ul>");
+    }
     html.markup("</div>");
     if said.is_cut || said.edited_at.is_some() || !said.reactions.is_empty() || said.thread.is_some() {
         html.markup("<p class='marks'>");

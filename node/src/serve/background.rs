@@ -12,7 +12,7 @@ use crate::{
 
 /// The tasks.
 #[derive(Debug)]
-pub(super) struct Background([JoinHandle<()>; 5]);
+pub(super) struct Background([JoinHandle<()>; 6]);
 
 impl Background {
     /// Starts them. They end when `edge` stops.
@@ -24,6 +24,7 @@ impl Background {
             tokio::spawn(share_counts(app.clone(), stopping.clone())),
             tokio::spawn(backup_runs::make_backups(app.clone(), stopping.clone())),
             tokio::spawn(search::follow(app.search.clone(), startup.data_dir.join("search"), stopping.clone())),
+            tokio::spawn(notify(app.clone(), stopping.clone())),
             tokio::spawn(stay_connected(app.clone(), stopping.clone())),
         ])
     }
@@ -56,4 +57,11 @@ async fn stay_connected(app: App, stopping: CancellationToken) {
 
 async fn share_counts(app: App, stopping: CancellationToken) {
     shared::share_counts(&app.limits, &*app.clock, stopping).await;
+}
+
+/// Decides notifications and pushes them, gives reminders, and sends scheduled messages.
+async fn notify(app: App, stopping: CancellationToken) {
+    let personal = app.hub.personal();
+    let all = async { tokio::join!(app.hub.notifications().follow(), personal.run(), app.push.run()) };
+    stopping.run_until_cancelled(Box::pin(all)).await;
 }

@@ -161,6 +161,10 @@ bodies! {
     };
     /// In a community's log: an automod rule was created, changed or deleted.
     AutomodUpdated = 24, "automod.updated" { rule: EntryId, deleted: bool };
+    /// Somebody voted in a poll, or withdrew the vote by choosing no answers. `counts` and `voters` are the new totals.
+    PollVoted = 25, "poll.voted" { target: Seq, answers: Vec<u32>, counts: Vec<u64>, voters: u64 };
+    /// A poll was closed before its time.
+    PollClosed = 26, "poll.closed" { target: Seq };
 }
 
 impl EventBody {
@@ -174,6 +178,8 @@ impl EventBody {
             | Self::ReactionRemoved { target, .. }
             | Self::MessagePinned { target }
             | Self::MessageUnpinned { target }
+            | Self::PollVoted { target, .. }
+            | Self::PollClosed { target }
             | Self::ThreadCreated { target, .. } => Some(*target),
             Self::MessageCreated(_)
             | Self::MessagesPurged { .. }

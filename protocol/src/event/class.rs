@@ -8,7 +8,7 @@ use crate::op::Intents;
 /// Groups of events that a client may ask for or leave out (`intents` of `identify`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum EventClass {
-    /// Messages, edits, deletions, pins, threads and the room's own settings.
+    /// Messages, edits, deletions, pins, polls, threads and the room's own settings.
     Messages,
     /// Reactions.
     Reactions,
@@ -48,6 +48,8 @@ impl EventKind {
             | Self::MessagePinned
             | Self::MessageUnpinned
             | Self::ThreadCreated
+            | Self::PollVoted
+            | Self::PollClosed
             | Self::RoomUpdated
             | Self::RoomCreated
             | Self::RoomDeleted

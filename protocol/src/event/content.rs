@@ -2,7 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{attachment::Attachment, ids::Seq, text::Mentions, time::Timestamp};
+use crate::{
+    attachment::Attachment,
+    ids::{RoomId, Seq, UserId},
+    poll::Poll,
+    text::Mentions,
+    time::Timestamp,
+};
 
 /// The origin of an imported message: what an export needs to write it back unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
@@ -76,4 +82,32 @@ pub struct MessageContent {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub imported: Option<Imported>,
+    /// Its poll; the text is the question.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub poll: Option<Poll>,
+    /// The message whose text it repeats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub forwarded: Option<Forwarded>,
+    /// In a thread: whether a copy appears in the thread's parent room.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub also_to_room: bool,
+}
+
+/// The message that a forwarded message was copied from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Forwarded {
+    /// Its room.
+    pub room: RoomId,
+    /// Its position in that room.
+    pub seq: Seq,
+    /// Its author.
+    pub by: UserId,
+    /// When it was written.
+    pub ts: Timestamp,
+    /// Whether it is a thread's reply that was also sent to the room. Such a copy follows edits and the deletion of
+    /// the reply.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub from_thread: bool,
 }

@@ -50,6 +50,7 @@ impl Event {
             EventBody::MessageCreated(created) => {
                 clear_words(&mut created.text);
                 created.files.clear();
+                (created.poll, created.forwarded) = (None, None);
                 created.mentions = Mentions::default();
             }
             EventBody::MessageEdited { text, mentions, .. } => {

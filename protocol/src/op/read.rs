@@ -47,6 +47,7 @@ impl Op {
                 reply_to: fields.maybe_seq("reply_to")?,
                 files: fields.texts("files", FILES_MAX)?.unwrap_or_default(),
                 retry: fields.flag("retry")?,
+                also_to_room: fields.flag("also_to_room")?,
             },
             "edit" => Self::Edit { room: fields.room()?, seq: fields.seq("seq")?, text: fields.text("text")? },
             "delete" => {

@@ -43,6 +43,7 @@ fn every_op_reads_back_in_both_formats() {
             reply_to: Some(seq),
             files: vec!["f".into()],
             retry: true,
+            also_to_room: false,
         },
         Op::Edit { room, seq, text: "x".into() },
         Op::Delete { room, seq, reason: Some("spam".into()) },

@@ -35,10 +35,10 @@ impl Op {
                 ("subscribe", json!({"room": room, "after": after, "mode": mode.as_str()}))
             }
             Self::Unsubscribe { room } => ("unsubscribe", json!({"room": room})),
-            Self::Send { room, key, text, reply_to, files, retry } => {
+            Self::Send { room, key, text, reply_to, files, retry, also_to_room } => {
                 let files = (!files.is_empty()).then_some(files);
                 let retry = retry.then_some(true);
-                let fields = json!({"room": room, "key": key, "text": text, "reply_to": reply_to, "files": files, "retry": retry});
+                let fields = json!({"room": room, "key": key, "text": text, "reply_to": reply_to, "files": files, "retry": retry, "also_to_room": also_to_room.then_some(true)});
                 ("send", fields)
             }
             Self::Edit { room, seq, text } => ("edit", json!({"room": room, "seq": seq, "text": text})),

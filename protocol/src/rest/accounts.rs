@@ -36,6 +36,9 @@ pub struct Me {
     #[serde(default)]
     #[schema(required)]
     pub unnamed_on_web: bool,
+    /// Whether one has chosen to be invisible, which lasts until another status is chosen.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub invisible: bool,
 }
 
 /// `POST /v1/auth/register`.

@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::User;
 use crate::{
-    ids::{MessageKey, Seq},
+    ids::{MessageKey, RoomId, Seq},
     message::Message,
+    poll::NewPoll,
     time::Timestamp,
 };
 
@@ -21,6 +22,12 @@ pub struct PostMessage {
     /// Ids of files.
     #[serde(default)]
     pub files: Vec<String>,
+    /// Makes it a poll, with the text as its question.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub poll: Option<NewPoll>,
+    /// In a thread: whether a copy appears in the thread's parent room.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub also_to_room: bool,
 }
 
 /// `PATCH /v1/rooms/{r}/messages/{seq}`.
@@ -89,3 +96,21 @@ pub enum Changed {
 
 /// A key as REST takes it, in the header `Idempotency-Key`.
 pub type IdempotencyKey = MessageKey;
+
+/// `POST /v1/rooms/{r}/forwards`: the message to copy. The key comes in the header `Idempotency-Key`.
+#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ForwardMessage {
+    /// Its room.
+    pub room: RoomId,
+    /// Its position in that room.
+    pub seq: Seq,
+}
+
+/// `PUT /v1/rooms/{r}/messages/{seq}/vote`.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Vote {
+    /// The positions of the chosen answers, from 0; none withdraws the vote.
+    pub answers: Vec<u32>,
+}

@@ -20,6 +20,12 @@ pub struct CreateRole {
     /// Its rank, from 1; below all other roles when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<u32>,
+    /// Whether its members have a group of their own in member lists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listed_separately: Option<bool>,
+    /// Whether anyone may mention it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mentionable: Option<bool>,
 }
 
 /// `PATCH /v1/communities/{c}/roles/{role}`. Of the role of everyone, only the permissions can be changed.
@@ -39,6 +45,12 @@ pub struct UpdateRole {
     /// Its rank, from 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<u32>,
+    /// Whether its members have a group of their own in member lists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listed_separately: Option<bool>,
+    /// Whether anyone may mention it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mentionable: Option<bool>,
 }
 
 /// `PUT /v1/communities/{c}/members/{user}/permissions`.
@@ -102,6 +114,10 @@ pub enum DecidingRule {
     Timeout,
     /// Raid mode is on, and the member has joined recently.
     RaidMode,
+    /// The member has not accepted the community's rules yet.
+    RulesNotAccepted,
+    /// The thread is locked.
+    Locked,
     /// The user cannot see the room.
     Hidden,
     /// All participants of a conversation have it.
@@ -148,6 +164,8 @@ impl RightDecision {
             DecidingRule::RoomKind => "the kind of room",
             DecidingRule::Timeout => "a timeout",
             DecidingRule::RaidMode => "raid mode",
+            DecidingRule::RulesNotAccepted => "the member has not accepted the rules",
+            DecidingRule::Locked => "the thread is locked",
             DecidingRule::Hidden => "the user cannot see the room",
             DecidingRule::Conversation => "the user takes part in the conversation",
             DecidingRule::Blocked => "one participant has blocked the other",

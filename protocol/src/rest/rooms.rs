@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ids::{RoomId, UserId},
+    ids::{RoomId, Seq, UserId},
     room::RoomKind,
 };
 
@@ -55,6 +55,21 @@ pub struct UpdateRoom {
     /// Whether anyone may read it on the web; only the community's owner can allow it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub published: Option<bool>,
+    /// Of a forum, the tags that it offers, at most 20; of a post, at most 5 of those.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tags: Option<Vec<String>>,
+    /// Whether a forum's posts need a tag.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub require_tag: Option<bool>,
+    /// Whether only those who manage threads may write in this thread.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub locked: Option<bool>,
+    /// Whether this thread's question has been answered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub solved: Option<bool>,
+    /// Seconds without a message after which the room's threads are listed as archived, at most a year; 0 for never.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auto_archive_s: Option<u32>,
 }
 
 /// `POST /v1/dms`.
@@ -63,6 +78,9 @@ pub struct UpdateRoom {
 pub struct CreateDm {
     /// Whom to talk with: one for a direct conversation, more for a group.
     pub users: Vec<UserId>,
+    /// A name, which makes it a group however few people it has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
 }
 
 /// `POST /v1/rooms/{r}/messages/{seq}/thread`.
@@ -81,4 +99,23 @@ pub struct Thread {
     pub room: RoomId,
     /// Whether this request began it.
     pub created: bool,
+}
+
+/// What a user has chosen for a room.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RoomPreference {
+    /// The room.
+    pub room: RoomId,
+    /// Whether it is a favourite.
+    pub favourite: bool,
+    /// The message from which on it was marked as unread.
+    pub unread_from: Option<Seq>,
+}
+
+/// `PUT /v1/rooms/{r}/unread`.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct MarkUnread {
+    /// The first message that is to look unread.
+    pub seq: Seq,
 }

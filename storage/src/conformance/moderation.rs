@@ -72,8 +72,15 @@ pub async fn roles_belong_to_a_membership_and_end_with_it(store: Arc<dyn Store>)
 }
 
 pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn Store>) {
-    let role =
-        Role { id: LOW, name: "\"mod\" ö".into(), permissions: Permissions::ALL, colour: None, position: 1 };
+    let role = Role {
+        id: LOW,
+        name: "\"mod\" ö".into(),
+        permissions: Permissions::ALL,
+        colour: None,
+        position: 1,
+        listed_separately: false,
+        mentionable: false,
+    };
     let policy = Policy { roles: vec![role], ..Policy::default() };
     moderate(&store, vec![PutPolicy(Policy::default()), PutPolicy(policy.clone())]).await;
     assert_eq!(store.policies(&[CATS, OWLS]).await.expect("a read"), [(OWLS, policy)]);

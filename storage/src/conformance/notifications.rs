@@ -13,14 +13,28 @@ use super::{
     fixtures::{CATS, OWLS, apply},
     world::{ADA, BOB, OTHER_ROOM, ROOM},
 };
-use crate::{Effect, Store, facts::Room};
+use crate::{Effect, Store, facts::Room, notifications::ChosenLevel};
 
 async fn set(store: &Arc<dyn Store>, user: UserId, room: RoomId, level: Option<NotificationLevel>) {
-    store.set_notification_level(user, room, level).await.expect("a write");
+    let written = match level {
+        Some(level) => store.put_notification_level(ChosenLevel { user, room, level, until: None }).await,
+        None => store.delete_notification_level(user, room).await,
+    };
+    written.expect("a write");
 }
 
 async fn levels(store: &Arc<dyn Store>, user: UserId) -> Vec<(RoomId, NotificationLevel)> {
-    store.notification_levels(user, None, 10).await.expect("a read")
+    page(store, user, None, 9).await
+}
+
+async fn page(
+    store: &Arc<dyn Store>,
+    user: UserId,
+    after: Option<RoomId>,
+    limit: usize,
+) -> Vec<(RoomId, NotificationLevel)> {
+    let found = store.notification_levels(user, Timestamp(5), after, limit).await.expect("a read");
+    found.iter().map(|chosen| (chosen.room, chosen.level)).collect()
 }
 
 pub async fn a_level_is_set_replaced_paged_and_reset(store: Arc<dyn Store>) {
@@ -30,8 +44,8 @@ pub async fn a_level_is_set_replaced_paged_and_reset(store: Arc<dyn Store>) {
     set(&store, BOB, ROOM, Some(Mentions)).await;
     let both = [(ROOM, NotificationLevel::None), (OTHER_ROOM, All)];
     assert_eq!(levels(&store, ADA).await, both);
-    assert_eq!(store.notification_levels(ADA, None, 1).await.expect("a read"), both[..1]);
-    assert_eq!(store.notification_levels(ADA, Some(ROOM), 9).await.expect("a read"), both[1..]);
+    assert_eq!(page(&store, ADA, None, 1).await, both[..1]);
+    assert_eq!(page(&store, ADA, Some(ROOM), 9).await, both[1..]);
     set(&store, ADA, ROOM, None).await;
     assert_eq!(levels(&store, ADA).await, both[1..]);
     assert_eq!(levels(&store, BOB).await, [(ROOM, Mentions)]);

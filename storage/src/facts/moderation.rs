@@ -3,7 +3,7 @@
 use hubbub_protocol::{
     automod::AutomodRule,
     ids::{CommunityId, EntryId, RoleId, RoomId, Seq, UserId},
-    rest::RaidMode,
+    rest::{CustomEmoji, RaidMode, Welcome},
     roles::{Category, Role},
     time::Timestamp,
 };
@@ -21,6 +21,10 @@ pub struct Policy {
     pub automod: Vec<AutomodRule>,
     /// The last raid mode; it may be over.
     pub raid_mode: RaidMode,
+    /// The welcome page.
+    pub welcome: Welcome,
+    /// The custom emoji, sorted by name.
+    pub emoji: Vec<CustomEmoji>,
 }
 
 impl Policy {

@@ -8,9 +8,12 @@ use std::{
 };
 
 use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, RoomId, Seq, SessionId, UserId},
-    notification::NotificationLevel,
+    ids::{CommunityId, DeviceId, MessageKey, RoomId, Seq, SessionId, ShardSeq, UserId},
+    notification::Cause,
+    rest::{NotificationSettings, RoomPreference},
     room::THREAD_NAME,
+    shard::ShardId,
+    time::Timestamp,
 };
 
 use super::moderation_facts::ModerationFacts;
@@ -18,8 +21,14 @@ use crate::{
     effect::{Effect, but_for},
     error::StoreError,
     facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, SanctionKind, Session, User},
+    inbox::Notification,
     moderation::ModerationEffect,
+    notifications::ChosenLevel,
+    push::PushSubscription,
     read_state::UnreadMentions,
+    saved::Saved,
+    scheduled::Scheduled,
+    threads::Follow,
 };
 
 pub(super) const USER_MIN: UserId = UserId::from_raw(0);
@@ -48,7 +57,17 @@ pub(super) struct Facts {
     pub(super) invites: BTreeMap<String, Invite>,
     pub(super) mentions: BTreeSet<(RoomId, Seq, Option<UserId>)>,
     pub(super) markers: BTreeMap<(UserId, RoomId), Seq>,
-    pub(super) notification_levels: BTreeMap<(UserId, RoomId), NotificationLevel>,
+    pub(super) notification_levels: BTreeMap<(UserId, RoomId), ChosenLevel>,
+    pub(super) notification_settings: BTreeMap<UserId, (NotificationSettings, Timestamp)>,
+    pub(super) notifications: BTreeMap<(RoomId, Seq, UserId, Cause), Notification>,
+    pub(super) notification_positions: BTreeMap<ShardId, ShardSeq>,
+    pub(super) push_subscriptions: BTreeMap<DeviceId, PushSubscription>,
+    pub(super) room_preferences: BTreeMap<(UserId, RoomId), RoomPreference>,
+    pub(super) follows: BTreeMap<(RoomId, UserId), Follow>,
+    pub(super) activity: BTreeMap<RoomId, Timestamp>,
+    /// Each with the time of a reminder that has not been given.
+    pub(super) saved: BTreeMap<(UserId, RoomId, Seq), (Saved, Option<Timestamp>)>,
+    pub(super) scheduled: BTreeMap<(UserId, MessageKey), Scheduled>,
     pub(super) resume_states: BTreeMap<SessionId, ResumeState>,
     pub(super) imported: BTreeMap<ImportedName, (u64, Seq)>,
     pub(super) moderation: BTreeMap<CommunityId, ModerationFacts>,
@@ -164,7 +183,8 @@ impl Facts {
     }
 
     pub(super) fn put_user(&mut self, user: &User) {
-        if let Some(old) = self.users.insert(user.id, user.clone()) {
+        let invisible = self.users.get(&user.id).is_some_and(|known| known.invisible);
+        if let Some(old) = self.users.insert(user.id, User { invisible, ..user.clone() }) {
             self.names.remove(&old.name);
         }
         self.names.insert(user.name.clone(), user.id);
@@ -190,6 +210,9 @@ impl Facts {
         self.rooms.remove(&room);
         self.room_members.retain(|&(of, _)| of != room);
         self.notification_levels.retain(|&(_, of), _| of != room);
+        self.room_preferences.retain(|&(_, of), _| of != room);
+        self.follows.retain(|&(of, _), _| of != room);
+        self.notifications.retain(|&(of, ..), _| of != room);
     }
 
     fn remove_member(&mut self, community: CommunityId, user: UserId) {

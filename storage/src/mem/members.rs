@@ -18,7 +18,7 @@ use super::{
 use crate::{
     error::StoreError,
     facts::{Member, Room, User},
-    members::MemberStore,
+    members::{Grants, MemberStore},
 };
 
 fn begins_with(text: &str, prefix: &str) -> bool {
@@ -118,5 +118,42 @@ impl MemberStore for MemStore {
         let facts = &self.read("members").await?.facts;
         let range = (room, USER_MIN)..=(room, USER_MAX);
         Ok(facts.room_members.range(range).count() as u64)
+    }
+
+    async fn member_grants(
+        &self,
+        community: CommunityId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<(UserId, Grants)>, StoreError> {
+        let all = &self.read("members").await?.facts.members;
+        let theirs = all.values().filter(|member| member.community == community && Some(member.user) > after);
+        Ok(theirs.take(limit).map(|member| (member.user, Grants::of(member))).collect())
+    }
+
+    async fn members_by_name(
+        &self,
+        community: CommunityId,
+        prefix: &str,
+        limit: usize,
+    ) -> Result<Vec<User>, StoreError> {
+        let facts = &self.read("members").await?.facts;
+        let first_by = |name: fn(&User) -> &String| {
+            let members = facts.users.values().filter(|user| facts.is_member(community, user.id));
+            let mut found: Vec<&User> = members.filter(|user| begins_with(name(user), prefix)).collect();
+            found.sort_by_key(|user| name(user).to_ascii_lowercase());
+            found.into_iter().take(limit).cloned()
+        };
+        Ok(first_by(|user| &user.name).chain(first_by(|user| &user.display)).collect())
+    }
+
+    async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError> {
+        self.write("a member")
+            .await?
+            .facts
+            .members
+            .entry((community, user))
+            .and_modify(|member| member.rules_pending = false);
+        Ok(())
     }
 }

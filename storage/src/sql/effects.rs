@@ -131,6 +131,9 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
     let texts = [
         "DELETE FROM room_member WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM notification_level WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
+        "DELETE FROM notification WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
+        "DELETE FROM room_preference WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
+        "DELETE FROM thread_follow WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM room WHERE community_id = $1",
         "DELETE FROM member WHERE community_id = $1",
         "DELETE FROM invite WHERE community_id = $1",
@@ -148,19 +151,25 @@ fn delete_room(room: RoomId) -> Vec<Statement> {
     let texts = [
         "DELETE FROM room_member WHERE room_id = $1",
         "DELETE FROM notification_level WHERE room_id = $1",
+        "DELETE FROM notification WHERE room_id = $1",
+        "DELETE FROM room_preference WHERE room_id = $1",
+        "DELETE FROM thread_follow WHERE room_id = $1",
         "DELETE FROM room WHERE id = $1",
     ];
     texts.map(|sql| Statement::of(sql).bind(room.to_sql())).to_vec()
 }
 
 fn put_member(member: &Member) -> Vec<Statement> {
-    let sql = "INSERT INTO member (community_id, user_id, extra_permissions, joined_at, timed_out_until, invite) \
-               VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (community_id, user_id) DO UPDATE SET \
+    let sql = "INSERT INTO member (community_id, user_id, extra_permissions, joined_at, timed_out_until, invite, \
+               rules_pending) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (community_id, user_id) DO UPDATE SET \
                extra_permissions = excluded.extra_permissions, joined_at = excluded.joined_at, \
-               timed_out_until = excluded.timed_out_until, invite = excluded.invite";
+               timed_out_until = excluded.timed_out_until, invite = excluded.invite, \
+               rules_pending = excluded.rules_pending";
     let statement = Statement::of(sql).bind(member.community.to_sql()).bind(member.user.to_sql());
     let statement = statement.bind(member.extra_permissions.0.cast_signed()).bind(member.joined_at.0);
-    let statement = statement.bind(member.timed_out_until.map(|until| until.0)).bind(&member.invite);
+    let statement =
+        statement.bind(member.timed_out_until.map(|until| until.0)).bind(&member.invite).bind(member.rules_pending);
     let roles = member.roles.iter().map(|role| moderation_effects::add_role(member.community, member.user, *role));
     std::iter::once(statement).chain(roles).collect()
 }
@@ -175,20 +184,25 @@ fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {
 
 fn put_room(room: &Room) -> Statement {
     let sql = "INSERT INTO room (id, community_id, kind, name, topic, private, parent_room, parent_seq, category, \
-               position, slow_mode_s, archived, created_at, published, overwrites) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15) \
+               position, slow_mode_s, archived, created_at, published, overwrites, tags, require_tag, locked, solved, \
+               auto_archive_s) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20) \
                ON CONFLICT (id) DO UPDATE SET \
                community_id = excluded.community_id, kind = excluded.kind, name = excluded.name, \
                topic = excluded.topic, private = excluded.private, parent_room = excluded.parent_room, \
                parent_seq = excluded.parent_seq, category = excluded.category, position = excluded.position, \
                slow_mode_s = excluded.slow_mode_s, archived = excluded.archived, created_at = excluded.created_at, \
-               published = excluded.published";
+               published = excluded.published, tags = excluded.tags, require_tag = excluded.require_tag, \
+               locked = excluded.locked, solved = excluded.solved, auto_archive_s = excluded.auto_archive_s";
     let statement = Statement::of(sql).bind(room.id.to_sql()).bind(room.community.map(CommunityId::to_sql));
     let statement = statement.bind(room.kind.as_str()).bind(room.name.as_str()).bind(room.topic.as_str());
     let statement = statement.bind(room.private).bind(room.parent.map(|parent| parent.room.to_sql()));
     let statement = statement.bind(room.parent.map(|parent| parent.seq.to_sql())).bind(&room.category);
     let statement = statement.bind(room.position).bind(i64::from(room.slow_mode_s)).bind(room.archived);
-    statement.bind(room.created_at.0).bind(room.published).bind(&rows::overwrites_text(&room.overwrites))
+    let statement =
+        statement.bind(room.created_at.0).bind(room.published).bind(&rows::overwrites_text(&room.overwrites));
+    let statement = statement.bind(&rows::tags_text(&room.tags)).bind(room.require_tag).bind(room.locked);
+    statement.bind(room.solved).bind(room.auto_archive_s.map(i64::from))
 }
 
 fn put_invite(invite: &Invite) -> Statement {

@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
+use hubbub_protocol::{
+    ids::{CommunityId, RoomId, UserId},
+    permissions::Permissions,
+};
 
 use super::{
     Database, ListOf,
@@ -15,7 +18,7 @@ use super::{
 use crate::{
     error::StoreError,
     facts::{Member, Room, User},
-    members::MemberStore,
+    members::{Grants, MemberStore},
 };
 
 /// Whether an account matches the pattern `$4`. Both databases fold only ASCII letters here.
@@ -26,6 +29,38 @@ fn beginning(prefix: Option<&str>) -> String {
     let prefix = prefix.unwrap_or_default().to_ascii_lowercase();
     let escaped = prefix.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_");
     format!("{escaped}%")
+}
+
+/// The first text that starts with `prefix` in ASCII lower case, and one after the last.
+fn name_range(prefix: &str) -> [String; 2] {
+    let first = prefix.to_ascii_lowercase();
+    [first.clone(), format!("{first}{}", char::MAX)]
+}
+
+/// Members whose names are compared one by one, in about 2 ms; beyond them, the indexes of names are used.
+const SCAN_MAX: i64 = 2_000;
+
+/// The member at which a scan from `after` ends; `None` if the community ends before.
+async fn end_of_scan<D: Database>(
+    database: &D,
+    community: CommunityId,
+    after: Option<UserId>,
+) -> Result<Option<i64>, StoreError> {
+    let sql =
+        "SELECT user_id FROM member WHERE community_id = $1 AND user_id > $2 ORDER BY user_id LIMIT 1 OFFSET $3";
+    let end = Statement::of(sql).bind(community.to_sql()).bind(after_of(after)).bind(SCAN_MAX);
+    Ok(database.read("members", end).await?.first().map(|row| row.number(0)))
+}
+
+/// The members of `community` after the id `after` who meet `condition`, whose parameters begin at `$4`.
+fn member_page(community: CommunityId, after: i64, limit: usize, condition: &str) -> Statement {
+    let sql = format!(
+        "SELECT {}, {} FROM member m JOIN user_account u ON u.id = m.user_id \
+         WHERE m.community_id = $1 AND m.user_id > $2 AND {condition} ORDER BY m.user_id LIMIT $3",
+        rows::MEMBER,
+        rows::USER
+    );
+    Statement::of(sql).bind(community.to_sql()).bind(after).bind(limit_of(limit))
 }
 
 #[async_trait]
@@ -51,15 +86,21 @@ impl<D: Database> MemberStore for D {
         limit: usize,
         prefix: Option<&str>,
     ) -> Result<Vec<(Member, User)>, StoreError> {
-        let sql = format!(
-            "SELECT {}, {} FROM member m \
-             JOIN user_account u ON u.id = m.user_id WHERE m.community_id = $1 AND m.user_id > $2 AND {BEGINS} \
-             ORDER BY m.user_id LIMIT $3",
-            rows::MEMBER,
-            rows::USER
-        );
-        let page = Statement::of(sql).bind(community.to_sql()).bind(after_of(after)).bind(limit_of(limit));
-        let found = self.read("members", page.bind(beginning(prefix).as_str())).await?;
+        let end = match prefix {
+            Some(prefix) if !prefix.is_empty() => end_of_scan(self, community, after).await?,
+            _ => None,
+        };
+        let scan = member_page(community, after_of(after), limit, &format!("{BEGINS} AND m.user_id <= $5"));
+        let mut found =
+            self.read("members", scan.bind(beginning(prefix).as_str()).bind(end.unwrap_or(i64::MAX))).await?;
+        // A prefix that has not filled the page by now is rare, so few accounts have it.
+        if let (Some(end), Some(prefix), true) = (end, prefix, found.len() < limit) {
+            let named = "m.user_id IN (SELECT id FROM user_account WHERE name >= $4 AND name < $5 \
+                         UNION ALL SELECT id FROM user_account WHERE lower(display) >= $4 AND lower(display) < $5)";
+            let ([first, last], rest) =
+                (name_range(prefix), member_page(community, end, limit - found.len(), named));
+            found.extend(self.read("members", rest.bind(first.as_str()).bind(last.as_str())).await?);
+        }
         Ok(found.iter().map(|row| (rows::member(row), rows::user(row, rows::MEMBER_COLUMNS))).collect())
     }
 
@@ -120,6 +161,59 @@ impl<D: Database> MemberStore for D {
 
     async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError> {
         count(self, from("SELECT count(*) FROM room_member WHERE room_id = $1").bind(room.to_sql())).await
+    }
+
+    async fn member_grants(
+        &self,
+        community: CommunityId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<(UserId, Grants)>, StoreError> {
+        // One row for all, because a row costs the drivers more than the database.
+        let sql = "SELECT string_agg(line, ';') FROM (SELECT CAST(m.user_id AS text) || ':' || \
+                   CAST(m.extra_permissions AS text) || ':' || coalesce((SELECT string_agg(CAST(held.role_id AS text), ',') \
+                   FROM member_role held WHERE held.community_id = m.community_id AND held.user_id = m.user_id), '') \
+                   AS line FROM member m WHERE m.community_id = $1 AND m.user_id > $2 ORDER BY m.user_id LIMIT $3) page";
+        let page = Statement::of(sql).bind(community.to_sql()).bind(after_of(after)).bind(limit_of(limit));
+        let text = self.read("members", page).await?.first().map(|row| row.text(0)).unwrap_or_default();
+        let parse = |line: &str| {
+            let (user, rest) = line.split_once(':')?;
+            let (personal, roles) = rest.split_once(':')?;
+            let personal = Permissions(personal.parse::<i64>().ok()?.cast_unsigned());
+            Some((UserId::from_sql(user.parse().ok()?), Grants { roles: rows::roles(roles), personal }))
+        };
+        let mut found: Vec<_> = text.split(';').filter_map(parse).collect();
+        found.sort_unstable_by_key(|(user, _)| *user);
+        Ok(found)
+    }
+
+    async fn members_by_name(
+        &self,
+        community: CommunityId,
+        prefix: &str,
+        limit: usize,
+    ) -> Result<Vec<User>, StoreError> {
+        // A few members are read faster than all accounts with a common prefix.
+        let is_large = end_of_scan(self, community, None).await?.is_some();
+        let mut found = Vec::new();
+        for name in ["u.name", "lower(u.display)"] {
+            let source = if is_large {
+                "user_account u WHERE (SELECT 1 FROM member m WHERE m.community_id = $1 AND m.user_id = u.id) = 1"
+            } else {
+                "member m CROSS JOIN user_account u WHERE m.community_id = $1 AND u.id = m.user_id"
+            };
+            let sql = format!("{source} AND {name} >= $2 AND {name} < $3 ORDER BY {name}, u.id LIMIT $4");
+            let [first, end] = name_range(prefix);
+            let page = Statement::of(sql).bind(community.to_sql()).bind(first.as_str()).bind(end.as_str());
+            found.extend(users(self, page.bind(limit_of(limit))).await?);
+        }
+        Ok(found)
+    }
+
+    async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError> {
+        let update =
+            Statement::of("UPDATE member SET rules_pending = false WHERE community_id = $1 AND user_id = $2");
+        self.write("a member", vec![update.bind(community.to_sql()).bind(user.to_sql())]).await.map(drop)
     }
 }
 

@@ -1,7 +1,5 @@
 //! Converts rows into facts.
 
-use super::columns::Columns;
-use crate::facts::{Community, Invite, Member, ResumeState, Room, Session, User};
 use hubbub_protocol::{
     ids::{CommunityId, DeviceId, RoleId, RoomId, Seq, SessionId, UserId},
     permissions::Permissions,
@@ -10,9 +8,12 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
+use super::columns::Columns;
+use crate::facts::{Community, Invite, Member, ResumeState, Room, Session, User};
+
 /// Columns of an account, in the order of [`user`].
 pub(crate) const USER: &str = "u.id, u.name, u.display, u.email, u.avatar, u.is_owner, u.disabled, u.imported, u.created_at, \
-     u.unnamed_on_web";
+     u.unnamed_on_web, u.invisible";
 /// Columns of a signed-in device, in the order of [`session`].
 pub(crate) const SESSION: &str = "id, user_id, device, refresh_hash, previous_hash, previous_at, created_at, used_at, expires_at, ended_at, \
      address, is_token";
@@ -22,14 +23,17 @@ pub(crate) const COMMUNITY: &str =
 /// Columns of a membership, in the order of [`member`].
 pub(crate) const MEMBER: &str = "m.community_id, m.user_id, m.extra_permissions, m.joined_at, m.timed_out_until, \
      m.invite, (SELECT string_agg(CAST(held.role_id AS text), ',') FROM member_role held \
-     WHERE held.community_id = m.community_id AND held.user_id = m.user_id)";
+     WHERE held.community_id = m.community_id AND held.user_id = m.user_id), m.rules_pending";
 /// The number of columns in [`MEMBER`].
-pub(crate) const MEMBER_COLUMNS: usize = 7;
+pub(crate) const MEMBER_COLUMNS: usize = 8;
 /// Columns of an invite, in the order of [`invite`].
 pub(crate) const INVITE: &str = "code, community_id, made_by, max_uses, uses, expires_at, created_at, roles";
 /// Columns of a room, in the order of [`room`].
 pub(crate) const ROOM: &str = "r.id, r.community_id, r.kind, r.name, r.topic, r.private, r.parent_room, \
-     r.parent_seq, r.category, r.position, r.slow_mode_s, r.archived, r.created_at, r.published, r.overwrites";
+     r.parent_seq, r.category, r.position, r.slow_mode_s, r.archived, r.created_at, r.published, r.overwrites, \
+     r.tags, r.require_tag, r.locked, r.solved, r.auto_archive_s";
+/// The number of columns in [`ROOM`].
+pub(crate) const ROOM_COLUMNS: usize = 20;
 
 pub(crate) fn user(row: &impl Columns, at: usize) -> User {
     User {
@@ -43,6 +47,7 @@ pub(crate) fn user(row: &impl Columns, at: usize) -> User {
         imported: row.flag(at + 7),
         created_at: Timestamp(row.number(at + 8)),
         unnamed_on_web: row.flag(at + 9),
+        invisible: row.flag(at + 10),
     }
 }
 
@@ -91,6 +96,7 @@ pub(crate) fn member(row: &impl Columns) -> Member {
         timed_out_until: row.maybe_number(4).map(Timestamp),
         invite: row.maybe_text(5),
         roles: roles(&row.text(6)),
+        rules_pending: row.flag(7),
     }
 }
 
@@ -100,10 +106,15 @@ pub(crate) fn roles_text(roles: &[RoleId]) -> Option<String> {
     (!roles.is_empty()).then(|| numbers.join(","))
 }
 
-fn roles(text: &str) -> Vec<RoleId> {
+pub(super) fn roles(text: &str) -> Vec<RoleId> {
     let mut roles: Vec<RoleId> = text.split(',').filter_map(|id| id.parse().ok()).map(RoleId::from_sql).collect();
     roles.sort_unstable();
     roles
+}
+
+/// Tags between line breaks, so that a pattern can match a whole one; `None` for no tags.
+pub(crate) fn tags_text(tags: &[String]) -> Option<String> {
+    (!tags.is_empty()).then(|| format!("\n{}\n", tags.join("\n")))
 }
 
 /// Overwrites as JSON; `None` for no overwrites.
@@ -139,6 +150,11 @@ pub(crate) fn room(row: &impl Columns) -> Room {
         created_at: Timestamp(row.number(12)),
         published: row.flag(13),
         overwrites: overwrites(row.maybe_text(14), community),
+        tags: row.text(15).split('\n').filter(|tag| !tag.is_empty()).map(str::to_owned).collect(),
+        require_tag: row.flag(16),
+        locked: row.flag(17),
+        solved: row.flag(18),
+        auto_archive_s: row.maybe_number(19).map(small),
     }
 }
 

@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use crate::{
     AppendBatch, AuditFilter, Effect, ModerationEffect, NewEvent, ShardAppend, Store, Window, effect::ImportKind,
-    facts::SanctionKind,
+    facts::SanctionKind, threads::ThreadFilter,
 };
 
 pub(crate) const ROOM: RoomId = RoomId::from_raw(5_000);
@@ -50,7 +50,26 @@ pub(crate) async fn run_all(store: &impl Store) {
     read_the_log(store).await;
     read_the_facts(store).await;
     moderate(store).await;
+    notify(store).await;
     change_the_facts(store).await;
+}
+
+/// What deciding notifications and the timers run.
+async fn notify(store: &impl Store) {
+    let (now, filter) = (Timestamp(1), ThreadFilter::default());
+    store.levels_of(&[ADA], &[ROOM]).await.expect("a read");
+    store.pushed_levels(&[ROOM]).await.expect("a read");
+    store.notification_settings_since(now).await.expect("a read");
+    store.push_subscriptions(&[ADA], now).await.expect("a read");
+    store.follows(&[ROOM], None).await.expect("a read");
+    store.threads_by_activity(ROOM, &filter, None, 9).await.expect("a read");
+    store.followed_threads(ADA, None, 9).await.expect("a read");
+    store.notifications_about(ROOM, Seq(1), Seq(1)).await.expect("a read");
+    store.inbox(&[ADA], None, 9).await.expect("a read");
+    store.due_pushes(now, 9).await.expect("a read");
+    store.due_reminders(now, 9).await.expect("a read");
+    store.due_scheduled(now, 9).await.expect("a read");
+    store.room_preferences(ADA, None, 9).await.expect("a read");
 }
 
 /// Collects the statements that the driver tells of.

@@ -10,6 +10,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0006_published.sql"),
     include_str!("schema/0007_levels.sql"),
     include_str!("schema/0008_moderation.sql"),
+    include_str!("schema/0009_notifications.sql"),
 ];
 
 /// The schema this program writes.

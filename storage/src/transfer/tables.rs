@@ -2,6 +2,7 @@
 //!
 //! A test compares the list with both schemas, so that new tables and columns are transferred too.
 
+use Kind::{Bytes, Flag, Key, Number, Text};
 use sqlx::{Row, postgres::PgRow, sqlite::SqliteRow};
 use uuid::Uuid;
 
@@ -16,8 +17,6 @@ pub(crate) enum Kind {
     Key,
     Flag,
 }
-
-use Kind::{Bytes, Flag, Key, Number, Text};
 
 /// One table.
 #[derive(Debug)]
@@ -66,6 +65,7 @@ pub(super) const TABLES: &[Table] = &[
             ("imported", Flag),
             ("created_at", Number),
             ("unnamed_on_web", Flag),
+            ("invisible", Flag),
         ],
     ),
     table("user_password", &[("user_id", Number), ("hash", Text)]),
@@ -108,6 +108,7 @@ pub(super) const TABLES: &[Table] = &[
             ("joined_at", Number),
             ("timed_out_until", Number),
             ("invite", Text),
+            ("rules_pending", Flag),
         ],
     ),
     table(
@@ -128,6 +129,12 @@ pub(super) const TABLES: &[Table] = &[
             ("created_at", Number),
             ("published", Flag),
             ("overwrites", Text),
+            ("tags", Text),
+            ("require_tag", Flag),
+            ("locked", Flag),
+            ("solved", Flag),
+            ("auto_archive_s", Number),
+            ("active_at", Number),
         ],
     ),
     table("room_member", &[("room_id", Number), ("user_id", Number)]),
@@ -145,7 +152,7 @@ pub(super) const TABLES: &[Table] = &[
         ],
     ),
     table("user_room", &[("user_id", Number), ("room_id", Number), ("read_seq", Number)]),
-    table("notification_level", &[("user_id", Number), ("room_id", Number), ("level", Text)]),
+    table("notification_level", &[("user_id", Number), ("room_id", Number), ("level", Text), ("ends_at", Number)]),
     table("mention", &[("user_id", Number), ("room_id", Number), ("seq", Number)]),
     table("resume_state", &[("session", Number), ("user_id", Number), ("state", Bytes), ("saved_at", Number)]),
     table(
@@ -195,6 +202,60 @@ pub(super) const TABLES: &[Table] = &[
         ],
     ),
     table("user_block", &[("user_id", Number), ("blocked_id", Number)]),
+    table("thread_follow", &[("room_id", Number), ("user_id", Number), ("following", Flag), ("version", Number)]),
+    table(
+        "room_preference",
+        &[("user_id", Number), ("room_id", Number), ("favourite", Flag), ("unread_from", Number)],
+    ),
+    table(
+        "saved_message",
+        &[
+            ("user_id", Number),
+            ("room_id", Number),
+            ("seq", Number),
+            ("saved_at", Number),
+            ("remind_at", Number),
+            ("due_at", Number),
+        ],
+    ),
+    table(
+        "scheduled_message",
+        &[
+            ("user_id", Number),
+            ("message_key", Text),
+            ("room_id", Number),
+            ("body", Text),
+            ("send_at", Number),
+            ("due_at", Number),
+            ("failure", Text),
+        ],
+    ),
+    table("notification_settings", &[("user_id", Number), ("body", Text), ("changed_at", Number)]),
+    table(
+        "notification",
+        &[
+            ("room_id", Number),
+            ("seq", Number),
+            ("recipient", Number),
+            ("cause", Number),
+            ("event_seq", Number),
+            ("sender", Number),
+            ("ts", Number),
+            ("push_at", Number),
+        ],
+    ),
+    table("notification_position", &[("shard_id", Number), ("shard_seq", Number)]),
+    table(
+        "push_subscription",
+        &[
+            ("session_id", Number),
+            ("user_id", Number),
+            ("endpoint", Text),
+            ("public_key", Bytes),
+            ("secret", Bytes),
+            ("origin", Text),
+        ],
+    ),
 ];
 
 /// A row that can also return its UUID keys.

@@ -133,7 +133,7 @@ fn post(key: u8) -> NewPost {
     let made = if key == 2 { NOON.plus_ms(-3_600_000) } else { NOON };
     let bits = (u128::try_from(made.0).unwrap_or(0) << 80) | (7 << 76) | (2 << 62) | 1;
     let key = MessageKey(uuid::Uuid::from_u128(bits));
-    NewPost { key, text: "hi".into(), reply_to: None, files: Vec::new(), retry: false }
+    NewPost { key, text: "hi".into(), reply_to: None, files: Vec::new(), retry: false, extras: None }
 }
 
 fn small(n: u64) -> u8 {

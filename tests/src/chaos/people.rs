@@ -309,7 +309,15 @@ pub async fn send(
     let line = |what| Record { key: Some(key.to_string()), ..record(name, what, &room.to_string()) };
     for tries in 0_u32.. {
         shared.recorder.note(&line(What::Send));
-        let op = Op::Send { room, key, text: text.to_owned(), reply_to: None, files: Vec::new(), retry: tries > 0 };
+        let op = Op::Send {
+            room,
+            key,
+            text: text.to_owned(),
+            reply_to: None,
+            files: Vec::new(),
+            retry: tries > 0,
+            also_to_room: false,
+        };
         let answer =
             client.request(op).await.and_then(|ok| Sent::deserialize(ok).map_err(|_| RequestError::Unreadable));
         let error = match answer {

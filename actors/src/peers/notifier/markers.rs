@@ -1,9 +1,10 @@
 //! How far users have read, told between nodes: the store may not have it yet.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 
 use futures_util::future::join_all;
 use hubbub_protocol::{
+    error::Refusal,
     frame::Frame,
     ids::{CommunityId, NodeId, RoomId, Seq, SessionId, UserId},
     peer::PeerMessage,
@@ -12,7 +13,10 @@ use hubbub_protocol::{
 use hubbub_storage::Effect;
 
 use super::{Notifier, USERS};
-use crate::peers::wire::{GetMovedMarkers, MovedMarkers, PushToUsers, RoomOpened, UserUpdate, ViaHome};
+use crate::{
+    answer::OrUnavailable,
+    peers::wire::{GetMovedMarkers, MovedMarkers, PushToUsers, RoomOpened, UserUpdate, ViaHome},
+};
 
 /// How long somebody who signs in waits for what was read elsewhere a moment ago.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(1_000);
@@ -111,5 +115,16 @@ impl Notifier {
         let reply =
             reply.inspect_err(|error| tracing::debug!(node.id = %home, %error, "could not ask a home")).ok();
         reply.and_then(|reply| reply.open().ok()).map(|MovedMarkers { markers, .. }| markers).unwrap_or_default()
+    }
+
+    /// All read markers of a user, who need not have a session here, with those that are not stored yet.
+    pub(crate) async fn read_markers(&self, user: UserId) -> Result<HashMap<RoomId, Seq>, Refusal> {
+        let mut moved = self.markers_moved_elsewhere(user).await;
+        moved.extend(self.markers.recently_moved(user));
+        let mut markers = self.env.store.markers(user).await.or_unavailable()?;
+        for (room, seq) in moved {
+            markers.entry(room).and_modify(|known| *known = (*known).max(seq)).or_insert(seq);
+        }
+        Ok(markers)
     }
 }

@@ -105,7 +105,7 @@ impl RoomState {
                     self.read_access_for_change(author, (permit, pending));
                     return;
                 };
-                match change::decide(change, author, access.permissions, message, core.pins()) {
+                match change::decide(change, author, access.permissions, message, core.pins(), now) {
                     Ok(Verdict::Store(body)) => {
                         if let (Some(screening), Change::Edit(text)) = (&access.screening, change)
                             && let Err(refusal) = self.screen(screening, seq, text, 1)
@@ -130,7 +130,7 @@ impl RoomState {
                         if let Some(screening) =
                             pending.access.as_ref().and_then(|access| access.screening.as_ref())
                             && !is_untitled
-                            && let Err(refusal) = self.screen_title(screening, &thread.name)
+                            && let Err(refusal) = self.deps.screen_title(screening, self.room, &thread.name)
                         {
                             return pending.refuse(refusal);
                         }
@@ -149,6 +149,7 @@ impl RoomState {
                 },
             },
             RoomRequest::Post { .. }
+            | RoomRequest::PostWith { .. }
             | RoomRequest::Record { .. }
             | RoomRequest::Import { .. }
             | RoomRequest::ImportNext(_) => pending.refuse(unavailable()),

@@ -5,7 +5,7 @@
 //! Nobody is sent an event, and no author is answered, before the event is on disk. The author is answered after the event
 //! was handed to those who follow: who is answered may at once ask for somebody to be removed.
 
-use std::sync::Arc;
+use std::{borrow::Cow, sync::Arc};
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use hubbub_protocol::{
@@ -24,7 +24,7 @@ use crate::{
     peers::Fact,
     relay::{Delivery, RelayMessage},
     room::{
-        RoomRef,
+        NewPost, RoomRef,
         core::Decision,
         request::{RoomReply, RoomRequest},
         side_effects::SideEffects,
@@ -66,7 +66,7 @@ impl RoomState {
             Ok(Decision::Accept(event)) => {
                 if let Some(screening) = screening {
                     let repeats = self.repeats.count(author, &post.text, event.ts);
-                    if let Err(refusal) = self.screen(&screening, event.seq, &post.text, repeats) {
+                    if let Err(refusal) = self.screen(&screening, event.seq, &words_of(post), repeats) {
                         return pending.refuse(refusal);
                     }
                 }
@@ -223,4 +223,10 @@ impl RoomState {
 
 fn refuse_all(replies: impl Iterator<Item = PendingReply>) {
     replies.flatten().for_each(|(answer, _)| answer.give(Err(busy())));
+}
+
+/// All that a post shows its readers.
+fn words_of(post: &NewPost) -> Cow<'_, str> {
+    let poll = post.extras.as_ref().and_then(|extras| extras.poll.as_ref());
+    poll.map_or(Cow::Borrowed(&post.text), |poll| format!("{}\n{}", post.text, poll.answers.join("\n")).into())
 }

@@ -41,7 +41,10 @@ impl RoomState {
                 events.and_then(|events| Ok((events, effects.open()?)))
             }
             RoomRequest::ImportNext(builder) => Ok(builder.build(next)),
-            RoomRequest::Post { .. } | RoomRequest::Change { .. } | RoomRequest::Thread { .. } => return,
+            RoomRequest::Post { .. }
+            | RoomRequest::PostWith { .. }
+            | RoomRequest::Change { .. }
+            | RoomRequest::Thread { .. } => return,
         };
         match opened {
             Ok((events, effects)) => self.import(events, effects, answer),

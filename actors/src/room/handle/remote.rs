@@ -21,7 +21,7 @@ impl Rooms {
     ) -> Vec<Result<RoomReply, Refusal>> {
         let (mut judged, mut replies) = (Vec::with_capacity(requests.len()), Vec::with_capacity(requests.len()));
         let mut refused: HashMap<UserId, Refused> = HashMap::new();
-        for request in requests {
+        for request in requests.into_iter().map(RoomRequest::decoded) {
             let author = request.author();
             let refused = author.map(|author| refused.entry(author).or_default().clone()).unwrap_or_default();
             let (answer, reply) = Answer::awaited_by_queue(refused);

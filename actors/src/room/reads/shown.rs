@@ -6,6 +6,7 @@
 
 use hubbub_protocol::{
     error::Refusal,
+    event::{Event, EventBody},
     ids::{RoomId, Seq},
     message::{Message, MessageState},
     permissions::Permissions,
@@ -14,7 +15,11 @@ use hubbub_protocol::{
 };
 
 use super::Rooms;
-use crate::{answer::OrUnavailable as _, caller::Caller, room::NewPost};
+use crate::{
+    answer::OrUnavailable as _,
+    caller::Caller,
+    room::{NewPost, core::content_of},
+};
 
 impl Rooms {
     /// Sends a message; returns it and whether it had already been sent.
@@ -74,27 +79,11 @@ impl Rooms {
 }
 
 fn as_sent(caller: Caller, room: RoomId, post: NewPost, sent: Sent, rights: Permissions) -> Message {
-    let mentions = Mentions::allowed(&post.text, rights);
-    let state = MessageState {
-        room,
-        seq: sent.seq,
-        ts: sent.ts,
-        by: caller.user,
-        key: Some(post.key),
-        text: post.text,
-        edited_at: None,
-        deleted: false,
-        reply_to: post.reply_to,
-        files: Vec::new(),
-        mentions,
-        mentioned: Vec::new(),
-        reactions: Vec::new(),
-        thread: None,
-        named_thread: false,
-        pinned: false,
-        imported: None,
-    };
-    state.seen_by(caller.user, None)
+    // The room has accepted the post, so its content is valid.
+    let content = content_of(&post, post.text.clone(), rights, sent.ts).unwrap_or_default();
+    let body = EventBody::MessageCreated(Box::new(content));
+    let event = Event { room, seq: sent.seq, ts: sent.ts, by: caller.user, key: Some(post.key), body };
+    MessageState::begin(&event).expect("the event creates a message").seen_by(caller.user, None)
 }
 
 #[cfg(test)]
@@ -120,7 +109,7 @@ mod tests {
         let body = EventBody::MessageCreated(Box::new(created));
         let event = Event { room, seq: sent.seq, ts: sent.ts, by: user, key: Some(key), body };
         let told = MessageState::begin(&event).expect("a message").seen_by(user, None);
-        let post = NewPost { key, text, reply_to: Some(Seq(1)), files: Vec::new(), retry: false };
+        let post = NewPost { key, text, reply_to: Some(Seq(1)), files: Vec::new(), retry: false, extras: None };
         let caller = Caller { user, device: DeviceId::from_raw(1) };
         assert_eq!(as_sent(caller, room, post, sent, rights), told);
     }

@@ -52,7 +52,15 @@ impl Conversation {
             if number < MESSAGES {
                 let key = MessageKey(uuid::Uuid::now_v7());
                 let text = format!("{number}");
-                let send = Op::Send { room: self.room, key, text, reply_to: None, files: vec![], retry: false };
+                let send = Op::Send {
+                    room: self.room,
+                    key,
+                    text,
+                    reply_to: None,
+                    files: vec![],
+                    retry: false,
+                    also_to_room: false,
+                };
                 client.request(10 + number, send);
                 tokio::time::sleep(PAUSE).await;
             }

@@ -200,7 +200,14 @@ impl Trial {
                 let key = self.key(&mut dice);
                 self.oracle.lock().tries(&text);
                 let sent = loop {
-                    let post = NewPost { key, text: text.clone(), reply_to: None, files: vec![], retry: true };
+                    let post = NewPost {
+                        key,
+                        text: text.clone(),
+                        reply_to: None,
+                        files: vec![],
+                        retry: true,
+                        extras: None,
+                    };
                     match self.node(node).hub.rooms().post(self.people[0], *room, post).await {
                         Ok(sent) => break sent.seq.0,
                         Err(_) => sleep(Duration::from_millis(250)).await,

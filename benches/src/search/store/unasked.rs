@@ -7,7 +7,7 @@ use hubbub_protocol::{
     audit::AuditEntry,
     ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId},
     message::MessageState,
-    notification::NotificationLevel,
+    rest::{NotificationSettings, RoomPreference},
     shard::ShardId,
     time::Timestamp,
 };
@@ -21,6 +21,14 @@ use hubbub_storage::{
         Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind,
         Session, User,
     },
+    inbox::{Decisions, InboxPlace, InboxStore, Notification},
+    members::Grants,
+    notifications::ChosenLevel,
+    preferences::PreferenceStore,
+    push::{PushStore, PushSubscription},
+    saved::{Saved, SavedStore},
+    scheduled::{Scheduled, ScheduledStore},
+    threads::{Follow, ThreadCursor, ThreadFilter, ThreadStore},
 };
 
 use super::{EndlessStore, facts_of};
@@ -113,6 +121,9 @@ part! {
 
 part! {
     MemberStore {}
+    member_grants(CommunityId, Option<UserId>, usize) -> Vec<(UserId, Grants)>;
+    members_by_name(CommunityId, &str, usize) -> Vec<User>;
+    accept_rules(CommunityId, UserId) -> ();
     memberships(&[UserId]) -> Vec<Member>;
     member(CommunityId, UserId) -> Option<Member>;
     members(CommunityId, Option<UserId>, usize, Option<&str>) -> Vec<(Member, User)>;
@@ -168,8 +179,14 @@ part! {
 
 part! {
     NotificationStore {}
-    notification_levels(UserId, Option<RoomId>, usize) -> Vec<(RoomId, NotificationLevel)>;
-    set_notification_level(UserId, RoomId, Option<NotificationLevel>) -> ();
+    notification_levels(UserId, Timestamp, Option<RoomId>, usize) -> Vec<ChosenLevel>;
+    levels_of(&[UserId], &[RoomId]) -> Vec<ChosenLevel>;
+    pushed_levels(&[RoomId]) -> Vec<ChosenLevel>;
+    put_notification_level(ChosenLevel) -> ();
+    delete_notification_level(UserId, RoomId) -> ();
+    notification_settings(&[UserId]) -> HashMap<UserId, NotificationSettings>;
+    notification_settings_since(Timestamp) -> HashMap<UserId, NotificationSettings>;
+    put_notification_settings(UserId, &NotificationSettings, Timestamp) -> ();
 }
 
 part! {
@@ -198,3 +215,55 @@ part! {
 }
 
 impl BackupSource for EndlessStore {}
+
+part! {
+    PreferenceStore {}
+    room_preferences(UserId, Option<RoomId>, usize) -> Vec<RoomPreference>;
+    set_favourite(UserId, RoomId, bool) -> ();
+    set_unread_from(UserId, RoomId, Option<Seq>) -> ();
+    set_invisible(UserId, bool) -> ();
+}
+
+part! {
+    ThreadStore {}
+    threads_by_activity(RoomId, &ThreadFilter, ThreadCursor, usize) -> Vec<(Room, Timestamp)>;
+    followed_threads(UserId, ThreadCursor, usize) -> Vec<(Room, Timestamp)>;
+    follows(&[RoomId], Option<UserId>) -> Vec<Follow>;
+    put_follow(Follow) -> ();
+}
+
+part! {
+    SavedStore {}
+    saved_messages(UserId) -> Vec<Saved>;
+    put_saved(Saved) -> ();
+    delete_saved(UserId, RoomId, Seq) -> ();
+    due_reminders(Timestamp, usize) -> Vec<Saved>;
+    finish_reminder(Saved) -> ();
+}
+
+part! {
+    ScheduledStore {}
+    scheduled_messages(UserId) -> Vec<Scheduled>;
+    put_scheduled(&Scheduled) -> ();
+    delete_scheduled(UserId, MessageKey) -> ();
+    due_scheduled(Timestamp, usize) -> Vec<Scheduled>;
+}
+
+part! {
+    PushStore {}
+    push_subscriptions(&[UserId], Timestamp) -> Vec<PushSubscription>;
+    push_subscribers(CommunityId) -> Vec<UserId>;
+    put_push_subscription(&PushSubscription) -> ();
+    delete_push_subscription(DeviceId) -> ();
+}
+
+part! {
+    InboxStore {}
+    notification_positions() -> BTreeMap<ShardId, ShardSeq>;
+    record_decisions(&Decisions) -> ();
+    notifications_about(RoomId, Seq, Seq) -> Vec<Notification>;
+    inbox(&[UserId], Option<InboxPlace>, usize) -> Vec<Notification>;
+    due_pushes(Timestamp, usize) -> Vec<Notification>;
+    set_push_at(&[Notification], Option<Timestamp>) -> ();
+    forget_notifications(Timestamp, usize) -> u64;
+}

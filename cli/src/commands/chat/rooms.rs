@@ -105,6 +105,11 @@ mod tests {
             head: Seq(0),
             permissions: None,
             created_at: Timestamp(0),
+            tags: Vec::new(),
+            require_tag: false,
+            locked: false,
+            solved: false,
+            auto_archive_s: None,
         };
         (community.to_owned(), room)
     }

@@ -66,6 +66,54 @@ impl Lab {
             .map(|room| room["name"].as_str().expect("a name").to_owned())
             .collect()
     }
+
+    /// The items of a list, as `by` sees it once all notifications are decided.
+    pub(super) async fn list(&self, by: &Value, path: &str) -> Vec<Value> {
+        self.world.app.hub.notifications().catch_up().await.expect("the store answers");
+        let page = self.done(by, &format!("GET {path}"), Value::Null).await;
+        page.get("items").unwrap_or(&page["messages"]).as_array().expect("a list").clone()
+    }
+
+    /// One field of each of those items, named by a JSON pointer.
+    pub(super) async fn column(&self, by: &Value, path: &str, field: &str) -> Value {
+        self.list(by, path).await.iter().map(|item| item.pointer(field).cloned().unwrap_or_default()).collect()
+    }
+
+    /// Sends a message a millisecond after the one before, and returns its path.
+    pub(super) async fn message(&self, by: &Value, room: &str, body: Value) -> String {
+        self.world.clock.advance(std::time::Duration::from_millis(1));
+        let body = if body.is_string() { json!({"text": body}) } else { body };
+        format!(
+            "/v1/rooms/{room}/messages/{}",
+            self.done(by, &format!("POST /v1/rooms/{room}/messages"), body).await["seq"]
+        )
+    }
+
+    /// Starts a thread from a new message in `general`.
+    pub(super) async fn thread(&self, by: &Value, title: &str) -> String {
+        let first = self.message(by, &self.general, json!(title)).await;
+        self.done(by, &format!("POST {first}/thread"), Value::Null).await["room"]
+            .as_str()
+            .expect("a room")
+            .to_owned()
+    }
+
+    /// The time this many seconds from now.
+    pub(super) fn in_seconds(&self, seconds: i64) -> Value {
+        json!(self.world.app.now().plus_ms(seconds * 1_000))
+    }
+
+    /// Reads a room to its end, and stores the marker as a node soon does.
+    pub(super) async fn read(&self, by: &Value, room: &str) {
+        let (user, room) = (id_of(by).parse().expect("an id"), room.parse().expect("an id"));
+        let seq = self.world.app.hub.rooms().head(room).await.expect("a head");
+        self.world
+            .app
+            .store()
+            .apply(&[hubbub_storage::Effect::PutMarker { user, room, seq }])
+            .await
+            .expect("a write");
+    }
 }
 
 pub(super) fn id(of: &Value) -> String {

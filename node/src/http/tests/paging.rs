@@ -1,5 +1,7 @@
 //! Pagination stays consistent while entries are added and removed: one property, tested on every list.
 
+mod personal;
+
 use std::collections::BTreeSet;
 
 use hubbub_protocol::{ids::UserId, rest};
@@ -40,9 +42,11 @@ enum PagedList {
     Users,
     Reports,
     AuditLog,
+    /// A list of threads or messages, or one that a user keeps: see `personal`.
+    Personal,
 }
 
-const ALL: [(PagedList, &str, &str); 25] = [
+const ALL: [(PagedList, &str, &str); 32] = [
     (PagedList::Communities, "/v1/communities", "id"),
     (PagedList::Rooms, "/v1/communities/{c}/rooms", "id"),
     (PagedList::Members, "/v1/communities/{c}/members", "user.id"),
@@ -68,6 +72,13 @@ const ALL: [(PagedList, &str, &str); 25] = [
     (PagedList::Users, "/v1/users/@me/blocks", "id"),
     (PagedList::Reports, "/v1/communities/{c}/reports", "id"),
     (PagedList::AuditLog, "/v1/communities/{c}/audit-log", "id"),
+    (PagedList::Posted("name"), "/v1/communities/{c}/emoji", "name"),
+    (PagedList::Personal, "/v1/rooms/{r}/threads", "room.id"),
+    (PagedList::Personal, "/v1/users/@me/threads", "room.id"),
+    (PagedList::Personal, "/v1/users/@me/room-preferences", "room"),
+    (PagedList::Personal, "/v1/users/@me/saved", "message.key"),
+    (PagedList::Personal, "/v1/users/@me/scheduled", "key"),
+    (PagedList::Personal, "/v1/users/@me/mentions", "message.key"),
 ];
 
 /// Lists whose entries are never added or removed while a node runs.
@@ -94,6 +105,8 @@ struct ListUnderTest<'a> {
     community: String,
     /// Messages to pin, to edit and to react to.
     messages: Vec<Value>,
+    /// The path that deletes each entry of a personal list.
+    removals: parking_lot::Mutex<std::collections::BTreeMap<String, String>>,
 }
 
 /// A signed-in user without a password: hashing one takes longer than the rest of the test.
@@ -119,7 +132,14 @@ impl People {
 
 impl<'a> ListUnderTest<'a> {
     async fn new(cast: &'a People, listed: PagedList, path: &str) -> Self {
-        let mut stage = Self { cast, listed, path: String::new(), community: String::new(), messages: Vec::new() };
+        let mut stage = Self {
+            cast,
+            listed,
+            path: String::new(),
+            community: String::new(),
+            messages: Vec::new(),
+            removals: Default::default(),
+        };
         let made =
             stage.ask("POST", "/v1/communities", &cast.ada, Some(json!({"name": "Lab", "public": true}))).await;
         stage.community = format!("/v1/communities/{}", made["id"].as_str().expect("an id"));
@@ -216,6 +236,7 @@ impl<'a> ListUnderTest<'a> {
             PagedList::Posted(_) | PagedList::Users | PagedList::Reports | PagedList::AuditLog => {
                 self.add_as_moderator(at).await
             }
+            PagedList::Personal => self.add_personal(at).await,
             PagedList::Sessions => {
                 let (app, store) = (&self.cast.world.app, &self.cast.world.store);
                 let user = store.user_by_name("owner").await.expect("a read").expect("she is there");
@@ -265,6 +286,7 @@ impl<'a> ListUnderTest<'a> {
             | PagedList::Pins
             | PagedList::Posted(_)
             | PagedList::Users => (format!("{}/{key}", self.path), ada),
+            PagedList::Personal => (self.removals.lock()[&key].clone(), ada),
             PagedList::Rooms => (format!("/v1/rooms/{key}"), ada),
             PagedList::NotificationLevels => (format!("/v1/rooms/{key}/notification-level"), ada),
             PagedList::Members => (format!("{}/@me", self.path), &self.cast.people[at]),

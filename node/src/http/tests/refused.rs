@@ -1,4 +1,4 @@
-//! Every route of roles and moderation refuses those who may not use it, and changes nothing then.
+//! Every route of roles, moderation, threads and notifications refuses those who may not use it, and changes nothing then.
 
 use hubbub_protocol::permissions::Permissions as P;
 use serde_json::{Value, Value::Null, json};
@@ -24,6 +24,7 @@ fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, V
         format!("DELETE ~/categories/staff/overwrites/{role}"),
         format!("DELETE ~/members/{user}"),
         format!("DELETE ~/automod/{rule}"),
+        "DELETE ~/emoji/ours".to_owned(),
     ];
     let sanctions = ["GET ~/bans", "PUT ~/bans", "DELETE ~/bans", "GET ~/timeouts", "DELETE ~/timeouts"];
     let fixed = ["DELETE ~/categories/staff", "PUT ~/raid-mode", "DELETE ~/raid-mode"].map(str::to_owned);
@@ -36,6 +37,8 @@ fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, V
         (format!("PUT /v1/rooms/{room}/overwrites/{role}"), overwrite.clone()),
         (format!("PUT ~/categories/staff/overwrites/{role}"), overwrite),
         ("POST ~/categories".to_owned(), json!({"name": "n"})),
+        ("POST ~/emoji".to_owned(), json!({"name": "nn"})),
+        ("PUT ~/welcome".to_owned(), json!({"text": "n"})),
         (format!("PUT ~/timeouts/{user}"), json!({"for_s": 5})),
         (format!("POST ~/reports/{report}/resolve"), json!({"outcome": "upheld"})),
         ("POST ~/automod".to_owned(), settings.clone()),
@@ -104,4 +107,74 @@ async fn roles_rules_and_reports_of_another_community_are_not_found() {
     for (request, body) in all {
         assert_eq!(lab.code(&lab.ada, &request, body).await, "not_found", "{request}");
     }
+}
+
+#[tokio::test]
+async fn outsiders_reach_nothing_in_rooms_and_a_timeout_leaves_only_reading() {
+    let lab = Lab::new().await;
+    let (left, silenced, banned) =
+        (lab.member("left").await, lab.member("silenced").await, lab.member("banned").await);
+    let stranger = lab.world.register("stranger").await;
+    let own = lab.done(&stranger, "POST /v1/communities", json!({"name": "Elsewhere"})).await;
+    let own = id(&lab.done(&stranger, &format!("GET /v1/communities/{}/rooms", id(&own)), Null).await["items"][0]);
+    let (room, thread) = (lab.room(""), format!("/v1/rooms/{}", lab.thread(&silenced, "hi").await));
+    let poll = lab.message(&lab.ada, &lab.general, json!({"text": "?", "poll": {"answers": ["a", "b"]}})).await;
+    let forum = format!("/v1/rooms/{}", lab.make_room(json!({"name": "help", "kind": "forum"})).await.text("id"));
+    lab.done(&left, "DELETE ~/members/@me", Null).await;
+    lab.done(&lab.ada, &format!("PUT ~/timeouts/{}", id_of(&silenced)), json!({"for_s": 600})).await;
+    lab.done(&lab.ada, &format!("PUT ~/bans/{}", id_of(&banned)), Null).await;
+    let first = json!({"room": lab.general, "seq": 1});
+    let writing = [
+        (format!("PUT {poll}/vote"), json!({"answers": [0]})),
+        (format!("POST {poll}/close-poll"), Null),
+        (format!("POST {room}/forwards"), first.clone()),
+        (format!("POST {forum}/posts"), json!({"title": "t", "text": "t"})),
+        (format!("PATCH {thread}"), json!({"solved": true})),
+        (
+            format!("PUT /v1/users/@me/scheduled/{}", uuid::Uuid::nil()),
+            json!({"room": lab.general, "text": "t", "send_at": lab.in_seconds(9)}),
+        ),
+    ];
+    let reading = [
+        (format!("GET {room}/threads"), Null),
+        (format!("GET {room}/member-list"), Null),
+        (format!("GET {room}/mention-suggestions"), Null),
+        (format!("GET {thread}/follow"), Null),
+        (format!("PUT {thread}/follow"), Null),
+        (format!("PUT {room}/favourite"), Null),
+        (format!("PUT {room}/unread"), json!({"seq": 1})),
+        (format!("PUT /v1/users/@me/saved/{}/1", lab.general), Null),
+        ("GET ~/emoji".to_owned(), Null),
+        ("POST ~/welcome/accept".to_owned(), Null),
+        ("PUT ~/notification-level".to_owned(), json!({"level": "all"})),
+    ];
+    let before = lab.items(&lab.room("/events")).await;
+    for (requests, expected) in [(&writing[..], "forbidden"), (&reading[..], "")] {
+        for (request, body) in requests {
+            assert_eq!(lab.code(&silenced, request, body.clone()).await, expected, "{request}");
+        }
+    }
+    for is_public in [true, false] {
+        lab.done(&lab.ada, "PATCH ~", json!({"public": is_public})).await;
+        for (request, body) in writing.iter().chain(&reading) {
+            let expected = if !is_public {
+                "not_found"
+            } else if request.contains('~') {
+                "forbidden"
+            } else {
+                "not_member"
+            };
+            for by in [&stranger, &left, &banned] {
+                assert_eq!(
+                    lab.code(by, request, body.clone()).await,
+                    expected,
+                    "{request} by {}",
+                    by["user"]["name"]
+                );
+            }
+        }
+    }
+    assert_eq!(lab.code(&stranger, &format!("POST /v1/rooms/{own}/forwards"), first).await, "not_found");
+    assert_eq!(lab.code(&stranger, "GET ~/welcome", Null).await, "not_found");
+    assert_eq!(lab.items(&lab.room("/events")).await, before);
 }

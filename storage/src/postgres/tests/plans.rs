@@ -57,6 +57,13 @@ const FILL: &str = "
     INSERT INTO audit_entry SELECT g % 400, g, g, g, 'a', NULL, NULL, NULL, '{}' FROM generate_series(1000, 20000) g;
     INSERT INTO report SELECT g % 400, g, g, g, 0, 0, 'r', NULL, g FROM generate_series(1000, 20000) g;
     INSERT INTO user_block SELECT g % 4000, g FROM generate_series(1000, 20000) g;
+    INSERT INTO thread_follow SELECT g % 4000, g, true, 1 FROM generate_series(1000, 20000) g;
+    INSERT INTO room_preference SELECT g % 900, g, true, NULL FROM generate_series(1000, 20000) g;
+    INSERT INTO saved_message SELECT g % 900, g, 1, g, g, g FROM generate_series(1000, 20000) g;
+    INSERT INTO scheduled_message SELECT g % 900, 'k' || g, g, 't', g, g, NULL FROM generate_series(1000, 20000) g;
+    INSERT INTO notification_settings SELECT g, '{}', -g FROM generate_series(1000, 20000) g;
+    INSERT INTO notification SELECT g % 700, g, g % 900, 1, g, g, g, g FROM generate_series(1000, 20000) g;
+    INSERT INTO push_subscription SELECT g, g, 'e' || g, '\\x01', '\\x01', NULL FROM generate_series(1000, 20000) g;
     INSERT INTO shard_fence SELECT g, 1, 1, 0 FROM generate_series(100, 4000) g;
     INSERT INTO message SELECT 6000 + g / 100, g % 100, g, 101, g, CASE WHEN g % 5 = 0 THEN g % 100 - 1 END,
         100 + g % 50, 1 + g % 9, NULL, '\\x01' FROM generate_series(0, 59999) g;

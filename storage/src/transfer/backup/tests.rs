@@ -177,6 +177,14 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         "audit_entry",
         "report",
         "user_block",
+        "thread_follow",
+        "room_preference",
+        "saved_message",
+        "scheduled_message",
+        "notification_settings",
+        "notification",
+        "notification_position",
+        "push_subscription",
     ];
     let without = newer.map(|name| shapes.iter().position(|shape| shape.name == name).expect("a table"));
     let earlier = changed(&whole, &without, |header| {
@@ -194,6 +202,14 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
                 "overwrites",
                 "invite",
                 "roles",
+                "tags",
+                "require_tag",
+                "locked",
+                "solved",
+                "auto_archive_s",
+                "active_at",
+                "rules_pending",
+                "invisible",
             ];
             let columns = table["columns"].as_array_mut().expect("columns");
             columns.retain(|column| !added.contains(&column["name"].as_str().expect("a name")));

@@ -213,7 +213,10 @@ impl Person {
         let mut id = first_id;
         for Pending { room, key, text, tried } in &pending {
             let (room, key, text, retry) = (*room, *key, text.clone(), *tried);
-            handle.request(id, Op::Send { room, key, text, reply_to: None, files: vec![], retry });
+            handle.request(
+                id,
+                Op::Send { room, key, text, reply_to: None, files: vec![], retry, also_to_room: false },
+            );
             id += 1;
         }
         self.requests = id;

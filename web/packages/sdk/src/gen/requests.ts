@@ -96,6 +96,7 @@ export interface Requests {
             reply_to?: server.Seq;
             files?: ReadonlyArray<string>;
             retry?: boolean;
+            also_to_room?: boolean;
         };
         answer: {
             seq: server.Seq;

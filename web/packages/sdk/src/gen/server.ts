@@ -306,6 +306,9 @@ export type Category = {
     overwrites: Overwrite[];
 };
 
+/** Why a message concerns a user. Where several apply, the first in this list counts. The numbers are stored. */
+export type Cause = "mention" | "role" | "here" | "keyword" | "reply" | "everyone" | "dm" | "thread" | "message" | "reminder";
+
 /** The cluster as seen by the responding node. */
 export type ClusterView = {
     /** The cluster's name, as in certificates. */
@@ -403,8 +406,16 @@ export type CreateCommunity = {
 
 /** `POST /v1/dms`. */
 export type CreateDm = {
+    /** A name, which makes it a group however few people it has. */
+    name?: string | undefined;
     /** Whom to talk with: one for a direct conversation, more for a group. */
     users: UserId[];
+};
+
+/** `POST /v1/communities/{c}/emoji`. */
+export type CreateEmoji = {
+    /** From 2 to 32 of `a-z 0-9 _`. It is written `:name:` in texts and reactions. */
+    name: string;
 };
 
 /** `POST /v1/communities/{c}/invites`. */
@@ -427,6 +438,16 @@ export type CreateJoinToken = {
     uses: number;
 };
 
+/** `POST /v1/rooms/{r}/posts`; the key comes in the header `Idempotency-Key`. */
+export type CreatePost = {
+    /** At most 5 of the forum's tags. */
+    tags?: string[] | undefined;
+    /** The text of its first message. */
+    text: string;
+    /** Its title, 1–100 characters. */
+    title: string;
+};
+
 /** `POST /v1/communities/{c}/reports`: a message, by `room` and `seq`, or a member, by `user`. */
 export type CreateReport = {
     /** What is wrong, 1–512 characters. */
@@ -443,6 +464,10 @@ export type CreateReport = {
 export type CreateRole = {
     /** Its colour, as `#rrggbb`. */
     colour?: string | undefined;
+    /** Whether its members have a group of their own in member lists. */
+    listed_separately?: boolean | undefined;
+    /** Whether anyone may mention it. */
+    mentionable?: boolean | undefined;
     /** Its name, 1–100 characters. */
     name: string;
     /** What it grants; nothing when absent. */
@@ -517,8 +542,20 @@ export type CreatedBackup = {
     rows: number;
 };
 
+/** An emoji that a community has added. */
+export type CustomEmoji = {
+    /** Who added it. */
+    by: UserId;
+    /** When. */
+    created_at: Timestamp;
+    /** The file id of its picture; null until files are served. */
+    image: string | null;
+    /** Its name, without colons. */
+    name: string;
+};
+
 /** The rule that decided about a right. */
-export type DecidingRule = "not_granted" | "not_member" | "owner" | "administrator" | "role" | "personal" | "everyone_overwrite" | "private_room" | "role_overwrite" | "member_overwrite" | "room_kind" | "timeout" | "raid_mode" | "hidden" | "conversation" | "blocked";
+export type DecidingRule = "not_granted" | "not_member" | "owner" | "administrator" | "role" | "personal" | "everyone_overwrite" | "private_room" | "role_overwrite" | "member_overwrite" | "room_kind" | "timeout" | "raid_mode" | "rules_not_accepted" | "locked" | "hidden" | "conversation" | "blocked";
 
 /** The result of examining a node. */
 export type DoctorReport = {
@@ -615,6 +652,34 @@ export type Finding = {
     state: State;
 };
 
+/** Whether the caller follows a thread. */
+export type Following = {
+    /** True if so. */
+    following: boolean;
+};
+
+/** `POST /v1/rooms/{r}/forwards`: the message to copy. The key comes in the header `Idempotency-Key`. */
+export type ForwardMessage = {
+    /** Its room. */
+    room: RoomId;
+    /** Its position in that room. */
+    seq: Seq;
+};
+
+/** The message that a forwarded message was copied from. */
+export type Forwarded = {
+    /** Its author. */
+    by: UserId;
+    /** Whether it is a thread's reply that was also sent to the room. Such a copy follows edits and the deletion of the reply. */
+    from_thread?: boolean;
+    /** Its room. */
+    room: RoomId;
+    /** Its position in that room. */
+    seq: Seq;
+    /** When it was written. */
+    ts: Timestamp;
+};
+
 /** `PUT /v1/communities/{c}/owner`. */
 export type HandOver = {
     /** The member who becomes the owner. */
@@ -700,6 +765,22 @@ export type Imported = {
     ts: string;
     /** Its author's name in the archive, if that could not be used as an account name. */
     user?: string;
+};
+
+/** A message in the inbox. */
+export type InboxItem = {
+    /** The message. */
+    message: Message;
+    /** For a message in a thread, the message that the thread was started from. */
+    parent: Parent | null;
+    /** Why it is there. */
+    reason: Cause;
+    /** The name of its room, or the title of its thread. */
+    room_name: string;
+    /** When it arrived there. */
+    ts: Timestamp;
+    /** Whether it lies beyond the caller's read marker. */
+    unread: boolean;
 };
 
 /** An invite, as seen by members who may create invites. */
@@ -792,6 +873,22 @@ export type Limits = {
     text_chars: number;
 };
 
+/** A thread in a list. */
+export type ListedThread = {
+    /** When its newest message was sent, or else when it was started. */
+    active_at: Timestamp;
+    /** Whether the caller follows it. */
+    following: boolean;
+    /** The message that it was started from, with the number of replies; null without the right `history`. */
+    message: Message | null;
+    /** The newest seq that the caller has read. */
+    read: Seq;
+    /** The thread's room, whose name is its title. */
+    room: Room;
+    /** Whether it has messages of others that the caller has not read. */
+    unread: boolean;
+};
+
 /** The levels of a node's log. */
 export type LogLevel = {
     /** The levels that the node started with, which a restart restores. */
@@ -824,10 +921,18 @@ export type MadeToken = Token & {
     access_token: string;
 };
 
+/** `PUT /v1/rooms/{r}/unread`. */
+export type MarkUnread = {
+    /** The first message that is to look unread. */
+    seq: Seq;
+};
+
 /** One's own account. */
 export type Me = User & {
     /** One's mail address. */
     email: string | null;
+    /** Whether one has chosen to be invisible, which lasts until another status is chosen. */
+    invisible?: boolean;
     /** Whether one owns this installation. */
     owner: boolean;
     /** Whether pages of published rooms call one "a member". */
@@ -848,6 +953,14 @@ export type Member = {
     timed_out_until?: Timestamp;
     /** Who. */
     user: User;
+};
+
+/** A heading of a member list. */
+export type MemberGroup = {
+    /** How many members are listed under it. */
+    count: number;
+    /** The role; null for the members who have no role that is listed separately. */
+    role: RoleId | null;
 };
 
 /** A member. */
@@ -882,10 +995,30 @@ export type MemberView = {
     zone: string;
 };
 
+/** A part of a room's member list. */
+export type MemberWindow = {
+    /** All groups that have members, in the order of the list. */
+    groups: MemberGroup[];
+    /** The members from the position that was asked for on. */
+    members: Member[];
+    /** How many people can see the room. */
+    total: number;
+};
+
+/** Whom a mention that begins with a prefix may mean. */
+export type MentionSuggestions = {
+    /** Roles that the caller may mention there. */
+    roles: Role[];
+    /** People who can see the room, by name. */
+    users: User[];
+};
+
 /** Whom a text mentions, as the server read it. */
 export type Mentions = {
     /** `@everyone` or `@here`. */
     everyone: boolean;
+    /** Whether that is only `@here`, which means the members who are connected. */
+    here?: boolean;
     /** `<@&ID>`, likewise. */
     roles: string[];
     /** `<@ID>`, in order of first appearance, at most 50. */
@@ -894,6 +1027,8 @@ export type Mentions = {
 
 /** A message as returned by history. */
 export type Message = {
+    /** In a thread: whether a copy appears in the thread's parent room. */
+    also_to_room?: boolean;
     /** Its author. */
     by: UserId;
     /** Whether it was deleted. */
@@ -902,6 +1037,8 @@ export type Message = {
     edited_at: Timestamp | null;
     /** Its files. */
     files: Attachment[];
+    /** The message whose text it repeats. */
+    forwarded?: Forwarded;
     /** Its origin, if it was imported from an archive. */
     imported?: Imported;
     /** The author's key. */
@@ -910,6 +1047,8 @@ export type Message = {
     mentions: Mentions;
     /** Whether it is pinned. */
     pinned: boolean;
+    /** Its poll; the text is the question. */
+    poll?: PollResults;
     /** Reactions, in order of first use. */
     reactions: ReactionSummary[];
     /** The message it replies to. */
@@ -928,12 +1067,18 @@ export type Message = {
 
 /** The content of `message.created`. */
 export type MessageContent = {
+    /** In a thread: whether a copy appears in the thread's parent room. */
+    also_to_room?: boolean;
     /** Its files. */
     files: Attachment[];
+    /** The message whose text it repeats. */
+    forwarded?: Forwarded;
     /** Its origin, if it was imported from an archive. */
     imported?: Imported;
     /** Whom it mentions. */
     mentions: Mentions;
+    /** Its poll; the text is the question. */
+    poll?: Poll;
     /** The message it replies to, in the same room. */
     reply_to?: Seq;
     /** The text as it was sent. */
@@ -1006,6 +1151,16 @@ export type NewBackup = {
     file: string;
 };
 
+/** A poll as its author asks for it. */
+export type NewPoll = {
+    /** From 2 to 10 different answers, each of 1–100 characters. */
+    answers: string[];
+    /** Seconds until it closes, at most 32 days; a day when absent. */
+    for_s: number | null;
+    /** Whether a voter may choose several answers. */
+    multiple?: boolean;
+};
+
 /** `POST /v1/auth/tokens`. */
 export type NewToken = {
     /** When it ends, at most 365 days from now; 90 days from now when absent. */
@@ -1043,6 +1198,14 @@ export type Nodes = {
 
 /** Which messages of a room notify a user. */
 export type NotificationLevel = "all" | "mentions" | "none";
+
+/** A user's notification settings for all communities. They are also stored, so a new field needs a default. */
+export type NotificationSettings = {
+    /** At most 30 words or phrases that count as a mention, in any case. */
+    keywords?: string[] | undefined;
+    /** The time of day in which nothing is pushed. */
+    quiet_hours?: QuietHours | undefined;
+};
 
 /** Why a user is notified. */
 export type NotifyReason = "mention" | "reply" | "dm" | "keyword";
@@ -1103,10 +1266,40 @@ export type Place = {
     shard: number;
 };
 
+/** A poll in `message.created`. */
+export type Poll = {
+    /** Its answers, which votes name by position, from 0. */
+    answers: string[];
+    /** From when on it takes no more votes. */
+    closes_at: Timestamp;
+    /** Whether a voter may choose several answers. */
+    multiple: boolean;
+};
+
+/** A poll with its counts, as one user sees it. */
+export type PollResults = {
+    /** Its answers. */
+    answers: string[];
+    /** From when on it takes no more votes. */
+    closes_at: Timestamp;
+    /** The votes for each answer. */
+    counts: number[];
+    /** The answers that the caller has chosen. */
+    mine: number[];
+    /** Whether a voter may choose several answers. */
+    multiple: boolean;
+    /** How many people have voted. */
+    voters: number;
+};
+
 /** `POST /v1/rooms/{r}/messages`; the key comes in the header `Idempotency-Key`. */
 export type PostMessage = {
+    /** In a thread: whether a copy appears in the thread's parent room. */
+    also_to_room?: boolean | undefined;
     /** Ids of files. */
     files?: string[] | undefined;
+    /** Makes it a poll, with the text as its question. */
+    poll?: NewPoll | undefined;
     /** The message it answers. */
     reply_to?: Seq | undefined;
     /** The text. */
@@ -1197,6 +1390,15 @@ export type Push = {
     ev: "notification_level";
     level: NotificationLevel | null;
     room: RoomId;
+    until?: Timestamp;
+} | {
+    ev: "thread";
+    room: RoomId;
+    seq: Seq;
+} | {
+    ev: "reminder";
+    room: RoomId;
+    seq: Seq;
 } | {
     ev: "gap";
     from: Seq;
@@ -1207,6 +1409,40 @@ export type Push = {
     ev: "reconnect";
 } | {
     ev: "resumed";
+};
+
+/** The keys that messages for a browser are encrypted with, in base64url. */
+export type PushKeys = {
+    /** Its authentication secret. */
+    auth: string;
+    /** Its public P-256 key. */
+    p256dh: string;
+};
+
+/** `GET /v1/push`. */
+export type PushStatus = {
+    /** The installation's `applicationServerKey`, in base64url. */
+    public_key: string;
+    /** Whether the caller's device has a subscription. */
+    subscribed: boolean;
+};
+
+/** The result of `POST /v1/push/test`. */
+export type PushTest = {
+    /** Whether the push service has accepted the message. */
+    accepted: boolean;
+    /** If not: what went wrong, and what to do. */
+    problem: string | null;
+};
+
+/** A span of each day, which may include midnight. */
+export type QuietHours = {
+    /** Its start, such as `22:00`. */
+    from: string;
+    /** Its end, such as `07:30`. */
+    to: string;
+    /** The time zone, such as `Europe/Berlin`. */
+    zone: string;
 };
 
 /** Raid mode: while it is on, nobody joins and newcomers may only read. */
@@ -1355,6 +1591,10 @@ export type Role = {
     colour: string | null;
     /** Its id; that of the community for the role of everyone. */
     id: RoleId;
+    /** Whether its members have a group of their own in member lists. */
+    listed_separately?: boolean;
+    /** Whether anyone may mention it, and not only those who may mention everyone. */
+    mentionable?: boolean;
     /** Its name. */
     name: string;
     /** What it grants. */
@@ -1370,6 +1610,8 @@ export type RoleId = string;
 export type Room = {
     /** Whether it is closed to new messages. */
     archived: boolean;
+    /** Seconds without a message after which the room's threads are listed as archived, 0 for never; 7 days when absent. */
+    auto_archive_s?: number;
     /** The category it is listed under. */
     category: string | null;
     /** The community it belongs to; none for conversations. */
@@ -1382,6 +1624,8 @@ export type Room = {
     id: RoomId;
     /** What it is for. */
     kind: RoomKind;
+    /** Whether only those who manage threads may write in this thread. */
+    locked?: boolean;
     /** Its name; empty for conversations. */
     name: string;
     /** For a thread, the message it was started from. */
@@ -1394,8 +1638,14 @@ export type Room = {
     private: boolean;
     /** Whether anyone may read it on the web, as long as its community is open to everybody and it is not archived. */
     published: boolean;
+    /** Whether a forum's posts need a tag. */
+    require_tag?: boolean;
     /** Seconds a member waits between two sends; 0 for none. */
     slow_mode_s: number;
+    /** Whether this thread's question has been answered. */
+    solved?: boolean;
+    /** Of a forum, the tags that it offers; of a post, those that it has. */
+    tags?: string[];
     /** Its topic. */
     topic: string;
 };
@@ -1426,8 +1676,20 @@ export type RoomKind = "text" | "announcement" | "forum" | "thread" | "dm" | "gr
 export type RoomNotificationLevel = {
     /** Its level. */
     level: NotificationLevel;
+    /** The room, or the id of a community for all its rooms. */
+    room: RoomId;
+    /** When the level ends by itself. */
+    until?: Timestamp;
+};
+
+/** What a user has chosen for a room. */
+export type RoomPreference = {
+    /** Whether it is a favourite. */
+    favourite: boolean;
     /** The room. */
     room: RoomId;
+    /** The message from which on it was marked as unread. */
+    unread_from: Seq | null;
 };
 
 /** A room in the answer to `identify`. */
@@ -1474,6 +1736,50 @@ export type Sanction = {
     until: Timestamp | null;
     /** Who is banned or in a timeout. */
     user: User;
+};
+
+/** `PUT /v1/users/@me/saved/{r}/{seq}`. */
+export type SaveMessage = {
+    /** When to be reminded of it, at most a year from now. */
+    remind_at: Timestamp | null;
+};
+
+/** A message that the caller has saved. */
+export type SavedMessage = {
+    /** The message; null if the caller can no longer read it. */
+    message: Message | null;
+    /** The time of its reminder, which may have passed. */
+    remind_at: Timestamp | null;
+    /** Its room. */
+    room: RoomId;
+    /** When it was saved. */
+    saved_at: Timestamp;
+    /** Its position in that room. */
+    seq: Seq;
+};
+
+/** `PUT /v1/users/@me/scheduled/{key}`. */
+export type ScheduleMessage = {
+    /** Where to send it. */
+    room: RoomId;
+    /** When to send it, at most a year from now. */
+    send_at: Timestamp;
+    /** The text. */
+    text: string;
+};
+
+/** A message that waits for its time. */
+export type ScheduledMessage = {
+    /** Why it could not be sent. It then stays until it is scheduled again or deleted. */
+    failure: string | null;
+    /** The key that it will be sent with. */
+    key: string;
+    /** Where it will be sent. */
+    room: RoomId;
+    /** When it will be sent. */
+    send_at: Timestamp;
+    /** The text. */
+    text: string;
 };
 
 /** A page of messages that were found. */
@@ -1611,6 +1917,8 @@ export type SetLogLevel = {
 export type SetNotificationLevel = {
     /** The new level. */
     level: NotificationLevel;
+    /** When the level ends by itself; never when absent. */
+    until?: Timestamp | undefined;
 };
 
 /** `PUT …/overwrites/{id}`. Allowing and denying nothing removes the overwrite. */
@@ -1738,6 +2046,16 @@ export type SubjectId = string;
 /** What the subject of an overwrite is. */
 export type SubjectKind = "role" | "member";
 
+/** `PUT /v1/push/subscription`, as a browser's `PushSubscription.toJSON()` has it. */
+export type SubscribeToPush = {
+    /** The address at the browser's push service. */
+    endpoint: string;
+    /** Ignored; the push service reports an expired subscription. */
+    expirationTime?: number | undefined;
+    /** The browser's keys. */
+    keys: PushKeys;
+};
+
 /** The answer to `subscribe`. */
 export type Subscribed = {
     /** Set when events between `after` and `head` are not sent: load pages. */
@@ -1856,6 +2174,10 @@ export type UpdateMe = {
 export type UpdateRole = {
     /** Its colour, as `#rrggbb`; empty for none. */
     colour?: string | undefined;
+    /** Whether its members have a group of their own in member lists. */
+    listed_separately?: boolean | undefined;
+    /** Whether anyone may mention it. */
+    mentionable?: boolean | undefined;
     /** Its name. */
     name?: string | undefined;
     /** What it grants. */
@@ -1868,8 +2190,12 @@ export type UpdateRole = {
 export type UpdateRoom = {
     /** Whether it takes no more messages. */
     archived?: boolean | undefined;
+    /** Seconds without a message after which the room's threads are listed as archived, at most a year; 0 for never. */
+    auto_archive_s?: number | undefined;
     /** The category it is listed under; empty for none. */
     category?: string | undefined;
+    /** Whether only those who manage threads may write in this thread. */
+    locked?: boolean | undefined;
     /** Its name. */
     name?: string | undefined;
     /** Its place in the list, from 0. */
@@ -1878,8 +2204,14 @@ export type UpdateRoom = {
     private?: boolean | undefined;
     /** Whether anyone may read it on the web; only the community's owner can allow it. */
     published?: boolean | undefined;
+    /** Whether a forum's posts need a tag. */
+    require_tag?: boolean | undefined;
     /** Seconds a member waits between two sends, at most 21,600; 0 for none. */
     slow_mode_s?: number | undefined;
+    /** Whether this thread's question has been answered. */
+    solved?: boolean | undefined;
+    /** Of a forum, the tags that it offers, at most 20; of a post, at most 5 of those. */
+    tags?: string[] | undefined;
     /** A line about it. */
     topic?: string | undefined;
 };
@@ -1908,6 +2240,34 @@ export type UserActors = {
 
 /** An opaque id: 13 characters of Crockford base32. */
 export type UserId = string;
+
+/** `PUT /v1/rooms/{r}/messages/{seq}/vote`. */
+export type Vote = {
+    /** The positions of the chosen answers, from 0; none withdraws the vote. */
+    answers: number[];
+};
+
+/** `PUT /v1/communities/{c}/welcome`. */
+export type Welcome = {
+    /** At most 5 rooms to begin with. */
+    rooms?: RoomId[] | undefined;
+    /** At most 20 rules of up to 512 characters. Whoever joins from now on must accept them before writing. */
+    rules?: string[] | undefined;
+    /** A greeting in Markdown, at most 4,000 characters. */
+    text?: string | undefined;
+};
+
+/** The welcome page as the caller sees it. */
+export type WelcomePage = {
+    /** Whether the caller may only read until accepting the rules. */
+    must_accept: boolean;
+    /** Those of the suggested rooms that the caller can see. */
+    rooms: RoomId[];
+    /** The rules. */
+    rules: string[];
+    /** The greeting. */
+    text: string;
+};
 
 /** The status of an operation. */
 export type WishView = {
@@ -2030,5 +2390,16 @@ export type EventData = {
     "automod.updated": {
         deleted: boolean;
         rule: EntryId;
+    };
+    /** Somebody voted in a poll, or withdrew the vote by choosing no answers. `counts` and `voters` are the new totals. */
+    "poll.voted": {
+        answers: number[];
+        counts: number[];
+        target: Seq;
+        voters: number;
+    };
+    /** A poll was closed before its time. */
+    "poll.closed": {
+        target: Seq;
     };
 };

@@ -1,0 +1,282 @@
+//! What each kind of event means for notifications, for the followers of threads, and for copies of replies.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Arc,
+};
+
+use hubbub_protocol::{
+    error::Refusal,
+    event::{Event, EventBody, EventKind, Imported, MessageContent},
+    ids::{RoomId, Seq, UserId},
+    notification::Cause,
+    push::Push,
+    text::Mentions,
+};
+use hubbub_storage::{StoredEvent, facts::Room, inbox::Notification, threads::Follow};
+
+use super::{
+    batch::{About, Batch, CHUNK},
+    candidates::{self, Candidates, everyone_in},
+};
+use crate::answer::OrUnavailable;
+
+/// Versions of a message that are searched for the one before an edit.
+const VERSIONS_MAX: usize = 1_000;
+/// How long a reply's copy is tried again while its room does not answer, which holds up notifications.
+const MIRROR_FOR_MS: u64 = 60_000;
+
+/// The last message of a room in a batch, and those who have been notified of it for a cause of their own.
+type Last = (About, BTreeSet<UserId>);
+
+/// What the events of a batch have added up to so far.
+#[derive(Default)]
+struct Run {
+    last: BTreeMap<RoomId, Last>,
+    follows: BTreeMap<(RoomId, UserId), Follow>,
+}
+
+impl Run {
+    fn follow(&mut self, thread: RoomId, users: impl IntoIterator<Item = UserId>, seq: Seq) {
+        self.follows.extend(users.into_iter().map(|user| ((thread, user), Follow::by_event(thread, user, seq))));
+    }
+}
+
+impl Batch<'_> {
+    /// Decides events, which are in order within each room.
+    pub(super) async fn decide(&mut self, events: &[StoredEvent]) -> Result<(), Refusal> {
+        let mut run = Run::default();
+        for stored in events.iter().filter(|stored| stored.kind.has_text() || stored.kind.deletes()) {
+            let Some(room) = self.deps.directory.room(stored.room).await? else { continue };
+            if stored.kind == EventKind::MessageCreated && room.parent.is_some() {
+                self.decisions.activity.insert(room.id, stored.ts);
+            }
+            if stored.kind == EventKind::MessageCreated && Imported::is_in(&stored.push) {
+                continue;
+            }
+            let Ok(event) = Event::decode(&stored.push) else { continue };
+            let seq = event.target().unwrap_or(event.seq);
+            let about =
+                About { room, seq, event_seq: event.seq, by: event.by, ts: event.ts, mentioned: Vec::new() };
+            match &event.body {
+                EventBody::MessageCreated(content) => self.created(&mut run, about, content).await?,
+                EventBody::MessageEdited { text, mentions, .. } => {
+                    Box::pin(self.edited(&mut run, about, text, mentions)).await?
+                }
+                EventBody::MessageDeleted { .. } => {
+                    self.withdraw(&about, (seq, seq), |_| true).await?;
+                    self.mirror(&about, false).await?;
+                }
+                EventBody::MessagesPurged { user, from, to } => {
+                    self.withdraw(&about, (*from, *to), |one| user.is_none_or(|user| user == one.by)).await?;
+                }
+                EventBody::ThreadCreated { room: thread, .. } => {
+                    let first = self.deps.env.store.message(event.room, seq).await.or_unavailable()?;
+                    if let Some(first) = first.filter(|first| first.imported.is_none()) {
+                        run.follow(*thread, [first.by, event.by], Seq(0));
+                    }
+                }
+                _ => {}
+            }
+            tokio::task::coop::consume_budget().await;
+        }
+        self.finish(run).await
+    }
+
+    async fn created(&mut self, run: &mut Run, mut about: About, content: &MessageContent) -> Result<(), Refusal> {
+        let MessageContent { text, mentions, reply_to, .. } = content;
+        let named = mentions.users.iter().filter(|user| **user != about.by).map(|user| Some(*user));
+        about.mentioned =
+            named.chain(mentions.has_all_members().then_some(None)).map(|whom| (whom, about.seq)).collect();
+        // The reply that a copy repeats has matched the keywords already.
+        let text = if content.forwarded.is_some_and(|from| from.from_thread) { "" } else { text };
+        let mut found = self.of_text(&about, text, mentions).await?;
+        if let Some(seq) = reply_to.filter(|_| about.room.community.is_some()) {
+            let answered = self.deps.env.store.message(about.room.id, seq).await.or_unavailable()?;
+            candidates::add(&mut found, Cause::Reply, answered.map(|answered| answered.by));
+        }
+        let notified = self.notify_all(run, &about, found, mentions.has_all_members()).await?;
+        if about.room.parent.is_some() {
+            run.follow(about.room.id, [about.by], about.seq);
+        }
+        if content.also_to_room {
+            Box::pin(self.mirror(&about, true)).await?;
+        }
+        run.last.insert(about.room.id, (about, notified));
+        Ok(())
+    }
+
+    /// Notifies the candidates, and everyone if `is_for_all`. Those who are named in a thread follow it.
+    async fn notify_all(
+        &mut self,
+        run: &mut Run,
+        about: &About,
+        found: Candidates,
+        is_for_all: bool,
+    ) -> Result<BTreeSet<UserId>, Refusal> {
+        if is_for_all {
+            self.decisions.added.push(about.notification(everyone_in(&about.room), Cause::Everyone));
+        }
+        let shown = self.notify(about, found.into_iter().collect()).await?;
+        if about.room.parent.is_some() {
+            let named = shown.iter().filter(|(_, cause)| *cause == Cause::Mention).map(|(user, _)| *user);
+            run.follow(about.room.id, named, about.event_seq);
+        }
+        Ok(shown.into_iter().map(|(user, _)| user).collect())
+    }
+
+    /// An edit notifies only those whom the text before did not concern.
+    async fn edited(
+        &mut self,
+        run: &mut Run,
+        mut about: About,
+        text: &str,
+        mentions: &Mentions,
+    ) -> Result<(), Refusal> {
+        let store = &self.deps.env.store;
+        let message = store.message(about.room.id, about.seq).await.or_unavailable()?;
+        let Some(message) = message.filter(|message| !message.deleted && message.forwarded.is_none()) else {
+            return Ok(());
+        };
+        about.mentioned.clone_from(&message.mentioned);
+        let versions = store.edits(about.room.id, about.seq, VERSIONS_MAX).await.or_unavailable()?;
+        let previous = versions
+            .iter()
+            .rfind(|version| version.seq < about.event_seq)
+            .and_then(|version| Event::decode(&version.push).ok());
+        let (text_before, mentions_before) = match previous.map(|event| event.body) {
+            Some(EventBody::MessageCreated(content)) => (content.text, content.mentions),
+            Some(EventBody::MessageEdited { text, mentions, .. }) => (text, mentions),
+            _ => return Ok(()),
+        };
+        let before = self.of_text(&about, &text_before, &mentions_before).await?;
+        let mut found = self.of_text(&about, text, mentions).await?;
+        let is_outdated = |one: &Notification| match one.cause {
+            Cause::Mention | Cause::Role | Cause::Keyword => found.get(&one.recipient) != Some(&one.cause),
+            Cause::Here => !mentions.here,
+            Cause::Everyone => !mentions.has_all_members(),
+            _ => false,
+        };
+        self.withdraw(&about, (about.seq, about.seq), is_outdated).await?;
+        found.retain(|user, cause| before.get(user) != Some(cause));
+        self.notify_all(run, &about, found, mentions.has_all_members() && !mentions_before.has_all_members())
+            .await?;
+        if message.also_to_room { self.mirror(&about, false).await } else { Ok(()) }
+    }
+
+    /// Removes the notifications about the messages `range` for which `is_gone` holds, with their badges.
+    async fn withdraw(
+        &mut self,
+        about: &About,
+        (first, last): (Seq, Seq),
+        is_gone: impl Fn(&Notification) -> bool,
+    ) -> Result<(), Refusal> {
+        if self.decisions.added.iter().any(|added| added.room == about.room.id) {
+            self.store(BTreeMap::new()).await?;
+        }
+        let mut gone =
+            self.deps.env.store.notifications_about(about.room.id, first, last).await.or_unavailable()?;
+        gone.retain(is_gone);
+        gone.sort_by_key(|one| (one.seq, one.cause));
+        for chunk in gone.chunks(CHUNK) {
+            self.decisions.withdrawn.extend(chunk);
+            let counted = chunk
+                .iter()
+                .filter(|one| one.cause.adds_to_badge())
+                .map(|one| (Some(one.recipient), one.event_seq));
+            self.change_badges(
+                about,
+                about.mentioned.iter().copied().chain(counted).collect(),
+                about.mentioned.clone(),
+            );
+            self.store_if_full().await?;
+        }
+        Ok(())
+    }
+
+    /// Brings the copy of a reply in its thread's room up to date.
+    async fn mirror(&self, about: &About, is_new: bool) -> Result<(), Refusal> {
+        let Some(parent) = about.room.parent else { return Ok(()) };
+        let Some(reply) = self.deps.env.store.message(about.room.id, about.seq).await.or_unavailable()? else {
+            return Ok(());
+        };
+        match self.deps.rooms.mirror(parent.room, reply, about.by, is_new).await {
+            Err(refusal) if refusal.code.retryable() && self.deps.env.now().ms_since(about.ts) < MIRROR_FOR_MS => {
+                return Err(refusal);
+            }
+            Err(refusal) => {
+                tracing::info!(room.id = %parent.room, %refusal, "a reply's copy in its room is missing or outdated")
+            }
+            Ok(()) => {}
+        }
+        Ok(())
+    }
+
+    /// Stores who follows threads now, and notifies those who want every message of a room. They get only the last
+    /// one of the batch, since their pushes for a room replace each other anyway.
+    async fn finish(&mut self, Run { last, follows }: Run) -> Result<(), Refusal> {
+        let (store, now) = (&self.deps.env.store, self.deps.env.now());
+        let threads = last
+            .values()
+            .map(|(about, _)| &about.room)
+            .filter(|room| room.parent.is_some())
+            .map(|room: &Arc<Room>| room.id);
+        let threads: BTreeSet<RoomId> = threads.chain(follows.keys().map(|(thread, _)| *thread)).collect();
+        let mut followers = BTreeMap::new();
+        if !threads.is_empty() {
+            let stored = store.follows(&Vec::from_iter(threads), None).await.or_unavailable()?;
+            followers.extend(stored.into_iter().map(|follow| ((follow.thread, follow.user), follow)));
+        }
+        let mut new_followers = BTreeSet::new();
+        for (key, follow) in follows {
+            if followers
+                .get(&key)
+                .is_none_or(|stored: &Follow| !stored.following && stored.version <= follow.version)
+            {
+                followers.insert(key, follow);
+                new_followers.insert(follow.user);
+                self.decisions.follows.push(follow);
+            }
+        }
+        let changed = serde_json::Map::from_iter([("threads_changed".to_owned(), true.into())]);
+        self.push_later(new_followers.into_iter().collect(), Push::User { changed });
+        if last.is_empty() {
+            return Ok(());
+        }
+
+        let rooms: BTreeSet<RoomId> = last.values().flat_map(|(about, _)| about.level_rooms()).collect();
+        let mut wanting_all: HashMap<RoomId, Vec<UserId>> = HashMap::new();
+        for chosen in store
+            .pushed_levels(&Vec::from_iter(rooms))
+            .await
+            .or_unavailable()?
+            .iter()
+            .filter(|chosen| chosen.is_active(now))
+        {
+            wanting_all.entry(chosen.room).or_default().push(chosen.user);
+        }
+        for (room, (about, notified)) in last {
+            let mut found = Candidates::new();
+            let of_thread =
+                followers.range((room, UserId::from_raw(0))..).take_while(|((thread, _), _)| *thread == room);
+            let following: BTreeSet<UserId> =
+                of_thread.filter(|(_, follow)| follow.following).map(|(_, follow)| follow.user).collect();
+            candidates::add(&mut found, Cause::Thread, following.iter().copied());
+            // The level of a room covers its threads only for their followers.
+            let levels = if about.room.parent.is_some() { vec![room] } else { about.level_rooms() };
+            candidates::add(
+                &mut found,
+                Cause::Message,
+                levels.iter().filter_map(|room| wanting_all.get(room)).flatten().copied(),
+            );
+            if about.room.community.is_none() {
+                candidates::add(&mut found, Cause::Dm, self.participants(&about).await?);
+            }
+            found.retain(|user, _| !notified.contains(user));
+            let shown = self.notify(&about, found.into_iter().collect()).await?.into_iter().map(|(user, _)| user);
+            let told = shown.chain(notified).filter(|user| following.contains(user)).collect();
+            self.push_later(told, Push::Thread { room, seq: about.seq });
+        }
+        Ok(())
+    }
+}

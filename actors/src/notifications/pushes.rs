@@ -1,0 +1,133 @@
+//! The notifications that are due to be pushed, with their content. The node sends them.
+
+use std::collections::{BTreeSet, HashMap, hash_map::Entry};
+
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{RoomId, Seq},
+    notification::Cause,
+    permissions::Permissions,
+    thread_title,
+    time::Timestamp,
+};
+use hubbub_storage::{inbox::Notification, push::PushSubscription};
+use serde::Serialize;
+
+use super::{Notifications, batch::CHUNK};
+use crate::answer::{OrUnavailable, unless_refused};
+
+/// A notification that could not be pushed for this long is dropped: an hour.
+const PUSH_FOR_MS: u64 = 3_600_000;
+
+/// What a browser is given to show.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PushContent {
+    /// Why.
+    pub reason: Cause,
+    /// The message's room.
+    pub room: RoomId,
+    /// The message.
+    pub seq: Seq,
+    /// The name of the room; empty for a conversation without one.
+    pub room_name: String,
+    /// The author's display name.
+    pub author: String,
+    /// The first line of the message, as plain text.
+    pub text: String,
+}
+
+/// One push to all devices of a user, for the notifications of one room.
+#[derive(Debug)]
+pub struct DuePush {
+    /// The notifications, to be passed to [`Notifications::set_push_at`] afterwards.
+    pub notifications: Vec<Notification>,
+    /// The user's subscriptions.
+    pub subscriptions: Vec<PushSubscription>,
+    /// The content, taken from the newest of them.
+    pub content: PushContent,
+}
+
+impl Notifications {
+    /// The pushes that are due for the users whose home this node is, and whether more may be waiting. Those whose
+    /// message has been read or deleted, or can no longer be seen, are finished here.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn due_pushes(&self) -> Result<(Vec<DuePush>, bool), Refusal> {
+        let (store, now) = (&self.deps.env.store, self.deps.env.now());
+        let mut due = store.due_pushes(now, CHUNK).await.or_unavailable()?;
+        let is_full = due.len() == CHUNK;
+        due.retain(|one| self.deps.notifier.homes.is_local(one.recipient));
+        if due.is_empty() {
+            return Ok((Vec::new(), false));
+        }
+        let users = Vec::from_iter(due.iter().map(|one| one.recipient).collect::<BTreeSet<_>>());
+        let subscriptions = store.push_subscriptions(&users, now).await.or_unavailable()?;
+        let markers = store.markers_of(&users).await.or_unavailable()?;
+        self.deps.directory.read_ahead(&users).await;
+        let is_wanted = |one: &Notification| {
+            let is_unread =
+                one.cause == Cause::Reminder || markers.get(&(one.recipient, one.room)) < Some(&one.event_seq);
+            is_unread && now.ms_since(one.ts) < PUSH_FOR_MS
+        };
+        let (mut due, mut dropped): (Vec<_>, Vec<_>) = due.into_iter().partition(is_wanted);
+        let group =
+            |one: &Notification| (one.room, one.recipient, (one.cause == Cause::Reminder).then_some(one.seq));
+        due.sort_by_key(|one| (group(one), one.event_seq));
+        let (mut pushes, mut contents) = (Vec::new(), HashMap::new());
+        for notifications in due.chunk_by(|one, other| group(one) == group(other)) {
+            let newest = notifications[notifications.len() - 1];
+            let subscriptions: Vec<_> =
+                subscriptions.iter().filter(|one| one.user == newest.recipient).cloned().collect();
+            let access = unless_refused(self.deps.directory.access(newest.recipient, newest.room).await)?;
+            let content = match contents.entry((newest.room, newest.seq)) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(unknown) => unknown.insert(self.content_of(&newest).await?),
+            };
+            // A reminder may be of a message from before the user lost the right to read the history.
+            let may_read = access.is_some_and(|access| {
+                newest.cause != Cause::Reminder || access.permissions.has(Permissions::HISTORY)
+            });
+            match content.clone().filter(|_| may_read && !subscriptions.is_empty()) {
+                Some(content) => pushes.push(DuePush {
+                    notifications: notifications.to_vec(),
+                    subscriptions,
+                    content: PushContent { reason: newest.cause, ..content },
+                }),
+                None => dropped.extend(notifications),
+            }
+        }
+        self.set_push_at(&dropped, None).await?;
+        Ok((pushes, is_full))
+    }
+
+    async fn content_of(&self, about: &Notification) -> Result<Option<PushContent>, Refusal> {
+        let (directory, Notification { room, seq, cause, .. }) = (&self.deps.directory, *about);
+        let message = self.deps.env.store.message(room, seq).await.or_unavailable()?;
+        let (Some(message), Some(facts)) =
+            (message.filter(|message| !message.deleted), directory.room(room).await?)
+        else {
+            return Ok(None);
+        };
+        directory.read_names(&message.text).await;
+        Ok(Some(PushContent {
+            reason: cause,
+            room,
+            seq,
+            room_name: facts.name.clone(),
+            author: directory.user(message.by).await?.map(|author| author.display.clone()).unwrap_or_default(),
+            text: thread_title::title_of(&message.text, |named| directory.cached_name(room, named)),
+        }))
+    }
+
+    /// Records that notifications have been pushed, or with a time, when to try again.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), Refusal> {
+        if notifications.is_empty() {
+            return Ok(());
+        }
+        self.deps.env.store.set_push_at(notifications, at).await.or_unavailable()
+    }
+}

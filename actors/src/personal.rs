@@ -1,0 +1,124 @@
+//! What users keep for themselves: favourite rooms and marks as unread (here), `saved` messages with reminders, and
+//! `scheduled` messages.
+//!
+//! A change is stored first, and then a `user` push tells the user's devices to read the list again. What is due at a
+//! time is carried out by the user's home.
+
+mod saved;
+mod scheduled;
+
+use std::{sync::Arc, time::Duration};
+
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{RoomId, Seq, UserId},
+    rest::RoomPreference,
+    room::RoomKind,
+    time::Timestamp,
+};
+
+use crate::{
+    answer::OrUnavailable,
+    directory::{Access, Directory},
+    env::Env,
+    peers::Notifier,
+    room::Rooms,
+    user_locks::UserLocks,
+};
+
+/// How often the store is asked what is due.
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// Reminders or scheduled messages that are handled at a time.
+const DUE_MAX: usize = 500;
+/// How far ahead a reminder or a message may be scheduled: a year.
+const AHEAD_MS_MAX: i64 = 366 * 24 * 3_600 * 1_000;
+
+/// The personal lists of all users.
+#[derive(Debug, Clone)]
+pub struct Personal {
+    pub(crate) env: Arc<Env>,
+    pub(crate) directory: Arc<Directory>,
+    pub(crate) user_locks: Arc<UserLocks>,
+    pub(crate) notifier: Arc<Notifier>,
+    pub(crate) rooms: Rooms,
+}
+
+impl Personal {
+    fn push_changed(&self, user: UserId, field: &str) {
+        self.notifier.push_user_field(&[user], field, true.into());
+    }
+
+    fn check_is_ahead(&self, field: &str, at: Timestamp) -> Result<(), Refusal> {
+        let now = self.env.now();
+        if at > now && at <= now.plus_ms(AHEAD_MS_MAX) {
+            return Ok(());
+        }
+        Err(Refusal::field(field, format!("`{field}` must be in the future, and at most a year from now")))
+    }
+
+    async fn access(&self, user: UserId, room: RoomId) -> Result<Access, Refusal> {
+        let access = self.directory.access(user, room).await?;
+        if access.room.kind == RoomKind::Community { Err(Refusal::not_found("room")) } else { Ok(access) }
+    }
+
+    /// Up to `limit` rooms that `user` has marked, by id after `after`.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn room_preferences(
+        &self,
+        user: UserId,
+        after: Option<RoomId>,
+        limit: usize,
+    ) -> Result<Vec<RoomPreference>, Refusal> {
+        self.env.store.room_preferences(user, after, limit).await.or_unavailable()
+    }
+
+    /// Adds a room to the favourites, or removes it, which needs no access.
+    ///
+    /// # Errors
+    /// `not_found`, `not_member`, `unavailable`.
+    pub async fn set_favourite(&self, user: UserId, room: RoomId, favourite: bool) -> Result<(), Refusal> {
+        if favourite {
+            self.access(user, room).await?;
+        }
+        self.env.store.set_favourite(user, room, favourite).await.or_unavailable()?;
+        self.push_changed(user, "room_preferences_changed");
+        Ok(())
+    }
+
+    /// Marks a room as unread from `seq` on, or removes the mark. The read marker stays where it is.
+    ///
+    /// # Errors
+    /// `not_found`, `not_member`, `unavailable`.
+    pub async fn set_unread_from(&self, user: UserId, room: RoomId, seq: Option<Seq>) -> Result<(), Refusal> {
+        if let Some(seq) = seq {
+            self.access(user, room).await?;
+            if seq > self.rooms.head(room).await? {
+                return Err(Refusal::not_found("message"));
+            }
+        }
+        self.env.store.set_unread_from(user, room, seq).await.or_unavailable()?;
+        self.push_changed(user, "room_preferences_changed");
+        Ok(())
+    }
+
+    /// Gives the reminders and sends the scheduled messages that are due.
+    ///
+    /// # Errors
+    /// `unavailable`; what was not done stays due.
+    pub async fn run_due(&self) -> Result<(), Refusal> {
+        let (reminded, sent) = tokio::join!(self.remind(), Box::pin(self.send_scheduled()));
+        reminded.and(sent)
+    }
+
+    /// Calls [`Personal::run_due`] every second. It never returns, and may be dropped at any time.
+    pub async fn run(&self) {
+        loop {
+            tokio::time::sleep(CHECK_EVERY).await;
+            if let Err(refusal) = self.run_due().await {
+                tracing::debug!(%refusal, "reminders and scheduled messages are delayed");
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! Scheduled messages. One is sent with its key and only then removed, so a crash in between cannot send it twice.
+//! Rights, slow mode and automod apply at the time of sending.
+
+use futures_util::future::join_all;
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::{MessageKey, UserId},
+    limits::SCHEDULED_MAX,
+    permissions::Permissions,
+    rest::{ScheduleMessage, ScheduledMessage},
+    text::Text,
+};
+use hubbub_storage::scheduled::Scheduled;
+
+use super::{DUE_MAX, Personal};
+use crate::{answer::OrUnavailable, caller::Caller, room::NewPost};
+
+/// The pause before a message whose room did not answer is tried again.
+const RETRY_MS: u64 = 5_000;
+
+impl Personal {
+    /// The scheduled messages of `user`, earliest first.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn scheduled(&self, user: UserId) -> Result<Vec<ScheduledMessage>, Refusal> {
+        let all = self.env.store.scheduled_messages(user).await.or_unavailable()?;
+        let mut all: Vec<ScheduledMessage> = all.into_iter().map(|scheduled| scheduled.message).collect();
+        all.sort_by_key(|message| (message.send_at, message.key));
+        Ok(all)
+    }
+
+    /// The number of the user's other scheduled messages, unless the one with `key` is being sent.
+    async fn count_others(&self, user: UserId, key: MessageKey) -> Result<usize, Refusal> {
+        let all = self.env.store.scheduled_messages(user).await.or_unavailable()?;
+        if all.iter().any(|one| one.message.key == key && one.due_at.is_some_and(|at| at <= self.env.now())) {
+            return Err(Refusal::new(
+                ErrorCode::Conflict,
+                "this message is being sent: edit or delete it in its room",
+            ));
+        }
+        Ok(all.iter().filter(|one| one.message.key != key).count())
+    }
+
+    /// Schedules a message, or replaces the one with this key.
+    ///
+    /// # Errors
+    /// `bad_request`, `empty`, `too_long`, `conflict`, `forbidden`, `not_found`, `not_member`, `unavailable`.
+    pub async fn schedule(
+        &self,
+        user: UserId,
+        key: MessageKey,
+        wanted: ScheduleMessage,
+    ) -> Result<ScheduledMessage, Refusal> {
+        let ScheduleMessage { room, text, send_at } = wanted;
+        if !self.access(user, room).await?.permissions.has(Permissions::SEND) {
+            return Err(Refusal::forbidden("send here"));
+        }
+        let text = Text::parse(text)?.into_string();
+        self.check_is_ahead("send_at", send_at)?;
+        let _lock = self.user_locks.lock(user).await;
+        if self.count_others(user, key).await? >= SCHEDULED_MAX {
+            return Err(Refusal::new(
+                ErrorCode::Conflict,
+                format!("you have scheduled {SCHEDULED_MAX} messages: delete some first"),
+            ));
+        }
+        let scheduled = Scheduled {
+            user,
+            message: ScheduledMessage { key, room, text, send_at, failure: None },
+            due_at: Some(send_at),
+        };
+        self.env.store.put_scheduled(&scheduled).await.or_unavailable()?;
+        self.push_changed(user, "scheduled_changed");
+        Ok(scheduled.message)
+    }
+
+    /// Deletes a scheduled message, if there is one with this key.
+    ///
+    /// # Errors
+    /// `conflict` while it is being sent, `unavailable`.
+    pub async fn unschedule(&self, user: UserId, key: MessageKey) -> Result<(), Refusal> {
+        self.count_others(user, key).await?;
+        self.env.store.delete_scheduled(user, key).await.or_unavailable()?;
+        self.push_changed(user, "scheduled_changed");
+        Ok(())
+    }
+
+    /// Sends what is due: in order within a room, and side by side for different rooms.
+    pub(super) async fn send_scheduled(&self) -> Result<(), Refusal> {
+        let mut due = self.env.store.due_scheduled(self.env.now(), DUE_MAX).await.or_unavailable()?;
+        due.retain(|scheduled| self.notifier.homes.is_local(scheduled.user));
+        due.sort_by_key(|scheduled| (scheduled.message.room, scheduled.message.send_at, scheduled.message.key));
+        let rooms = due.chunk_by(|one, other| one.message.room == other.message.room);
+        let sending: Vec<_> = rooms.map(|of_room| self.send_in_order(of_room)).collect();
+        join_all(sending).await.into_iter().collect()
+    }
+
+    async fn send_in_order(&self, due: &[Scheduled]) -> Result<(), Refusal> {
+        let store = &self.env.store;
+        for scheduled in due {
+            let Scheduled { user, message, .. } = scheduled;
+            let sent = if self.directory.user(*user).await?.is_some_and(|account| !account.disabled) {
+                let post = NewPost { retry: true, ..NewPost::of(message.key, message.text.clone()) };
+                self.rooms.post(Caller::without_device(*user), message.room, post).await
+            } else {
+                Err(Refusal::new(ErrorCode::Forbidden, "the account was disabled"))
+            };
+            let mut changed = scheduled.clone();
+            match sent {
+                Ok(_) => store.delete_scheduled(*user, message.key).await,
+                Err(refusal) if refusal.code.retryable() || refusal.code == ErrorCode::SlowMode => {
+                    changed.due_at =
+                        Some(self.env.now().plus_ms(refusal.retry_after_ms.unwrap_or(RETRY_MS).cast_signed()));
+                    store.put_scheduled(&changed).await
+                }
+                Err(refusal) => {
+                    (changed.due_at, changed.message.failure) = (None, Some(refusal.message));
+                    store.put_scheduled(&changed).await
+                }
+            }
+            .or_unavailable()?;
+            self.push_changed(*user, "scheduled_changed");
+        }
+        Ok(())
+    }
+}

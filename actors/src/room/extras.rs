@@ -1,0 +1,156 @@
+//! Polls, forwards, posts of forums, and replies in a thread that also go to its room.
+
+use hubbub_protocol::{
+    error::Refusal,
+    event::{EventBody, Forwarded},
+    ids::{MessageKey, RoomId, Seq, UserId},
+    limits::POLL_ANSWERS_MAX,
+    message::{Message, MessageState},
+    permissions::Permissions,
+    rest::{ForwardMessage, Thread},
+    text::Mentions,
+};
+use hubbub_storage::facts;
+
+use super::{
+    Change, NewPost, PostExtras, Rooms,
+    json::Json,
+    request::{NewThread, RoomRequest},
+};
+use crate::{answer::OrUnavailable, caller::Caller, directory::Access};
+
+/// How long before a reply its copy may be dated, by the clock of another node.
+const COPY_SKEW_MS: i64 = 120_000;
+
+impl Rooms {
+    /// Checks the rights that a post's extras need; the room checks the rest.
+    pub(super) async fn check_extras(&self, user: UserId, access: &Access, post: &NewPost) -> Result<(), Refusal> {
+        let Some(extras) = &post.extras else { return Ok(()) };
+        if extras.poll.is_some()
+            && access.room.community.is_some()
+            && !access.permissions.has(Permissions::CREATE_POLL)
+        {
+            return Err(Refusal::forbidden("create polls here"));
+        }
+        if !extras.also_to_room {
+            return Ok(());
+        }
+        let Some(parent) = access.room.parent.filter(|_| extras.poll.is_none()) else {
+            return Err(Refusal::field(
+                "also_to_room",
+                "`also_to_room` is for replies in a thread, other than polls",
+            ));
+        };
+        let above = self.directory().access(user, parent.room).await?;
+        // The copy is sent later, when nobody could be told to wait.
+        let must_wait = above.room.slow_mode_s > 0 && !above.permissions.has(Permissions::BYPASS_SLOW_MODE);
+        if must_wait || !above.permissions.has(Permissions::SEND) {
+            return Err(Refusal::forbidden("also send replies to this thread's room"));
+        }
+        Ok(())
+    }
+
+    /// Chooses answers of a poll, in place of the caller's earlier vote.
+    ///
+    /// # Errors
+    /// `not_found`, `forbidden`, `conflict`, `bad_request`, `archived`, `unavailable`.
+    pub async fn vote(&self, caller: Caller, room: RoomId, seq: Seq, answers: Vec<u32>) -> Result<(), Refusal> {
+        if answers.len() > POLL_ANSWERS_MAX {
+            return Err(Refusal::field("answers", format!("a poll has at most {POLL_ANSWERS_MAX} answers")));
+        }
+        self.change(caller, room, seq, Change::Vote(answers)).await.map(drop)
+    }
+
+    /// Closes a poll before its time.
+    ///
+    /// # Errors
+    /// `not_found`, `forbidden`, `archived`, `unavailable`.
+    pub async fn close_poll(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<(), Refusal> {
+        self.change(caller, room, seq, Change::ClosePoll).await.map(drop)
+    }
+
+    /// Sends a copy of a message that the caller can read to `room`; returns it and whether it had already been sent.
+    ///
+    /// # Errors
+    /// The refusals of `history` for the original, and those of `send`.
+    pub async fn forward(
+        &self,
+        caller: Caller,
+        room: RoomId,
+        key: MessageKey,
+        from: ForwardMessage,
+    ) -> Result<(Message, bool), Refusal> {
+        let original = self.message(caller, from.room, from.seq).await?;
+        if original.deleted {
+            return Err(Refusal::not_found("message"));
+        }
+        if original.poll.is_some() {
+            return Err(Refusal::field("seq", "a poll cannot be forwarded: send a link to it instead"));
+        }
+        let first = Forwarded {
+            room: from.room,
+            seq: from.seq,
+            by: original.by,
+            ts: original.written_at(),
+            from_thread: false,
+        };
+        let forwarded = Some(Forwarded { from_thread: false, ..original.forwarded.unwrap_or(first) });
+        let extras = PostExtras { forwarded, ..PostExtras::default() }.if_any();
+        self.post_and_show(caller, room, NewPost { extras, ..NewPost::of(key, original.text) }).await
+    }
+
+    /// Sends a message to a forum and starts its thread, whose `title` and `tags` are valid. A retry with the same key
+    /// completes a post that was interrupted between the two.
+    pub(crate) async fn start_post(
+        &self,
+        caller: Caller,
+        access: Access,
+        post: NewPost,
+        title: String,
+        tags: Vec<String>,
+    ) -> Result<Thread, Refusal> {
+        let forum = access.room.id;
+        if let Some(screening) = &access.screening {
+            self.shared().deps.screen_title(screening, forum, &title)?;
+        }
+        let seq = self.post(caller, forum, post).await?.seq;
+        let room = facts::Room { tags, ..self.new_thread(&access.room, seq, title) };
+        let thread = Json::Value(Box::new(NewThread { room, is_untitled: false }));
+        self.ask(forum, RoomRequest::Thread { by: caller.user, seq, thread }, Some(access)).await?.thread()
+    }
+
+    /// Makes the copy in `parent` agree with a reply that was also sent there. The copy has the reply's key, so it is
+    /// sent once however often this is called. `by` has caused the change; only a new reply creates a copy.
+    pub(crate) async fn mirror(
+        &self,
+        parent: RoomId,
+        reply: MessageState,
+        by: UserId,
+        is_new: bool,
+    ) -> Result<(), Refusal> {
+        let Some(key) = reply.key.filter(|_| reply.also_to_room) else { return Ok(()) };
+        if is_new && !reply.deleted {
+            let forwarded =
+                Some(Forwarded { room: reply.room, seq: reply.seq, by: reply.by, ts: reply.ts, from_thread: true });
+            let post = NewPost {
+                extras: PostExtras { forwarded, ..PostExtras::default() }.if_any(),
+                ..NewPost::of(key, reply.text)
+            };
+            return self.post(Caller::without_device(reply.by), parent, post).await.map(drop);
+        }
+        let found = self.store().find_key(parent, reply.by, key, reply.ts.plus_ms(-COPY_SKEW_MS)).await;
+        let Some(target) = found.or_unavailable()?.map(|found| found.seq) else { return Ok(()) };
+        let copy = self.store().message(parent, target).await.or_unavailable()?;
+        let is_outdated =
+            |copy: MessageState| copy.forwarded.is_some_and(|from| from.from_thread) && copy.text != reply.text;
+        if !copy.is_some_and(is_outdated) {
+            return Ok(());
+        }
+        let (by, body) = if reply.deleted {
+            (by, EventBody::MessageDeleted { target, reason: None })
+        } else {
+            (reply.by, EventBody::MessageEdited { target, text: reply.text, mentions: Mentions::default() })
+        };
+        self.record(parent, by, body, Vec::new()).await.map(drop)
+    }
+}

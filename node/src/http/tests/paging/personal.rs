@@ -1,0 +1,50 @@
+//! Adds entries to the lists of threads, and to those that a user keeps.
+
+use super::ListUnderTest;
+use crate::http::tests::{moderated::id, rooms::id_of};
+use serde_json::{Value, json};
+
+impl ListUnderTest<'_> {
+    /// Creates the entry with this number, notes how to delete it, and returns its key.
+    pub(super) async fn add_personal(&self, at: usize) -> Value {
+        let (ada, app, rooms) = (&self.cast.ada, &self.cast.world.app, format!("{}/rooms", self.community));
+        let general = id(&self.ask("GET", &rooms, ada, None).await["items"][0]);
+        let (list, messages) =
+            (self.path.rsplit('/').next().unwrap_or_default(), format!("/v1/rooms/{general}/messages"));
+        let text = if list == "mentions" { format!("<@{}>", id_of(ada)) } else { "hi".to_owned() };
+        let message = self.ask("POST", &messages, &self.cast.people[at], Some(json!({"text": text}))).await;
+        let (key, removal) = match list {
+            "threads" => {
+                let thread =
+                    self.ask("POST", &format!("{messages}/{}/thread", message["seq"]), ada, None).await["room"]
+                        .clone();
+                (thread.clone(), format!("/v1/rooms/{}", thread.as_str().expect("an id")))
+            }
+            "room-preferences" => {
+                let room = id(&self.ask("POST", &rooms, ada, Some(json!({"name": format!("room {at}")}))).await);
+                self.ask("PUT", &format!("/v1/rooms/{room}/favourite"), ada, None).await;
+                (json!(room), format!("/v1/rooms/{room}/favourite"))
+            }
+            "saved" => {
+                let path = format!("{}/{general}/{}", self.path, message["seq"]);
+                self.ask("PUT", &path, ada, None).await;
+                (message["key"].clone(), path)
+            }
+            "scheduled" => {
+                let path = format!("{}/{}", self.path, message["key"].as_str().expect("a key"));
+                self.ask(
+                    "PUT",
+                    &path,
+                    ada,
+                    Some(json!({"room": general, "text": "hi", "send_at": app.now().plus_ms(9_000)})),
+                )
+                .await;
+                (message["key"].clone(), path)
+            }
+            _ => (message["key"].clone(), format!("{messages}/{}", message["seq"])),
+        };
+        app.hub.notifications().catch_up().await.expect("the store answers");
+        self.removals.lock().insert(key.as_str().expect("a key").to_owned(), removal);
+        key
+    }
+}

@@ -1,0 +1,42 @@
+//! Lists of threads, and the posts of forums.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{ids::Seq, message::Message, room::Room, time::Timestamp};
+
+/// A thread in a list.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ListedThread {
+    /// The thread's room, whose name is its title.
+    pub room: Room,
+    /// The message that it was started from, with the number of replies; null without the right `history`.
+    pub message: Option<Message>,
+    /// When its newest message was sent, or else when it was started.
+    pub active_at: Timestamp,
+    /// Whether the caller follows it.
+    pub following: bool,
+    /// The newest seq that the caller has read.
+    pub read: Seq,
+    /// Whether it has messages of others that the caller has not read.
+    pub unread: bool,
+}
+
+/// Whether the caller follows a thread.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Following {
+    /// True if so.
+    pub following: bool,
+}
+
+/// `POST /v1/rooms/{r}/posts`; the key comes in the header `Idempotency-Key`.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CreatePost {
+    /// Its title, 1–100 characters.
+    pub title: String,
+    /// The text of its first message.
+    pub text: String,
+    /// At most 5 of the forum's tags.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tags: Vec<String>,
+}

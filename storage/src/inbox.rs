@@ -1,0 +1,103 @@
+//! Notifications: the stored decisions that a message concerns a user, and how far the logs have been decided.
+
+use std::{collections::BTreeMap, fmt::Debug};
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    ids::{RoomId, Seq, ShardSeq, UserId},
+    notification::Cause,
+    shard::ShardId,
+    time::Timestamp,
+};
+
+use crate::{Effect, error::StoreError, threads::Follow};
+
+/// The decision that a message concerns somebody.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Notification {
+    /// The user; for a mention of everyone, the number of the community.
+    pub recipient: UserId,
+    /// The message's room.
+    pub room: RoomId,
+    /// The message.
+    pub seq: Seq,
+    /// Why it concerns the recipient.
+    pub cause: Cause,
+    /// The event that caused it: the message, or an edit of it.
+    pub event_seq: Seq,
+    /// The message's author.
+    pub by: UserId,
+    /// The time of that event.
+    pub ts: Timestamp,
+    /// When to push it; none if it is not to be pushed, or has been.
+    pub push_at: Option<Timestamp>,
+}
+
+impl Notification {
+    /// What identifies it.
+    #[must_use]
+    pub const fn key(&self) -> (RoomId, Seq, UserId, Cause) {
+        (self.room, self.seq, self.recipient, self.cause)
+    }
+
+    /// Its place in the inbox.
+    #[must_use]
+    pub const fn place(&self) -> InboxPlace {
+        (self.ts, self.room, self.seq)
+    }
+}
+
+/// The order of an inbox.
+pub type InboxPlace = (Timestamp, RoomId, Seq);
+
+/// What follows from some events. It is stored in one transaction, and storing it twice changes nothing.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Decisions {
+    /// Notifications to remove, before any are added.
+    pub withdrawn: Vec<Notification>,
+    /// Notifications to add, unless they exist.
+    pub added: Vec<Notification>,
+    /// The changes of badges that go with both.
+    pub effects: Vec<Effect>,
+    /// New followers of threads.
+    pub follows: Vec<Follow>,
+    /// The time of the newest message of threads.
+    pub activity: BTreeMap<RoomId, Timestamp>,
+    /// How far the feeds of shards are decided with this. A position never moves back.
+    pub positions: BTreeMap<ShardId, ShardSeq>,
+}
+
+/// Notifications.
+#[async_trait]
+pub trait InboxStore: Send + Sync + Debug {
+    /// How far the feed of each shard has been decided; shards that are left out, not at all.
+    async fn notification_positions(&self) -> Result<BTreeMap<ShardId, ShardSeq>, StoreError>;
+
+    /// Stores all of `decisions`, or nothing.
+    async fn record_decisions(&self, decisions: &Decisions) -> Result<(), StoreError>;
+
+    /// The notifications about the messages of `room` from `first` to `last`.
+    async fn notifications_about(
+        &self,
+        room: RoomId,
+        first: Seq,
+        last: Seq,
+    ) -> Result<Vec<Notification>, StoreError>;
+
+    /// The notifications for these recipients that belong in an inbox, newest first, from below `before`.
+    async fn inbox(
+        &self,
+        recipients: &[UserId],
+        before: Option<InboxPlace>,
+        limit: usize,
+    ) -> Result<Vec<Notification>, StoreError>;
+
+    /// The notifications that are to be pushed at `now`, oldest first, at most `limit`.
+    async fn due_pushes(&self, now: Timestamp, limit: usize) -> Result<Vec<Notification>, StoreError>;
+
+    /// Sets the time of the next push of these notifications. Without one, those that no inbox lists are removed.
+    async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), StoreError>;
+
+    /// Removes up to `limit` notifications from before `before`, and returns how many.
+    async fn forget_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError>;
+}

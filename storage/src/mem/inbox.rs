@@ -1,0 +1,97 @@
+//! [`InboxStore`] in memory.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    ids::{RoomId, Seq, ShardSeq, UserId},
+    shard::ShardId,
+    time::Timestamp,
+};
+
+use super::{MemStore, threads};
+use crate::{
+    InboxStore,
+    error::StoreError,
+    inbox::{Decisions, InboxPlace, Notification},
+};
+
+fn raise<K: Ord + Copy, V: Ord + Copy>(stored: &mut BTreeMap<K, V>, values: &BTreeMap<K, V>) {
+    for (key, value) in values {
+        stored.entry(*key).and_modify(|stored| *stored = (*stored).max(*value)).or_insert(*value);
+    }
+}
+
+#[async_trait]
+impl InboxStore for MemStore {
+    async fn notification_positions(&self) -> Result<BTreeMap<ShardId, ShardSeq>, StoreError> {
+        Ok(self.read("positions").await?.facts.notification_positions.clone())
+    }
+
+    async fn record_decisions(&self, decisions: &Decisions) -> Result<(), StoreError> {
+        let mut state = self.write("notifications").await?;
+        state.apply(&decisions.effects)?;
+        let facts = &mut state.facts;
+        for one in &decisions.withdrawn {
+            facts.notifications.remove(&one.key());
+        }
+        for one in &decisions.added {
+            facts.notifications.entry(one.key()).or_insert(*one);
+        }
+        decisions.follows.iter().for_each(|follow| threads::put(facts, *follow));
+        raise(&mut facts.activity, &decisions.activity);
+        raise(&mut facts.notification_positions, &decisions.positions);
+        Ok(())
+    }
+
+    async fn notifications_about(
+        &self,
+        room: RoomId,
+        first: Seq,
+        last: Seq,
+    ) -> Result<Vec<Notification>, StoreError> {
+        let all = &self.read("notifications").await?.facts.notifications;
+        Ok(all.values().filter(|one| one.room == room && (first..=last).contains(&one.seq)).copied().collect())
+    }
+
+    async fn inbox(
+        &self,
+        recipients: &[UserId],
+        before: Option<InboxPlace>,
+        limit: usize,
+    ) -> Result<Vec<Notification>, StoreError> {
+        let all = &self.read("notifications").await?.facts.notifications;
+        let theirs = all.values().filter(|one| recipients.contains(&one.recipient) && one.cause.is_in_inbox());
+        let mut found: Vec<Notification> =
+            theirs.filter(|one| before.is_none_or(|before| one.place() < before)).copied().collect();
+        found.sort_by_key(|one| (Reverse(one.place()), one.cause));
+        found.truncate(limit);
+        Ok(found)
+    }
+
+    async fn due_pushes(&self, now: Timestamp, limit: usize) -> Result<Vec<Notification>, StoreError> {
+        let all = &self.read("notifications").await?.facts.notifications;
+        let mut due: Vec<Notification> =
+            all.values().filter(|one| one.push_at.is_some_and(|at| at <= now)).copied().collect();
+        due.sort_by_key(|one| one.push_at);
+        due.truncate(limit);
+        Ok(due)
+    }
+
+    async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), StoreError> {
+        let all = &mut self.write("notifications").await?.facts.notifications;
+        for one in notifications {
+            if at.is_some() || one.cause.is_in_inbox() {
+                all.entry(one.key()).and_modify(|stored| stored.push_at = at);
+            } else {
+                all.remove(&one.key());
+            }
+        }
+        Ok(())
+    }
+
+    async fn forget_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
+        let all = &mut self.write("notifications").await?.facts.notifications;
+        Ok(all.extract_if(.., |_, one| one.ts < before).take(limit).count() as u64)
+    }
+}

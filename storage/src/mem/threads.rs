@@ -1,0 +1,81 @@
+//! [`ThreadStore`] in memory.
+
+use std::cmp::Reverse;
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    ids::{RoomId, UserId},
+    time::Timestamp,
+};
+
+use super::{MemStore, facts::Facts};
+use crate::{
+    ThreadStore,
+    error::StoreError,
+    facts::Room,
+    threads::{Follow, ThreadCursor, ThreadFilter},
+};
+
+fn page(
+    facts: &Facts,
+    wanted: impl Fn(&Room, Timestamp) -> bool,
+    after: ThreadCursor,
+    limit: usize,
+) -> Vec<(Room, Timestamp)> {
+    let all =
+        facts.rooms.values().map(|room| (room, facts.activity.get(&room.id).copied().unwrap_or(room.created_at)));
+    let found = all.filter(|(room, at)| wanted(room, *at) && after.is_none_or(|after| (*at, room.id) < after));
+    let mut found: Vec<_> = found.map(|(room, at)| (room.clone(), at)).collect();
+    found.sort_by_key(|(room, at)| Reverse((*at, room.id)));
+    found.truncate(limit);
+    found
+}
+
+pub(super) fn put(facts: &mut Facts, follow: Follow) {
+    let stored = facts.follows.entry((follow.thread, follow.user)).or_insert(follow);
+    if follow.version >= stored.version {
+        *stored = follow;
+    }
+}
+
+#[async_trait]
+impl ThreadStore for MemStore {
+    async fn threads_by_activity(
+        &self,
+        parent: RoomId,
+        filter: &ThreadFilter,
+        after: ThreadCursor,
+        limit: usize,
+    ) -> Result<Vec<(Room, Timestamp)>, StoreError> {
+        let wanted = |room: &Room, at: Timestamp| {
+            room.parent.is_some_and(|above| above.room == parent)
+                && filter.archived.is_none_or(|archived| archived == (room.archived || at < filter.idle_before))
+                && filter.solved.is_none_or(|solved| solved == room.solved)
+                && filter.tag.as_ref().is_none_or(|tag| room.tags.contains(tag))
+        };
+        Ok(page(&self.read("threads").await?.facts, wanted, after, limit))
+    }
+
+    async fn followed_threads(
+        &self,
+        user: UserId,
+        after: ThreadCursor,
+        limit: usize,
+    ) -> Result<Vec<(Room, Timestamp)>, StoreError> {
+        let facts = &self.read("threads").await?.facts;
+        let wanted = |room: &Room, _| facts.follows.get(&(room.id, user)).is_some_and(|follow| follow.following);
+        Ok(page(facts, wanted, after, limit))
+    }
+
+    async fn follows(&self, threads: &[RoomId], user: Option<UserId>) -> Result<Vec<Follow>, StoreError> {
+        let all = &self.read("followers").await?.facts.follows;
+        let wanted =
+            |follow: &&Follow| threads.contains(&follow.thread) && user.is_none_or(|user| user == follow.user);
+        Ok(all.values().filter(wanted).copied().collect())
+    }
+
+    async fn put_follow(&self, follow: Follow) -> Result<(), StoreError> {
+        put(&mut self.write("a follower").await?.facts, follow);
+        Ok(())
+    }
+}

@@ -1,0 +1,39 @@
+//! Messages that wait for the time at which they are to be sent.
+
+use std::fmt::Debug;
+
+use async_trait::async_trait;
+use hubbub_protocol::{
+    ids::{MessageKey, UserId},
+    rest::ScheduledMessage,
+    time::Timestamp,
+};
+
+use crate::error::StoreError;
+
+/// A scheduled message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Scheduled {
+    /// Its author.
+    pub user: UserId,
+    /// The message.
+    pub message: ScheduledMessage,
+    /// The time of the next attempt; none after a failure.
+    pub due_at: Option<Timestamp>,
+}
+
+/// Scheduled messages.
+#[async_trait]
+pub trait ScheduledStore: Send + Sync + Debug {
+    /// All scheduled messages of `user`, in any order.
+    async fn scheduled_messages(&self, user: UserId) -> Result<Vec<Scheduled>, StoreError>;
+
+    /// Creates or replaces the message with this author and key.
+    async fn put_scheduled(&self, scheduled: &Scheduled) -> Result<(), StoreError>;
+
+    /// Removes a scheduled message.
+    async fn delete_scheduled(&self, user: UserId, key: MessageKey) -> Result<(), StoreError>;
+
+    /// Those that are due at `now`, oldest first, at most `limit`.
+    async fn due_scheduled(&self, now: Timestamp, limit: usize) -> Result<Vec<Scheduled>, StoreError>;
+}
