@@ -1,6 +1,7 @@
 //! Notifications: one stored decision for each recipient and cause, which the inbox, badges and Web Push read.
 //!
-//! * `follower` reads the logs of this node's shards from where it stopped, and `batch` collects what follows.
+//! * `follower`, run by `background`, reads the logs of this node's shards from where it stopped.
+//! * `batch` collects what follows from them.
 //! * `messages` handles each event; `candidates` finds whom a text concerns, with `keywords`; `rules` decides.
 //! * `inbox` and [`pushes`] read the decisions; `settings` holds what users have chosen.
 //!
@@ -11,8 +12,10 @@
 //!   move of a shard neither loses nor repeats a notification.
 //! * Rights are checked when a decision is made, and again when it is shown or pushed.
 
+mod background;
 mod batch;
 mod candidates;
+mod dependencies;
 mod follower;
 mod inbox;
 mod keywords;
@@ -23,21 +26,8 @@ mod settings;
 
 use std::sync::Arc;
 
+pub(crate) use self::dependencies::Dependencies;
 use self::follower::Follower;
-use crate::{
-    directory::Directory, env::Env, member_lists::MemberLists, peers::Notifier, room::Rooms, user_locks::UserLocks,
-};
-
-/// The dependencies of [`Notifications`].
-#[derive(Debug)]
-pub(crate) struct Dependencies {
-    pub(crate) env: Arc<Env>,
-    pub(crate) directory: Arc<Directory>,
-    pub(crate) user_locks: Arc<UserLocks>,
-    pub(crate) notifier: Arc<Notifier>,
-    pub(crate) member_lists: Arc<MemberLists>,
-    pub(crate) rooms: Rooms,
-}
 
 /// The notifications of all users. Clones share them.
 #[derive(Debug, Clone)]

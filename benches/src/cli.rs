@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use crate::{
+    community::CommunityArgs,
     pages::PagesArgs,
     peer::{Spec, launch::NodeArgs},
     schedule::{Arrivals, CASES, Case, Timing},
@@ -65,6 +66,8 @@ pub(crate) enum Command {
     Search(SearchArgs),
     /// Read the pages of a published room while people talk in another one
     Pages(PagesArgs),
+    /// Compare a small community with a large one: sending, suggestions for mentions, member lists and presence
+    Community(CommunityArgs),
     /// Time what nodes speak by, beside plain TCP: round trips, and frames on one lane
     Transport(TransportArgs),
     /// Time a bulk import into a stopped node and watch its memory

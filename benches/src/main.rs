@@ -6,6 +6,7 @@
 mod archives;
 mod cli;
 mod clients;
+mod community;
 mod compare;
 mod day;
 mod failover;
@@ -85,6 +86,7 @@ fn main() -> Result<()> {
         }
         Command::Store(args) => store::measure(&args),
         Command::Search(args) => run_on(&two_threads()?, search::measure(args)),
+        Command::Community(args) => run_on(&two_threads()?, community::measure(args)),
         Command::Pages(args) => run(pages::measure(args)),
         Command::Transport(args) => transport::measure(&args),
         Command::Import { file, node, json } => {

@@ -154,3 +154,9 @@ fn a_recorded_day_is_lived_with_all_that_people_do() {
     assert!(number(day, "acts") > 100.0, "people type and react and read: {day}");
     assert!(number(day, "resumed") >= 4.0, "one message in twenty costs a connection: {day}");
 }
+
+#[test]
+fn two_communities_are_compared() {
+    let arguments = ["community", "--members", "3000", "--viewers", "20", "--online", "200", "--messages", "10"];
+    assert!(!measured_alone("community", &arguments).is_empty());
+}

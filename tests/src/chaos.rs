@@ -30,4 +30,5 @@ pub mod people;
 pub mod plan;
 pub mod recorder;
 pub mod run;
+pub mod shared;
 pub mod verdict;

@@ -16,6 +16,10 @@ import { startNode } from "./node.mjs";
 
 /** The journeys of `tests/run`: the most fragile features, in under a minute. */
 const SHORT = [
+    "forum",
+    "inbox",
+    "polls",
+    "web-push",
     "talking",
     "search",
     "links",

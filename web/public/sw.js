@@ -40,6 +40,14 @@ self.addEventListener("fetch", (event) => {
 });
 
 /** A notification that this worker has shown leads to the address in its `data`. */
+// An open page uses the same tag, so a message is shown once. The server has no texts, so there are only names.
+self.addEventListener("push", (event) => {
+const { reason, room, seq, room_name, author, text } = event.data?.json() ?? {};
+const title = [reason === "reminder" && "⏰", author, room_name && `· ${room_name}`].filter(Boolean).join(" ");
+const options = room ? { body: text, tag: `${room} ${seq}`, data: `/rooms/${room}/${seq}` } : { body: "✓" };
+event.waitUntil(self.registration.showNotification(title || "Hubbub", { icon: "/icon-192.png", ...options }));
+});
+
 self.addEventListener("notificationclick", (event) => {
     event.notification.close();
     event.waitUntil(show(event.notification.data ?? PAGE));

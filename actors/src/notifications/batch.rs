@@ -19,7 +19,7 @@ use hubbub_storage::{
 };
 
 use super::{
-    Dependencies,
+    dependencies::Dependencies,
     keywords::Keywords,
     rules::{self, Recipient, Verdict},
 };

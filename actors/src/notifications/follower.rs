@@ -16,36 +16,26 @@ use hubbub_protocol::{
 use hubbub_storage::feed;
 use tokio::time::Instant;
 
-use super::{Dependencies, Notifications, batch::Batch, keywords::Keywords};
+use super::{batch::Batch, dependencies::Dependencies, keywords::Keywords};
 use crate::{answer::OrUnavailable, env::Env};
 
 /// Events read from one shard at a time, and about as many as are decided together.
 const PAGE: usize = 500;
-/// The pause after a round is four times its length within these bounds, so that a busy node decides in large batches.
-const PAUSE_MIN: Duration = Duration::from_millis(50);
-const PAUSE_MAX: Duration = Duration::from_secs(1);
-/// How often the heads of all shards are read, to find those that have come from another node.
-const CHECK_EVERY: Duration = Duration::from_secs(5);
 /// How often positions are stored when no decision is. After a crash, events that decide nothing are read again.
 const SAVE_EVERY: Duration = Duration::from_secs(30);
 /// Settings are read again from this long before the last read, for nodes whose clocks are behind.
 const SETTINGS_OVERLAP_MS: i64 = 60_000;
-/// How long notifications are kept: 30 days.
-const KEEP_MS: i64 = 30 * 24 * 3_600 * 1_000;
-/// How often old notifications are removed, and how many in one transaction.
-const FORGET_EVERY: Duration = Duration::from_secs(600);
-const FORGET_AT_ONCE: usize = 2_000;
 
 /// What is remembered between rounds.
 #[derive(Debug, Default)]
 pub(super) struct Follower {
     /// How far each of the shards that this node owns is decided.
-    positions: BTreeMap<ShardId, ShardSeq>,
+    pub(super) positions: BTreeMap<ShardId, ShardSeq>,
     /// Those that are ahead of the store.
     unsaved: BTreeMap<ShardId, ShardSeq>,
     saved_at: Option<Instant>,
     /// The shards to read next.
-    behind: BTreeSet<ShardId>,
+    pub(super) behind: BTreeSet<ShardId>,
     keywords_of: HashMap<UserId, Vec<String>>,
     keywords: Arc<Keywords>,
     keywords_read_at: Option<Timestamp>,
@@ -53,7 +43,7 @@ pub(super) struct Follower {
 
 impl Follower {
     /// Finds out which shards this node owns, and which of them have events to decide.
-    async fn check_shards(&mut self, env: &Env) -> Result<(), Refusal> {
+    pub(super) async fn check_shards(&mut self, env: &Env) -> Result<(), Refusal> {
         let placement = &env.ports.placement;
         let all = (0..placement.shard_bits().count()).map(ShardId);
         let owned: Vec<ShardId> =
@@ -97,7 +87,7 @@ impl Follower {
     }
 
     /// Decides the next page of every shard that is behind.
-    async fn round(&mut self, deps: &Dependencies) -> Result<(), Refusal> {
+    pub(super) async fn round(&mut self, deps: &Dependencies) -> Result<(), Refusal> {
         let mut shards = std::mem::take(&mut self.behind).into_iter().peekable();
         while shards.peek().is_some() {
             let (mut events, mut reached) = (Vec::new(), BTreeMap::new());
@@ -125,67 +115,5 @@ impl Follower {
             self.positions.extend(reached);
         }
         Ok(())
-    }
-}
-
-impl Notifications {
-    /// Decides every event that has been committed on this node's shards, and those that doing so adds.
-    ///
-    /// # Errors
-    /// `unavailable`, `busy`.
-    pub async fn catch_up(&self) -> Result<(), Refusal> {
-        let mut follower = self.follower.lock().await;
-        loop {
-            follower.check_shards(&self.deps.env).await?;
-            if follower.behind.is_empty() {
-                return Ok(());
-            }
-            follower.round(&self.deps).await?;
-        }
-    }
-
-    /// Decides events as they are committed, and removes old notifications. It never returns, and may be dropped at
-    /// any time.
-    pub async fn follow(&self) {
-        tokio::join!(self.decide_new_events(), self.forget_old());
-    }
-
-    async fn decide_new_events(&self) {
-        let (changed, mut checked_at) = (&self.deps.notifier.changed_shards, None::<Instant>);
-        loop {
-            let (began, mut follower) = (Instant::now(), self.follower.lock().await);
-            let round = async {
-                let shards = changed.take();
-                let is_known = shards.iter().all(|shard| follower.positions.contains_key(shard));
-                if !is_known || checked_at.is_none_or(|at| at.elapsed() >= CHECK_EVERY) {
-                    follower.check_shards(&self.deps.env).await?;
-                    checked_at = Some(began);
-                }
-                follower.behind.extend(shards);
-                follower.round(&self.deps).await
-            };
-            let (result, is_behind) = (Box::pin(round).await, !follower.behind.is_empty());
-            drop(follower);
-            if let Err(refusal) = result {
-                tracing::debug!(%refusal, "notifications are delayed");
-                checked_at = None;
-                tokio::time::sleep(CHECK_EVERY).await;
-            } else if !is_behind {
-                tokio::time::sleep((began.elapsed() * 4).clamp(PAUSE_MIN, PAUSE_MAX)).await;
-                let _ = tokio::time::timeout(CHECK_EVERY, changed.wait()).await;
-            }
-        }
-    }
-
-    async fn forget_old(&self) {
-        let env = &self.deps.env;
-        loop {
-            tokio::time::sleep(FORGET_EVERY).await;
-            let before = env.now().plus_ms(-KEEP_MS);
-            // What a failure leaves behind is removed the next time.
-            while env.store.forget_notifications(before, FORGET_AT_ONCE).await.is_ok_and(|count| count > 0) {
-                tokio::time::sleep(PAUSE_MIN).await;
-            }
-        }
     }
 }

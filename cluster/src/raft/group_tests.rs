@@ -127,8 +127,9 @@ async fn a_node_whose_snapshot_was_deleted_does_not_start() {
         group.write(set(version, "again")).await;
     }
     let founder = Arc::clone(&group.nodes[&FOUNDER]);
-    founder.trigger_snapshot().await.expect("it runs");
     until("the last snapshot is on disk", async || {
+        // A trigger is ignored while another snapshot is being made.
+        founder.trigger_snapshot().await.expect("it runs");
         let stored = snapshot::load(&group.path(FOUNDER)).ok()??;
         (stored.meta.last_log_id?.index == founder.status().applied_index).then_some(())
     })

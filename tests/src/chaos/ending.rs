@@ -15,8 +15,9 @@ use uuid::Uuid;
 use super::{
     community::TestCommunity,
     members::{Members, READY_WITHIN},
-    people::{Person, Shared},
+    people::Person,
     recorder::record,
+    shared::Shared,
 };
 use crate::history::{Op, Record};
 

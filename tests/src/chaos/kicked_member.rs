@@ -21,8 +21,8 @@ use tokio::{
 use super::{
     community::{TestCommunity, config},
     members::Members,
-    people::Shared,
     recorder::now_ms,
+    shared::Shared,
 };
 
 /// What may still come while nodes are cut off from each other, by the contract.

@@ -10,9 +10,9 @@ use super::{
     community::TestCommunity,
     ending,
     members::Members,
-    people::Shared,
     recorder::Recorder,
     run::{Orders, found},
+    shared::Shared,
 };
 use crate::history;
 

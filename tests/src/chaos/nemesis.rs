@@ -11,8 +11,8 @@ use tokio::{
 use super::{
     cuts::forbidden,
     members::{Members, READY_WITHIN},
-    people::Shared,
     plan::{Fault, Step, Whom},
+    shared::Shared,
 };
 
 /// Shortest time between the end of a fault and the next, when one took longer to end than was planned.

@@ -19,9 +19,10 @@ use super::{
     lab::Lab,
     members::Members,
     nemesis,
-    people::{Person, Shared},
+    people::Person,
     plan::{self, Kind},
     recorder::Recorder,
+    shared::Shared,
     verdict::{Counts, Verdict, weigh},
 };
 use crate::{history, postgres::Server};

@@ -69,6 +69,10 @@ function screensOf(community, rooms) {
         [`/communities/${community}/settings/sanctions`, "Bans and timeouts"],
         [`/communities/${community}/settings/raid`, "Raid mode"],
         [`/communities/${community}/settings/audit`, "Audit log"],
+        [`/communities/${community}/settings/welcome`, "Welcome page"],
+        [`/communities/${community}/settings/emoji`, "Emoji"],
+        [`${general}/threads`, "Threads"],
+        ...["", "/threads", "/saved", "/scheduled"].map((tab) => [`/inbox${tab}`, "Inbox"]),
         ["/settings/blocks", "Blocked people"],
         ...sections("/operator", ["Overview", "Nodes", "Rooms", "Accounts", "Backups"]),
     ];
@@ -102,6 +106,9 @@ const overRoom = {
     },
     "who reacted": (page) => choose(page, "forgiven", "Who reacted").then(() => dialog(page)),
     "deleting a message": (page) => choose(page, "forgiven", "Delete").then(() => dialog(page)),
+    forwarding: (page) => choose(page, "forgiven", "Forward").then(() => dialog(page)),
+    "a reminder": (page) => choose(page, "forgiven", "Remind me").then(() => dialog(page)),
+    "a new poll": openDialog("Poll or scheduled message", "Create a poll"),
     "names while writing": async (page) => {
         await composer(page).pressSequentially("@y");
         await page.getByRole("option").first().waitFor();

@@ -6,7 +6,7 @@ import { article, composer, sees } from "../room.mjs";
 import { blankPage, hasCaret, holdableSocket, holdBack, inOwnRoom } from "../stage.mjs";
 import { sameField } from "./early-typing.mjs";
 
-const MEMBERS = /\/members\?/;
+const MEMBERS = /\/mention-suggestions\b/;
 
 export default async function typing(journey) {
     for (const step of [sameField, names, namesInRichText, editing]) await step(journey);

@@ -1,12 +1,18 @@
 /** Features that are not needed for the first paint: shortcuts, notifications, dialogs and cards. */
 
 import { lazy, useEffect } from "react";
+import { useLocation } from "wouter";
+import { useGreeting } from "@/features/rooms/greet.ts";
+import { RoomContextMenu } from "@/features/rooms/room-context-menu.tsx";
+import { followThreads } from "@/features/threads/follow-threads.ts";
 import { useValue } from "@/lib/client.ts";
 import { followBlocks } from "@/parts/moderation/blocks.ts";
 import { followRestrictions } from "@/parts/moderation/restrictions.ts";
 import { shownPerson } from "@/parts/person/show-person.ts";
 import { followRoles } from "@/parts/roles/use-roles.ts";
+import { followNotificationSettings } from "@/parts/room/quiet-hours.ts";
 import { followLevels } from "@/parts/room/sync-levels.ts";
+import { followMarks, unmarkUnread } from "@/parts/room/sync-marks.ts";
 import { Part } from "@/ui/part.tsx";
 import { useNotifications } from "./notifications.ts";
 import { OpenDialogs } from "./open-dialogs.tsx";
@@ -20,13 +26,19 @@ export default function Later() {
     useShortcuts();
     useNotifications();
     useEffect(followLevels, []);
+    useEffect(followMarks, []);
+    useEffect(followThreads, []);
+    useEffect(followNotificationSettings, []);
     useEffect(followRoles, []);
+    useGreeting();
+    useUnmarking();
     useEffect(followBlocks, []);
     useEffect(followRestrictions, []);
     const person = useValue(shownPerson);
     return (
         <>
             <OpenDialogs />
+            <RoomContextMenu />
             {person && (
                 <Part key={person.user} instead={null}>
                     <PersonCard {...person} />
@@ -34,4 +46,12 @@ export default function Later() {
             )}
         </>
     );
+}
+
+/** Opening a room or a thread removes its mark as unread. */
+function useUnmarking(): void {
+    const [, , room = "", pane, thread = ""] = useLocation()[0].split("/");
+    const opened = pane === "thread" ? thread : "";
+    useEffect(() => unmarkUnread(room), [room]);
+    useEffect(() => unmarkUnread(opened), [opened]);
 }

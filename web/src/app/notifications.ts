@@ -12,7 +12,9 @@ import { text } from "@/lib/text/text.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { myStatus } from "@/parts/person/my-status.ts";
 import { allowNotifications } from "@/parts/room/allow-notifications.ts";
+import { isQuiet, notificationSettings } from "@/parts/room/quiet-hours.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
+import { renewPush } from "@/parts/room/web-push.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 type Reason = NotifyReason | "news";
@@ -25,6 +27,7 @@ const TITLE_MAX = 40;
 
 export function useNotifications(): void {
     useEffect(() => {
+        renewPush().catch(() => {});
         const ends = [
             client.on("notify", ({ room, seq, reason }) => void tell(room, seq, reason)),
             client.on("push", onPush),
@@ -34,13 +37,26 @@ export function useNotifications(): void {
     }, []);
 }
 
-/** Notifies of every message in rooms whose level is `all`. */
+/** Notifies of reminders, of followed threads, and of every message in rooms whose level is `all`. */
 function onPush(push: Push): void {
+    if (push.ev === "reminder") remind(push.room, push.seq);
+    if (push.ev === "thread" && client.state.notificationLevels.get()[push.room] !== "mentions") {
+        // A mention in the same message says more, and has arrived before.
+        void tell(push.room, push.seq, "news");
+    }
     const isUnread = push.ev === "unread";
     // The open room pushes each message, even while the page is in the background.
     const isMessage = push.ev === "room" && push.type === "message.created";
     if ((!isUnread && !isMessage) || levelOf(push.room) !== "all") return;
+    // The level of a room covers its threads only for their followers.
+    if (entryOf(push.room)?.parent && !client.state.notificationLevels.get()[push.room]) return;
     void tell(push.room, isUnread ? push.head : push.seq, "news");
+}
+
+function remind(room: RoomId, seq: Seq): void {
+    const [title, path] = [text("notify.reminder"), routes.message(room, seq)];
+    if (isLookedAt() || !preferences().notify || !show(`${room} ${seq}`, title, "", path))
+        toast(title, { label: text("notify.show"), run: () => navigate(path) });
 }
 
 /** Prevents duplicates: a mention in a room with the level `all` is reported twice. */
@@ -55,7 +71,7 @@ const entryOf = (room: RoomId | undefined) => client.state.rooms.get().get(room 
 async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     const key = `${id} ${seq}`;
     const isSilent = levelOf(id) === "none" || myStatus().status === "dnd" || (isLookedAt() && isOpen(id));
-    if (isSilent || told.has(key)) return;
+    if (isSilent || told.has(key) || isQuiet(notificationSettings.get()?.quiet_hours, client.serverNow())) return;
     told.add(key);
     for (const old of told) if (told.size > TOLD_MAX) told.delete(old);
     // A thread, or a room that was joined a moment ago, may not be known yet.
@@ -64,7 +80,7 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
         readMessage(client.api, id, seq).catch(() => null),
     ]);
     const parent = room?.parent?.room;
-    if (message?.imported || message?.deleted || (parent && levelOf(parent) === "none")) return;
+    if (message?.imported || message?.deleted || levelOf(id) === "none") return;
     if (reason === "news" && message?.by === client.state.me.get()?.id) return;
     await learnNames(message ? [message.by, ...message.mentions.users] : []);
     // It may have been read in another tab or on another device.
@@ -95,6 +111,7 @@ function placeOf(room: RoomEntry | undefined): string {
 
 function titleOf(room: string, name: string, reason: Reason): string {
     if (reason === "dm") return text("notify.dm", { name });
+    if (reason === "keyword") return text("notify.keyword", { name, room });
     if (reason === "news") return text("notify.news", { room });
     return text(reason === "reply" ? "notify.reply" : "notify.mention", { name, room });
 }

@@ -24,6 +24,7 @@ import { Failed } from "@/ui/states.tsx";
 import css from "./room-page.module.css";
 
 const SidePane = lazy(() => import("./side-pane.tsx"));
+const Forum = lazy(() => import("@/features/threads/forum.tsx"));
 const NoRoom = lazy(() => import("@/features/rooms/no-room.tsx"));
 const FirstSteps = lazy(() => import("@/features/rooms/first-steps.tsx"));
 
@@ -55,13 +56,14 @@ export function RoomPage({ room, path }: RoomPageProps) {
     const me = useMe()?.id;
     // The empty first room of a community whose only member is its owner shows the first steps.
     const isNew = useIsEmpty(room) && entry?.position === 0 && community?.member_count === 1 && community.owner === me;
-    const hasMessages = !isGone && !failure && !isNew;
-    useEffect(() => {
-        if (!hasMessages) roomIsReadable();
-    }, [hasMessages]);
     const pane = first && seqOf(first) === null ? first : undefined;
     // The results of a search stay while one of them is shown.
     const seq = seqOf(pane === "search" ? second : first);
+    const isForum = entry?.kind === "forum" && !seq;
+    const hasMessages = !isGone && !failure && !isNew && !isForum;
+    useEffect(() => {
+        if (!hasMessages) roomIsReadable();
+    }, [hasMessages]);
     if (isGone) {
         return (
             <Part>
@@ -81,6 +83,10 @@ export function RoomPage({ room, path }: RoomPageProps) {
                 <div className={css.messages} data-region="messages">
                     {failure ? (
                         <Failed refusal={failure} onRetry={() => void client.timelines.enter(room)} />
+                    ) : isForum ? (
+                        <Part>
+                            <Forum room={room} />
+                        </Part>
                     ) : isNew ? (
                         <Part>
                             <FirstSteps community={community} />
@@ -91,7 +97,7 @@ export function RoomPage({ room, path }: RoomPageProps) {
                         </Part>
                     )}
                 </div>
-                {!failure && (
+                {!failure && !isForum && (
                     <div id="composer" data-region="composer">
                         <Part>
                             <Composer

@@ -17,6 +17,7 @@ import css from "./shell.module.css";
 const Settings = lazy(() => import("@/features/settings/settings.tsx"));
 const CommunitySettings = lazy(() => import("@/features/community/community-settings.tsx"));
 const Operator = lazy(() => import("@/features/operator/operator.tsx"));
+const Inbox = lazy(() => import("@/features/inbox/inbox.tsx"));
 const Home = lazy(() => import("./home.tsx").then(({ Home }) => ({ default: Home })));
 const MyCard = soon(() => import("@/features/people/my-card.tsx").then(({ MyCard }) => ({ default: MyCard })));
 const Banners = soon(() => import("./banners.tsx").then(({ Banners }) => ({ default: Banners })));
@@ -52,7 +53,7 @@ function Chat() {
     const [, place, id = ""] = path.split("/");
     const isNowhere = useListedRooms().size === 0 && communities.size === 0;
     const isOutside = isNowhere || (place === "communities" && !communities.has(id));
-    const view = place === "rooms" ? "room" : isLoaded && isOutside ? "welcome" : "list";
+    const view = place === "rooms" || place === "inbox" ? "room" : isLoaded && isOutside ? "welcome" : "list";
     return (
         <div className={css.shell} data-view={view}>
             <button type="button" className={css.skip} onClick={focusWriting}>
@@ -77,6 +78,7 @@ function Chat() {
                             )}
                         </Route>
                         <Route path="/communities/:id">{({ id }) => <Home key={id} community={id} />}</Route>
+                        <Route path="/inbox/:tab?">{({ tab }) => <Inbox tab={tab} />}</Route>
                         <Route path="/direct">
                             <Home key="direct" community={null} />
                         </Route>

@@ -11,12 +11,14 @@ import { PaneResizer } from "./pane-resizer.tsx";
 import css from "./room-page.module.css";
 
 const ThreadPane = lazy(() => import("@/features/messages/thread-pane.tsx"));
+const ThreadsPane = lazy(() => import("@/features/threads/threads-pane.tsx"));
 const PinsPane = lazy(() => import("@/features/messages/pins-pane.tsx"));
 const MembersPane = lazy(() => import("@/features/people/members-pane.tsx"));
 const SearchPane = lazy(() => import("@/features/search/search-pane.tsx"));
 
 const LABELS = {
     thread: "rooms.threads",
+    threads: "rooms.threads",
     pins: "rooms.pins",
     members: "rooms.members",
     search: "rooms.search",
@@ -53,6 +55,7 @@ export default function SidePane({ room, path: [pane = "", second = "", third] }
                     {pane === "thread" && second && (
                         <ThreadPane key={second} room={room} thread={second} target={seqOf(third)} />
                     )}
+                    {pane === "threads" && <ThreadsPane key={room} room={room} />}
                     {pane === "pins" && <PinsPane key={room} room={room} />}
                     {pane === "members" && <MembersPane key={`${room} ${isPrivate}`} room={room} />}
                     {pane === "search" && <SearchPane room={room} />}

@@ -15,6 +15,10 @@ export const LEVELS_COPY = "notification-levels-copy";
 const { notificationLevels } = client.state;
 notificationLevels.set(load<Levels>(LEVELS_COPY, load(LOCAL_LEVELS, {})));
 
-export const levelOf = (room: RoomId, known: Levels = notificationLevels.get()): Level => known[room] ?? "mentions";
+/** The level of a room, or else of what it belongs to. */
+export function levelOf(id: RoomId, known: Levels = notificationLevels.get()): Level {
+    const room = client.state.rooms.get().get(id);
+    return known[id] ?? known[room?.parent?.room ?? ""] ?? known[room?.community ?? ""] ?? "mentions";
+}
 
 export const useLevels = (): Levels => useValue(notificationLevels);

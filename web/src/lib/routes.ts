@@ -9,9 +9,10 @@ export const routes = {
     invite: (code: string) => `/invite/${encodeURIComponent(code)}`,
     /** The list of direct messages. */
     direct: "/direct",
+    inbox: (tab?: string) => `/inbox${tab ? `/${tab}` : ""}`,
     room: (room: RoomId) => `/rooms/${room}`,
     message: (room: RoomId, seq: Seq) => `/rooms/${room}/${seq}`,
-    /** A pane beside a room: `thread/ROOM`, `members`, `pins`. */
+    /** A pane beside a room: `thread/ROOM`, `threads`, `members`, `pins`. */
     pane: (room: RoomId, pane: string) => `/rooms/${room}/${pane}`,
     /** A thread beside its room, or one message in it. */
     thread: (room: RoomId, thread: RoomId, seq: Seq | null = null) =>

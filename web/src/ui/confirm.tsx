@@ -56,7 +56,7 @@ export function Confirm({ title, action, isDanger, size = "small", typed, childr
                 </>
             }
         >
-            <form {...form.props} id={id} style={{ display: "grid", gap: "16px" }}>
+            <form {...form.props} id={id} data-form="" style={{ display: "grid", gap: "16px" }}>
                 {typeof children === "function" ? children(form.mistakes) : children}
                 {typed !== undefined && (
                     <Field

@@ -26,15 +26,18 @@ interface MenuProps {
     items: readonly (MenuItem | null)[] | (() => readonly (MenuItem | null)[]);
     /** Which edges of button and menu stand in line. */
     align?: "start" | "end";
+    /** Opens it at once, below this element. */
+    openedBy?: HTMLElement;
+    onClose?: () => void;
 }
 
 const STEPS: Record<string, number> = { ArrowDown: 1, ArrowUp: -1 };
 
 /** A list of actions beside a button. Arrows move, a letter jumps, Escape and a click elsewhere close it. */
-export function Menu({ trigger, label, items, align = "end" }: MenuProps) {
-    const [anchor, setAnchor] = useState<DOMRect | null>(null);
+export function Menu({ trigger, label, items, align = "end", openedBy, onClose }: MenuProps) {
+    const [anchor, setAnchor] = useState(() => openedBy?.getBoundingClientRect() ?? null);
     const list = useRef<HTMLDivElement>(null);
-    const opener = useRef<HTMLElement | null>(null);
+    const opener = useRef(openedBy ?? null);
     /** When a click elsewhere closed it: that click may be one on the opener, and must not open it again. */
     const closedAt = useRef(0);
 
@@ -50,6 +53,7 @@ export function Menu({ trigger, label, items, align = "end" }: MenuProps) {
     const close = () => {
         setAnchor(null);
         opener.current?.focus();
+        onClose?.();
     };
     const onKeyDown = (event: KeyboardEvent) => {
         const entries = [...(list.current?.querySelectorAll<HTMLElement>("button") ?? [])];
@@ -93,6 +97,7 @@ export function Menu({ trigger, label, items, align = "end" }: MenuProps) {
                         if ((event as unknown as ToggleEvent).newState !== "closed") return;
                         closedAt.current = performance.now();
                         setAnchor(null);
+                        onClose?.();
                     }}
                     onKeyDown={onKeyDown}
                 >

@@ -4,7 +4,7 @@ use futures_util::future::join_all;
 use hubbub_actors::room::{NewPost, PostExtras};
 use hubbub_protocol::{
     ids::MessageKey,
-    op::{Op, WatchTarget},
+    op::{Mode, Op, WatchTarget},
     poll::NewPoll,
     push::Status,
 };
@@ -55,6 +55,7 @@ async fn here_is_decided_by_whichever_node_owns_the_room_then_and_reaches_only_t
     let (_, general) = nodes.node(1).community(ada, &[bob, eve]).await;
     nodes.give(general, 1);
     let of_bob = nodes.node(3).connect(bob).await;
+    of_bob.ask(2, Op::Subscribe { room: general, after: None, mode: Mode::Unread }).await;
     let seq = nodes.node(1).say(ada, general, "@here lunch").await;
     nodes.hand_over(general, 2).await;
     for node in 1..=3 {

@@ -344,10 +344,10 @@ async fn read_while_it_changes(stage: &ListUnderTest<'_>, field: &str, dice: &mu
         }
     }
     for entry in &stayed {
-        assert!(seen.contains(entry), "{:?} skips {entry}: {seen:?}", stage.listed);
+        assert!(seen.contains(entry), "{} skips {entry}: {seen:?}", stage.path);
     }
     let once: BTreeSet<&String> = seen.iter().collect();
-    assert_eq!(once.len(), seen.len(), "{:?} tells something twice: {seen:?}", stage.listed);
+    assert_eq!(once.len(), seen.len(), "{} tells something twice: {seen:?}", stage.path);
 }
 
 #[tokio::test]

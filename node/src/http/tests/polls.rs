@@ -42,7 +42,12 @@ async fn a_poll_counts_each_voter_once_until_it_closes() {
 async fn a_poll_needs_its_right_and_passes_automod_and_only_some_may_close_it() {
     let lab = Lab::new().await;
     let send = format!("POST {}", lab.room("/messages"));
-    lab.done(&lab.ada, "POST ~/automod", json!({"name": "rule", "words": ["spam"], "action": "block"})).await;
+    lab.done(
+        &lab.ada,
+        "POST ~/automod",
+        json!({"name": "rule", "enabled": true, "words": ["spam"], "action": "block"}),
+    )
+    .await;
     for (more, code) in [
         (json!({"answers": ["one"]}), "bad_request"),
         (json!({"answers": ["same", "SAME"]}), "bad_request"),

@@ -147,8 +147,8 @@ async fn the_test_is_signed_with_the_published_key_and_says_what_is_wrong() {
     let (lab, service, origin) = subscribed().await;
     let test = async |by| lab.done(by, "POST /v1/push/test", Null).await;
     assert_eq!(test(&lab.bob).await, json!({"accepted": true, "problem": null}));
-    let (headers, status) =
-        (service.requests.lock().pop().expect("a request"), lab.done(&lab.bob, "GET /v1/push", Null).await);
+    let headers = service.requests.lock().pop().expect("a request");
+    let status = lab.done(&lab.bob, "GET /v1/push", Null).await;
     let authorization = headers["authorization"].to_str().expect("text").strip_prefix("vapid t=").expect("VAPID");
     let (token, key) = authorization.split_once(", k=").expect("a key");
     let ((signed, signature), decode) =

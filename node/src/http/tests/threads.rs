@@ -114,7 +114,12 @@ async fn posts_have_the_tags_of_their_forum_and_their_author_marks_them_as_solve
         format!("/v1/rooms/{}", lab.make_room(json!({"name": "help", "kind": "forum"})).await.text("id")),
     );
     lab.done(&lab.ada, &format!("PATCH {forum}"), json!({"tags": ["bug", "idea"], "require_tag": true})).await;
-    lab.done(&lab.ada, "POST ~/automod", json!({"name": "rule", "words": ["spam"], "action": "block"})).await;
+    lab.done(
+        &lab.ada,
+        "POST ~/automod",
+        json!({"name": "rule", "enabled": true, "words": ["spam"], "action": "block"}),
+    )
+    .await;
     let (posts, post) = (
         format!("{forum}/posts"),
         |title: &str, tags: &[&str]| json!({"title": title, "text": "why?", "tags": tags}),

@@ -23,8 +23,9 @@ use tokio::{
 use super::{Ground, Times, settled};
 use crate::chaos::{
     community::connect,
-    people::{Became, Shared, send},
+    people::{Became, send},
     run::Orders,
+    shared::Shared,
 };
 
 /// From one send to the next while the room has no owner: the error of a figure.

@@ -16,7 +16,7 @@ use tokio::{
 
 use super::{Ground, Times, settled};
 use crate::{
-    chaos::{community::connect, nemesis, people::Shared, recorder::record, run::Orders},
+    chaos::{community::connect, nemesis, recorder::record, run::Orders, shared::Shared},
     history::{Op, Record},
 };
 

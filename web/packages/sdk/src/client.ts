@@ -333,8 +333,8 @@ export class Client extends Emitter<ClientEvents> {
     }
 
     /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
-    send(room: RoomId, text: string, replyTo: Seq | null = null): string {
-        return this.outbox.send(room, text, replyTo);
+    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean): string {
+        return this.outbox.send(room, text, replyTo, alsoToRoom);
     }
 
     /** Sends a refused message once more, under the same key. */

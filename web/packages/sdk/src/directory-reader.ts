@@ -91,7 +91,7 @@ export class DirectoryReader {
         return read.done;
     }
 
-    /** Reads a conversation's members and names it after them. */
+    /** Reads a conversation's members and names it after them unless it has a name. */
     async readPeople(room: RoomId): Promise<void> {
         const members = await this.api.call<Page<Member>>("GET", `/v1/rooms/${room}/members?limit=100`);
         const me = this.state.me.get();
@@ -100,7 +100,11 @@ export class DirectoryReader {
         const others = users.filter((user) => user.id !== me?.id);
         const named = others.length ? others : users;
         const name = named.map((user) => user.display || user.name).join(", ");
-        this.state.changeRoom(room, (entry) => ({ ...entry, name, people: others.map((user) => user.id) }));
+        this.state.changeRoom(room, (entry) => ({
+            ...entry,
+            name: entry.isNamed ? entry.name : name,
+            people: others.map((user) => user.id),
+        }));
     }
 
     private async readCommunity(id: CommunityId): Promise<void> {

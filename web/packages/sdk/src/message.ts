@@ -20,7 +20,17 @@ export const PLAIN = {
 /** The message that a `message.created` event brings. */
 export function messageOf(event: Extract<RoomEvent, { type: "message.created" }>): Message {
     const { room, seq, ts, by, key = null, data } = event;
-    return { ...PLAIN, ...data, room, seq, ts, by, key };
+    const { poll, ...rest } = data;
+    return {
+        ...PLAIN,
+        ...rest,
+        ...(poll && { poll: { counts: [], voters: 0, mine: [], ...poll } }),
+        room,
+        seq,
+        ts,
+        by,
+        key,
+    };
 }
 
 /** `message` after an event that may be about it, for the person `me`. One that it was read with is left out. */
@@ -51,6 +61,12 @@ export function applyEvent<M extends Message & { readonly asOf?: number }>(
             return { ...message, pinned: true };
         case "message.unpinned":
             return { ...message, pinned: false };
+        case "poll.voted": {
+            const { answers, counts, voters } = event.data;
+            return { ...message, poll: { ...message.poll, counts, voters, ...(event.by === me && { mine: answers }) } };
+        }
+        case "poll.closed":
+            return { ...message, poll: { ...message.poll, closes_at: event.ts } };
         case "thread.created": {
             const { room, title } = event.data;
             return { ...message, thread: { room, title, replies: 0, last_ts: null } };

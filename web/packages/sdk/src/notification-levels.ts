@@ -15,6 +15,8 @@ import type { NotificationLevel, RoomId } from "./types.ts";
 
 /** Further changes are refused as `busy`. */
 const QUEUE_MAX = 1_000;
+/** Timers overflow after 24 days, so a later end is checked once a day. */
+const WAIT_MS_MAX = 86_400_000;
 
 /** `null` is the default level. */
 type Level = NotificationLevel | null;
@@ -26,6 +28,8 @@ export class NotificationLevels {
     private readonly pushed = new Map<RoomId, Level>();
     private queue: Promise<unknown> = Promise.resolve();
     private queued = 0;
+    /** The next time at which a level ends, of which the server tells nothing. */
+    private nextEnd: { at: number; timer: ReturnType<typeof setTimeout> } | null = null;
 
     constructor(private readonly client: Client) {}
 
@@ -43,26 +47,30 @@ export class NotificationLevels {
             if (push.ev !== "notification_level") return;
             this.pushed.set(push.room, push.level);
             this.confirm(push.room, push.level);
+            this.readAt(push.until);
         });
         readIfNew();
         return () => {
             stopReading();
             stopListening();
+            clearTimeout(this.nextEnd?.timer);
+            this.nextEnd = null;
         };
     }
 
-    /** Shows the level at once and stores it on the server. If that is refused, it rolls back and rejects. */
-    async set(room: RoomId, level: Level): Promise<void> {
+    /** Shows the level of a room or community at once and stores it. If that is refused, it rolls back and rejects. */
+    async set(room: RoomId, level: Level, until?: string): Promise<void> {
         if (this.queued >= QUEUE_MAX) throw new Refusal({ code: "busy", message: "Too many changes are waiting." });
         const { api, state } = this.client;
         const me = this.me;
         const { confirmed } = this.pending.get(room) ?? { confirmed: state.notificationLevels.get()[room] ?? null };
         const change = { confirmed };
+        const scope = state.communities.get().has(room) ? { community: room } : room;
         this.pending.set(room, change);
         this.show(room, level);
         try {
             await this.enqueue(
-                () => (level ? setNotificationLevel(api, room, level) : clearNotificationLevel(api, room)),
+                () => (level ? setNotificationLevel(api, scope, level, until) : clearNotificationLevel(api, scope)),
                 () => this.pushed.has(room) || this.confirm(room, level),
             );
         } finally {
@@ -74,12 +82,27 @@ export class NotificationLevels {
         }
     }
 
+    private readAt(until: string | undefined): void {
+        const at = Date.parse(until ?? "");
+        if (!(at < (this.nextEnd?.at ?? Infinity))) return;
+        clearTimeout(this.nextEnd?.timer);
+        const read = () => {
+            this.nextEnd = null;
+            this.read().catch(() => {});
+        };
+        this.nextEnd = {
+            at,
+            timer: setTimeout(read, Math.min(Math.max(0, at - this.client.serverNow()) + 1_000, WAIT_MS_MAX)),
+        };
+    }
+
     private read(): Promise<void> {
         const { api, state } = this.client;
         return this.enqueue(
             () => listNotificationLevels(api),
             (items) => {
                 const levels = new Map([...items.map(({ room, level }) => [room, level] as const), ...this.pushed]);
+                for (const { until } of items) this.readAt(until);
                 const known = [...Object.keys(state.notificationLevels.get()), ...this.pending.keys()];
                 for (const room of new Set([...known, ...levels.keys()])) this.confirm(room, levels.get(room) ?? null);
             },

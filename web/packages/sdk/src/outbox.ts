@@ -43,10 +43,17 @@ export class Outbox {
     constructor(private readonly options: OutboxOptions) {}
 
     /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
-    send(room: RoomId, text: string, replyTo: Seq | null = null): string {
+    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean): string {
         const { clock, state } = this.options;
         const key = newKey(clock.now());
-        this.apply(room, key, { type: "sending", key, text, replyTo, at: new Date(clock.now()).toISOString() });
+        this.apply(room, key, {
+            type: "sending",
+            key,
+            text,
+            replyTo,
+            alsoToRoom,
+            at: new Date(clock.now()).toISOString(),
+        });
         state.notifications.flush();
         void this.run(room);
         return key;
@@ -143,11 +150,11 @@ export class Outbox {
     private async deliver(room: RoomId, row: Outgoing): Promise<Refusal | null> {
         const { key, text } = row;
         const reply = row.replyTo ? { reply_to: row.replyTo } : {};
-        const retry = row.retry ? { retry: true } : {};
+        const flags = { ...(row.retry && { retry: true }), ...(row.alsoToRoom && { also_to_room: true }) };
         try {
             const connection = this.options.connection();
             if (!connection) return Refusal.disconnected();
-            const { seq } = await connection.request("send", { room, key, text, ...reply, ...retry });
+            const { seq } = await connection.request("send", { room, key, text, ...reply, ...flags });
             this.apply(room, key, { type: "sent", key, seq });
             this.options.state.changeRoom(room, (entry) => (entry.read >= seq - 1 ? withRead(entry, seq) : entry));
             this.slowDown(room);

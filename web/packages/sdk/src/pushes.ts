@@ -47,7 +47,7 @@ export class Pushes {
             case "user": {
                 if (push.conversation) void this.directory.read(null);
                 // These are signals, not fields of the account.
-                if (push.conversation || push.blocks_changed) break;
+                if (push.conversation || /_changed/.test(`${Object.keys(push)}`)) break;
                 const { ev: _, ...changed } = push;
                 const me = this.state.me.get();
                 if (me) this.state.me.set({ ...me, ...changed });

@@ -6,8 +6,10 @@ export interface RoomEntry {
     readonly id: RoomId;
     readonly community: CommunityId | null;
     readonly kind: RoomKind;
-    /** For a conversation, the names of `people`. */
+    /** For a conversation without a name of its own, the names of `people`. */
     readonly name: string;
+    /** Whether `name` was chosen for it. */
+    readonly isNamed?: true | undefined;
     readonly topic: string;
     readonly private: boolean;
     readonly category: string | null;
@@ -68,6 +70,7 @@ export function entryOfRoom(room: Room, known?: RoomEntry): RoomEntry {
         community: room.community,
         kind: room.kind,
         name: room.name || (known?.name ?? ""),
+        isNamed: (room.kind === "group" && !!room.name) || undefined,
         topic: room.topic,
         private: room.private,
         category: room.category,

@@ -34,6 +34,8 @@ export interface Outgoing {
     readonly key: string;
     readonly text: string;
     readonly replyTo: Seq | null;
+    /** In a thread: whether a copy goes to its room. */
+    readonly alsoToRoom?: boolean | undefined;
     readonly at: Timestamp;
     /** `waiting` for a connection, `sent` once the server has it and its event is on the way. */
     readonly state: "sending" | "waiting" | "sent" | "refused";
@@ -82,7 +84,14 @@ export type TimelineAction =
     | { type: "reacting"; seq: Seq; emoji: string; on: boolean }
     | { type: "thread"; seq: Seq; thread: ThreadSummary }
     | { type: "unsent"; rows: readonly Outgoing[] }
-    | { type: "sending"; key: string; text: string; replyTo?: Seq | null; at: Timestamp }
+    | {
+          type: "sending";
+          key: string;
+          text: string;
+          replyTo?: Seq | null;
+          alsoToRoom?: boolean | undefined;
+          at: Timestamp;
+      }
     | { type: "sent"; key: string; seq: Seq }
     | { type: "refused"; key: string; refusal: Refusal }
     | { type: "waiting"; key: string; refusal?: Refusal | null; retryAt?: number | null }
@@ -319,12 +328,12 @@ function cut(line: Timeline): Timeline {
 
 /** A second `sending` of a key is a retry: the row stays where it is. */
 function sending(line: Timeline, action: Extract<TimelineAction, { type: "sending" }>): Timeline {
-    const { key, text, replyTo = null, at } = action;
+    const { key, text, replyTo = null, alsoToRoom, at } = action;
     if (line.outgoing.some((row) => row.key === key)) {
         return marked(line, key, { state: "sending", refusal: null, retryAt: null, retry: true });
     }
     const fresh = { state: "sending", refusal: null, retryAt: null, retry: false, seq: null } as const;
-    return { ...line, outgoing: [...line.outgoing, { key, text, replyTo, at, ...fresh }] };
+    return { ...line, outgoing: [...line.outgoing, { key, text, replyTo, alsoToRoom, at, ...fresh }] };
 }
 
 /** Answered before its event came: it stays as a sent row until the event or a page brings it. */

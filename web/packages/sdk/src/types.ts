@@ -16,49 +16,66 @@ export type {
     CreateCommunity,
     CreateInvite,
     CreateJoinToken,
+    CreatePost,
     CreateRoom,
     CreateUser,
+    CustomEmoji,
     DoctorReport,
     Edit,
     ErrorCode,
     Explained,
     Finding,
+    Forwarded,
     History,
     HotBy,
     HotRates,
     HotRoom,
     HotRooms,
     Imported,
+    InboxItem,
     Invite,
     InvitePreview,
     Joined,
     JoinTokenFacts as JoinToken,
+    ListedThread,
     LogLevel,
     MadeJoinToken,
     MadeToken,
     Me,
     Member,
+    MemberGroup,
     MemberView,
+    MemberWindow,
+    MentionSuggestions,
     Mentions,
     Message,
     NamedRoom,
+    NewPoll,
     NewToken,
     Node as NodeStanding,
     NodeId,
     Nodes,
     NotificationLevel,
+    NotificationSettings,
     NotifyReason,
     OwnedCommunity,
     Page,
     Place,
+    PollResults,
     Presence,
+    PushStatus,
+    PushTest,
     ReactionSummary as Reaction,
     Registration,
     Room,
     RoomActors,
     RoomId,
     RoomKind,
+    RoomNotificationLevel,
+    RoomPreference,
     RoomState,
+    SavedMessage,
+    ScheduledMessage,
     SearchAnswer,
     SearchCounts,
     SearchedThread,
@@ -82,6 +99,8 @@ export type {
     UpdateRoom,
     User,
     UserId,
+    Welcome,
+    WelcomePage,
     WishView,
 } from "./gen/server.ts";
 
@@ -127,9 +146,12 @@ export type RoomEvent = {
     };
 }[EventType];
 
+/** What a `user` push can tell a client to read again. */
+export type UserList = "blocks" | "notification_settings" | "room_preferences" | "saved" | "scheduled" | "threads";
+
 /** Two pushes carry whatever fields have changed. */
 type Changed =
-    | ({ ev: "user"; blocks_changed?: boolean; conversation?: RoomId } & Partial<Me>)
+    | ({ ev: "user"; conversation?: RoomId } & { [L in UserList as `${L}_changed`]?: boolean } & Partial<Me>)
     | (Extract<server.Push, { ev: "community" }> & {
           room?: RoomId;
           rooms?: RoomId[];
@@ -137,6 +159,8 @@ type Changed =
           permissions_changed?: boolean;
           roles_changed?: boolean;
           reports?: boolean;
+          emoji_changed?: boolean;
+          created_at?: Timestamp;
       });
 
 export type Push = RoomEvent | Changed | Exclude<server.Push, { ev: "user" | "community" }>;

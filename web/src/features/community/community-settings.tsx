@@ -1,5 +1,6 @@
 import type { CommunityId, RoomEntry } from "@hubbub/sdk";
 import {
+    BookOpen,
     Bot,
     CircleHelp,
     Crown,
@@ -12,6 +13,7 @@ import {
     Shield,
     Siren,
     SlidersHorizontal,
+    Smile,
     UsersRound,
 } from "lucide-react";
 import type { ComponentType, ReactNode } from "react";
@@ -22,6 +24,7 @@ import { text } from "@/lib/text/text.ts";
 import { SidePage } from "@/parts/side-page/side-page.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";
+import { EmojiSettings } from "./emoji-settings.tsx";
 import { Invites } from "./invites.tsx";
 import { Members } from "./members.tsx";
 import { AuditLog } from "./moderation/audit-log.tsx";
@@ -37,6 +40,7 @@ import { Roles } from "./roles/roles.tsx";
 import { Rooms } from "./rooms.tsx";
 import type { CommunityRights, SectionProps } from "./section-props.ts";
 import { useCommunityRooms } from "./use-community-rooms.ts";
+import { WelcomeSettings } from "./welcome-settings.tsx";
 
 interface Section {
     view: ComponentType<SectionProps>;
@@ -49,6 +53,8 @@ const SECTIONS = {
     rooms: { view: Rooms, icon: <DoorOpen />, isFor: ({ may }) => may("manageRoom") },
     members: { view: Members, icon: <UsersRound />, isFor: () => true },
     invites: { view: Invites, icon: <Link2 />, isFor: ({ may }) => may("invite") || may("manageInvites") },
+    welcome: { view: WelcomeSettings, icon: <BookOpen />, isFor: ({ may }) => may("manageCommunity") },
+    emoji: { view: EmojiSettings, icon: <Smile />, isFor: ({ may }) => may("manageEmoji") },
     ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
     roles: { view: Roles, icon: <Shield />, isFor: ({ may }) => may("manageRoles") },
     permissions: {
@@ -65,7 +71,7 @@ const SECTIONS = {
 } satisfies Record<string, Section>;
 
 const GROUPS = [
-    { title: null, names: ["overview", "rooms", "members", "invites", "ownership"] },
+    { title: null, names: ["overview", "rooms", "members", "invites", "welcome", "emoji", "ownership"] },
     { title: "community.access", names: ["roles", "permissions", "explain"] },
     { title: "community.moderation", names: ["reports", "sanctions", "automod", "raid", "audit"] },
 ] as const;

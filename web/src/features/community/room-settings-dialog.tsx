@@ -14,6 +14,7 @@ import { FormNote } from "@/ui/form-note.tsx";
 import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
+import { ThreadFields, threadChanges } from "./thread-fields.tsx";
 
 /** The choices for slow mode, in seconds between a member's messages. */
 const SLOW = [0, 5, 15, 30, 60, 300, 900, 3_600, 21_600];
@@ -57,6 +58,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                 topic: topic.trim(),
                 category: category.trim(),
                 slow_mode_s: Number(slow),
+                ...threadChanges(rest),
                 private: rest.private === "on",
                 archived: rest.archived === "on",
                 ...(isOwner ? { published: rest.published === "on" && rest.private !== "on" } : {}),
@@ -132,6 +134,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                             </option>
                         ))}
                 </Select>
+                <ThreadFields room={room.id} mistakes={form.mistakes} />
                 <Switch
                     name="private"
                     label={text("room.private")}

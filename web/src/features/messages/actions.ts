@@ -22,7 +22,7 @@ export interface Allowed {
 }
 
 /** A view that calls this also calls `useRights`, to be redrawn when the rights change. */
-export function allowedOn({ room, by, deleted, thread }: Message): Allowed {
+export function allowedOn({ room, by, deleted, thread, poll, forwarded }: Message): Allowed {
     const entry = client.state.rooms.get().get(room);
     const permissions = permissionsIn(client.state, { room });
     const isOpen = !entry?.archived;
@@ -34,7 +34,7 @@ export function allowedOn({ room, by, deleted, thread }: Message): Allowed {
         react: lives && can(permissions, "react"),
         reply: lives && sends,
         thread: thread !== null || (lives && !isThread && can(permissions, "createThread")),
-        edit: lives && isMine,
+        edit: lives && isMine && !poll && !forwarded,
         pin: lives && can(permissions, "pin"),
         delete: lives && (isMine || can(permissions, "manageMessages")),
     };

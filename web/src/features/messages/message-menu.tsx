@@ -1,9 +1,14 @@
 import type { Message, RoomId, Seq } from "@hubbub/sdk";
+import { saveMessage } from "@hubbub/sdk";
 import {
+    AlarmClock,
+    Bookmark,
     Copy,
     Flag,
+    Forward,
     History,
     Link,
+    MessageSquareDot,
     MessagesSquare,
     Pencil,
     Pin,
@@ -14,6 +19,7 @@ import {
     Users,
 } from "lucide-react";
 import type { KeyboardEvent, ReactNode } from "react";
+import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { startEditing } from "@/lib/editing.ts";
@@ -21,6 +27,7 @@ import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
+import { markUnread } from "@/parts/room/sync-marks.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Floating } from "@/ui/floating.tsx";
 import menu from "@/ui/menu.module.css";
@@ -161,6 +168,37 @@ function itemsFor(message: Message, list: RoomId): (Item | null)[] {
                 icon: <Pencil size={size} />,
                 shortcut: "E",
                 run: () => startEditing(room, seq),
+            },
+            !deleted &&
+                !message.poll && {
+                    label: text("forward.action"),
+                    icon: <Forward size={size} className="pointing" />,
+                    run: () => openDialog({ kind: "forward", room, seq }),
+                },
+        ],
+        [
+            !deleted && {
+                label: text("saved.save"),
+                icon: <Bookmark size={size} />,
+                run: () =>
+                    attempt(
+                        saveMessage(client.api, room, seq).then(() =>
+                            toast(text("saved.done"), {
+                                label: text("notify.show"),
+                                run: () => navigate(routes.inbox("saved")),
+                            }),
+                        ),
+                    ),
+            },
+            !deleted && {
+                label: text("saved.remind"),
+                icon: <AlarmClock size={size} />,
+                run: () => openDialog({ kind: "remind", room, seq }),
+            },
+            {
+                label: text("rooms.markUnread"),
+                icon: <MessageSquareDot size={size} />,
+                run: () => markUnread(room, seq),
             },
         ],
         [

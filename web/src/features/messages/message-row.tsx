@@ -22,6 +22,8 @@ import { ThreadSummary } from "./thread-summary.tsx";
 
 const OutgoingNote = lazy(() => import("./later.ts").then((later) => ({ default: later.OutgoingNote })));
 const BlockedNote = lazy(() => import("./later.ts").then((later) => ({ default: later.BlockedNote })));
+const Poll = lazy(() => import("./poll.tsx"));
+const Origin = lazy(() => import("./origin.tsx"));
 const MessageEditor = lazy(() => import("@/parts/composer/message-editor.tsx"));
 
 interface MessageRowProps {
@@ -146,7 +148,17 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
                     <MessageEditor room={room} seq={seq} text={message.text} onDone={close} />
                 </Part>
             )}
+            {!deleted && message.forwarded && (
+                <Part instead={<p>&nbsp;</p>}>
+                    <Origin room={room} from={message.forwarded} />
+                </Part>
+            )}
             {!deleted && !isEditing && <Words text={message.text} end={edited_at && <Edited message={message} />} />}
+            {!deleted && message.poll && (
+                <Part>
+                    <Poll message={message} poll={message.poll} />
+                </Part>
+            )}
             {reactions.length > 0 && <Reactions message={message} />}
             {thread && !isInThread && <ThreadSummary room={room} thread={thread} />}
         </>

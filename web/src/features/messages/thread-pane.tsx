@@ -15,6 +15,7 @@ import { Failed, Loading } from "@/ui/states.tsx";
 import type { Entry } from "./entries.ts";
 import { MessageList } from "./message-list.tsx";
 import { MessageRow } from "./message-row.tsx";
+import { ThreadActions } from "./thread-actions.tsx";
 import css from "./thread-pane.module.css";
 import { TypingLine } from "./typing-line.tsx";
 import { useMessage } from "./use-message.ts";
@@ -63,6 +64,7 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
                 </>
             }
             back={back}
+            actions={!refusal && <ThreadActions thread={thread} />}
         >
             {refusal ? (
                 <Failed refusal={refusal} onRetry={retry} />

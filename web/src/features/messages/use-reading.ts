@@ -1,6 +1,7 @@
 import type { RoomId, Seq, Timeline } from "@hubbub/sdk";
 import { useEffect, useState, useSyncExternalStore } from "react";
 import { client } from "@/lib/client.ts";
+import { roomMarks } from "@/lib/room-marks.ts";
 
 const isLookedAt = () => document.visibilityState === "visible" && document.hasFocus();
 
@@ -21,6 +22,8 @@ export function useReading(room: RoomId, line: Timeline, isAtEnd: boolean): void
 
 function unreadAfter(room: RoomId): Seq | null {
     const entry = client.state.rooms.get().get(room);
+    const marked = roomMarks.get()[room]?.unread_from;
+    if (marked) return marked - 1;
     return entry && entry.read < entry.head ? entry.read : null;
 }
 

@@ -1,7 +1,6 @@
 import type { Status, User } from "@hubbub/sdk";
 import { expect, test } from "vitest";
-import { type MemberRow, namesakesOf, rowsOf } from "./member-groups.ts";
-import { changed } from "./use-members.ts";
+import { longRows, type MemberRow, namesakesOf, ROWS_MAX, rowsOf, shortRows } from "./member-groups.ts";
 
 const user = (display: string): User => ({
     id: display,
@@ -17,7 +16,13 @@ const presenceOf = (id: string) => {
     return status ? { user: id, status } : null;
 };
 const wordsOf = (rows: MemberRow[]) =>
-    rows.map((row) => (row.kind === "heading" ? `${row.name} ${row.count}` : row.user.display));
+    rows.map((row) =>
+        row.kind === "member"
+            ? row.user.display
+            : row.kind === "gap"
+              ? "…"
+              : `${row.kind === "role" ? row.role : row.name} ${row.count}`,
+    );
 
 test("who is there comes first, each group by name", () => {
     expect(wordsOf(rowsOf(users, "", presenceOf))).toEqual(["online 1", "Yuki", "offline 2", "Ana", "Sol"]);
@@ -32,9 +37,26 @@ test("names that several people have are told", () => {
     expect([...namesakesOf([...users, { ...user("Ana"), id: "another" }])]).toEqual(["Ana"]);
 });
 
-test("who comes back has not left, and who leaves again has not come", () => {
-    const none = { came: new Map(), left: new Set<string>() };
-    const away = changed(none, [user("Noa")], ["Sol"]);
-    expect([[...away.came.keys()], [...away.left]]).toEqual([["Noa"], ["Sol"]]);
-    expect(changed(away, [user("Sol")], ["Noa"])).toEqual(none);
+test("a short list has its roles first, then the others by presence", () => {
+    const groups = [
+        { role: "crew", count: 2 },
+        { role: null, count: 1 },
+    ];
+    expect(wordsOf(shortRows({ total: 3, groups, users: new Map(users.entries()) }, presenceOf))).toEqual([
+        "crew 2",
+        "Yuki",
+        "Ana",
+        "offline 1",
+        "Sol",
+    ]);
+});
+
+test("a long list has gaps for those who were not read, and a bounded number of rows", () => {
+    const groups = [
+        { role: "crew", count: 1 },
+        { role: null, count: 999_999 },
+    ];
+    const rows = longRows({ total: 1_000_000, groups, users: new Map(users.entries()) });
+    expect(wordsOf(rows.slice(0, 6))).toEqual(["crew 1", "Yuki", "null 999999", "Ana", "Sol", "…"]);
+    expect(rows).toHaveLength(ROWS_MAX);
 });

@@ -1,10 +1,14 @@
 /** Members as their list shows them. Pure. */
 
 import type { Presence, User } from "@hubbub/sdk";
+import type { Members } from "./use-members.ts";
 
 export type MemberRow =
     | { readonly kind: "heading"; readonly name: "online" | "offline"; readonly count: number }
-    | { readonly kind: "member"; readonly user: User };
+    | { readonly kind: "role"; readonly role: string | null; readonly count: number }
+    | { readonly kind: "member"; readonly user: User }
+    /** A member of a long list who has not been read yet. */
+    | { readonly kind: "gap" };
 
 type PresenceOf = (user: string) => Presence | null | undefined;
 
@@ -37,6 +41,32 @@ function group(name: "online" | "offline", users: readonly User[]): MemberRow[] 
         { kind: "heading", name, count: users.length },
         ...users.map((user) => ({ kind: "member", user }) as const),
     ];
+}
+
+/** Rows of a long list; whoever is beyond them is found by searching. */
+export const ROWS_MAX = 5_000;
+
+/** A short list: each separate role by name, then the others as in `rowsOf`. */
+export function shortRows({ groups, users }: Members, presenceOf: PresenceOf): MemberRow[] {
+    const all = [...users.values()];
+    return groups.flatMap(({ role, count }): MemberRow[] => {
+        const rows = rowsOf(all.splice(0, count), "", presenceOf);
+        return role ? [{ kind: "role", role, count }, ...rows.filter(({ kind }) => kind === "member")] : rows;
+    });
+}
+
+/** A long list, in the server's order. */
+export function longRows({ groups, users }: Members): MemberRow[] {
+    const rows: MemberRow[] = [];
+    let position = 0;
+    for (const { role, count } of groups) {
+        if (rows.length < ROWS_MAX) rows.push({ kind: "role", role, count });
+        for (let left = count; left > 0 && rows.length < ROWS_MAX; left--) {
+            const user = users.get(position++);
+            rows.push(user ? { kind: "member", user } : { kind: "gap" });
+        }
+    }
+    return rows;
 }
 
 /** Names that several people have. */

@@ -1,14 +1,15 @@
 import type { RoomId, User } from "@hubbub/sdk";
 import { Crown, Search, UserPlus } from "lucide-react";
-import { useState } from "react";
+import { useMemo, useState } from "react";
 import { VList } from "virtua";
-import { useAccess, useCommunities, useMe, usePresence } from "@/lib/client.ts";
+import { useCommunities, useMe, usePresence } from "@/lib/client.ts";
 import { numberOf } from "@/lib/format.ts";
 import { useRights } from "@/lib/rights.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
+import { useRoles } from "@/parts/roles/use-roles.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
@@ -16,9 +17,9 @@ import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import { Pane } from "@/ui/pane.tsx";
 import { Empty, Failed, Loading } from "@/ui/states.tsx";
-import { namesakesOf, rowsOf } from "./member-groups.ts";
+import { longRows, namesakesOf, rowsOf, shortRows } from "./member-groups.ts";
 import css from "./members-pane.module.css";
-import { useFoundMembers, useMembers } from "./use-members.ts";
+import { SHORT_MAX, useFoundMembers, useMembers } from "./use-members.ts";
 import { usePresences } from "./use-presences.ts";
 
 /** The room's members and their presence. */
@@ -28,12 +29,22 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
     const mayInCommunity = useRights({ community: room?.community ?? "" });
     const [query, setQuery] = useState("");
     const hasOwnMembers = room?.private || room?.kind === "group";
-    const { users, isCut, more, refusal, retry } = useMembers(id);
-    const inRoom = useAccess(id)?.members ?? 0;
-    const found = useFoundMembers(id, query, isCut);
-    const presences = usePresences(users);
+    const { value: members, refusal, reload: retry, show } = useMembers(id);
+    const total = members?.total ?? 0;
+    const isLong = total > SHORT_MAX;
+    const users = useMemo(
+        () => (members ? new Map([...members.users.values()].map((user) => [user.id, user])) : null),
+        [members],
+    );
+    const found = useFoundMembers(id, query, isLong);
+    const presences = usePresences(isLong ? null : users);
+    const presenceOf = (user: string) => presences.get(user);
+    const roles = useRoles(room?.community ?? "", true);
     const all = [...(users?.values() ?? []), ...(found?.filter((user) => !users?.has(user.id)) ?? [])];
-    const rows = rowsOf(all, query, (user) => presences.get(user));
+    // The presence of a long list's members is known only once their rows are drawn.
+    const matches = () => rowsOf(all, query, presenceOf).filter(({ kind }) => !isLong || kind === "member");
+    const rows = !members ? [] : query.trim() ? matches() : isLong ? longRows(members) : shortRows(members, presenceOf);
+    const unlisted = query.trim() ? 0 : total - rows.filter(({ kind }) => kind === "member" || kind === "gap").length;
     const namesakes = namesakesOf(all);
     const add = hasOwnMembers
         ? (room.kind === "group" || may("manageRoom")) && {
@@ -45,7 +56,7 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
               label: text("people.invite"),
               run: () => openDialog({ kind: "invite", community: room.community ?? "" }),
           };
-    const total = isCut ? Math.max(inRoom + more, users?.size ?? 0) : (users?.size ?? 0);
+
     const count = users && text("people.memberCount", { count: total });
     return (
         <Pane
@@ -69,12 +80,24 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
             {!users && refusal && <Failed refusal={refusal} onRetry={retry} />}
             {users && !rows.length && <Empty title={text("people.nobody", { query: query.trim() })} />}
             {rows.length > 0 && (
-                <VList className={css.list ?? ""} itemSize={44} onKeyDown={moveByArrows}>
-                    {rows.map((row) =>
-                        row.kind === "heading" ? (
+                <VList
+                    className={css.list ?? ""}
+                    itemSize={44}
+                    onKeyDown={moveByArrows}
+                    onScroll={(offset) => isLong && !query.trim() && show(offset / 44)}
+                >
+                    {rows.map((row, at) =>
+                        row.kind === "gap" ? (
+                            <div key={at} style={{ blockSize: 44 }} />
+                        ) : row.kind === "role" ? (
+                            <h3 key={row.role ?? ""} className={css.heading}>
+                                <bdi>{roles?.find((role) => role.id === row.role)?.name ?? text("people.members")}</bdi>{" "}
+                                · {numberOf(row.count)}
+                            </h3>
+                        ) : row.kind === "heading" ? (
                             <h3 key={row.name} className={css.heading}>
                                 {text(`people.${row.name}`)}
-                                {!isCut && ` · ${numberOf(row.count)}`}
+                                {` · ${numberOf(row.count)}`}
                             </h3>
                         ) : (
                             <Member
@@ -85,9 +108,7 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
                             />
                         ),
                     )}
-                    {isCut && !query.trim() && (
-                        <p className={css.others}>{text("people.others", { count: total - all.length })}</p>
-                    )}
+                    {unlisted > 0 && <p className={css.others}>{text("people.others", { count: unlisted })}</p>}
                 </VList>
             )}
         </Pane>

@@ -1,12 +1,12 @@
-import { asRefusal } from "@hubbub/sdk";
-import { Settings, SmilePlus, X } from "lucide-react";
+import { asRefusal, type Me } from "@hubbub/sdk";
+import { Inbox, Settings, SmilePlus, X } from "lucide-react";
 import { useEffect } from "react";
 import { useLocation } from "wouter";
 import { useMe, usePresence } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
-import { hearMyStatus, type MyStatus, setMyStatus, useMyStatus } from "@/parts/person/my-status.ts";
+import { hearInvisible, hearMyStatus, type MyStatus, setMyStatus, useMyStatus } from "@/parts/person/my-status.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
@@ -27,6 +27,10 @@ function Card({ id, name }: { id: string; name: string }) {
     const [, navigate] = useLocation();
     const presence = usePresence(id);
     const { status, text: words, emoji } = useMyStatus();
+    const isInvisible = (useMe() as Me | null)?.invisible;
+    useEffect(() => {
+        if (isInvisible) hearInvisible();
+    }, [isInvisible]);
     useEffect(() => {
         if (presence) hearMyStatus(presence);
     }, [presence]);
@@ -69,6 +73,11 @@ function Card({ id, name }: { id: string; name: string }) {
                         </span>
                     </button>
                 )}
+            />
+            <IconButton
+                label={text("inbox.title")}
+                icon={<Inbox size={18} />}
+                onClick={() => navigate(routes.inbox())}
             />
             <IconButton
                 label={text("people.settings")}

@@ -1,109 +1,72 @@
-/** The members of a room: read page by page, and kept up to date while they are shown. */
+/** The people who can see a room: read in windows as they are shown, and kept up to date meanwhile. */
 
-import { asRefusal, listRoomMembers, type Refusal, type RoomId, readUsers, type User, type UserId } from "@hubbub/sdk";
-import { useCallback, useEffect, useMemo, useState } from "react";
-import { client, useConnection } from "@/lib/client.ts";
+import {
+    listRoomMembers,
+    type MemberGroup,
+    type MemberWindow,
+    type RoomId,
+    readMemberWindow,
+    type User,
+} from "@hubbub/sdk";
+import { useEffect, useRef, useState } from "react";
+import { client } from "@/lib/client.ts";
+import { useReload } from "@/lib/on-change.ts";
+import { useRoomFacts } from "@/lib/room-facts.ts";
+import { type Loaded, useLoaded } from "@/lib/use-loaded.ts";
 
-/** So many are read at once; of a longer list the rest is found by searching. */
-const READ_MAX = 1_000;
-/** In a list up to this long everybody is followed; in a longer one those on screen are, by their rows. */
-const FOLLOWED_MAX = 180;
-/** Names looked up for who came at once. */
-const CAME_MAX = 100;
+const WINDOW = 100;
+/** A list up to this long is read whole, and everybody's presence is followed; in a longer one, that of the rows on screen. */
+export const SHORT_MAX = 180;
+/** A change of one member's roles is pushed only to that member, so the list is also read again after this time. */
+const RELOAD_MS = 30_000;
 
-interface Members {
-    readonly users: ReadonlyMap<UserId, User> | null;
-    readonly isCut: boolean;
-    readonly refusal: Refusal | null;
+export interface Members {
+    readonly total: number;
+    readonly groups: readonly MemberGroup[];
+    /** By position in the list; those outside the windows that were read are missing. */
+    readonly users: ReadonlyMap<number, User>;
 }
 
-/** Who came and who went since the room was opened: a list that is still being read may miss them. */
-interface Changes {
-    readonly came: ReadonlyMap<UserId, User>;
-    readonly left: ReadonlySet<UserId>;
+async function read(room: RoomId, near: number): Promise<Members> {
+    const [users, from] = [new Map<number, User>(), Math.max(0, near - 1) * WINDOW];
+    let window: MemberWindow;
+    let start = from;
+    do {
+        window = await readMemberWindow(client.api, room, start);
+        window.members.forEach(({ user }, at) => void users.set(start + at, user));
+        start += WINDOW;
+    } while (start < Math.min(window.total, (near + 2) * WINDOW));
+    client.people.learn(users.values());
+    if (window.total <= SHORT_MAX) await client.people.glance([...users.values()].map(({ id }) => id));
+    return { total: window.total, groups: window.groups, users };
 }
 
-const NONE: Members = { users: null, isCut: false, refusal: null };
-const NO_CHANGES: Changes = { came: new Map(), left: new Set() };
-
-export function changed(before: Changes, joined: readonly User[], gone: readonly UserId[]): Changes {
-    const [came, left] = [new Map(before.came), new Set(before.left)];
-    for (const user of joined) if (!left.delete(user.id)) came.set(user.id, user);
-    for (const user of gone) if (!came.delete(user)) left.add(user);
-    return { came, left };
-}
-
-export function useMembers(room: RoomId): Members & { more: number; retry: () => void } {
-    const [members, setMembers] = useState(NONE);
-    const [changes, setChanges] = useState(NO_CHANGES);
-    const isReady = useConnection().phase === "ready";
-
-    const read = useCallback(
-        async (signal?: AbortSignal) => {
-            const show = (next: (known: Members) => Members) => signal?.aborted || setMembers(next);
-            try {
-                const users = new Map<UserId, User>();
-                let cursor: string | null = null;
-                do {
-                    const page = await listRoomMembers(client.api, room, { cursor }, signal ? { signal } : {});
-                    for (const { user } of page.items) users.set(user.id, user);
-                    cursor = page.next;
-                    // The first ones are shown while the others come.
-                    const begun = { ...NONE, users: new Map(users), isCut: true };
-                    if (cursor) show((known) => (known.users ? known : begun));
-                } while (cursor && users.size < READ_MAX);
-                client.people.learn(users.values());
-                await client.people.glance([...users.keys()]);
-                show(() => ({ ...NONE, users, isCut: cursor !== null }));
-            } catch (error) {
-                show((known) => ({ ...known, refusal: asRefusal(error) }));
-            }
-        },
-        [room],
+/** `show` tells which position is on screen. */
+export function useMembers(room: RoomId): Loaded<Members> & { show: (position: number) => void } {
+    const near = useRef(0);
+    const members = useLoaded(room, () => read(room, near.current), RELOAD_MS);
+    const community = useRoomFacts(room)?.community;
+    useReload(
+        (push) =>
+            (push.ev === "members" && push.room === room) || (push.ev === "community" && push.community === community),
+        members.reload,
     );
-
-    // Again after each reconnect: nobody was told who came and went meanwhile.
+    useEffect(() => client.people.watchList(room), [room]);
+    const { value } = members;
+    const watched = value && value.total <= SHORT_MAX ? [...value.users.values()].map(({ id }) => id).join() : "";
     useEffect(() => {
-        if (!isReady) return;
-        const gone = new AbortController();
-        setChanges(NO_CHANGES);
-        void read(gone.signal);
-        return () => gone.abort();
-    }, [isReady, read]);
-
-    useEffect(() => {
-        const change = async (joined: readonly UserId[], left: readonly UserId[]) => {
-            const came = joined.length ? await readUsers(client.api, joined.slice(0, CAME_MAX)) : [];
-            client.people.learn(came);
-            setChanges((before) => changed(before, came, left));
-        };
-        const ends = [
-            client.people.watchList(room),
-            client.on("push", (push) => {
-                if (push.ev !== "members" || push.room !== room) return;
-                change(push.joined, push.left).catch(() => {
-                    // They stand in the list when it is opened again.
-                });
-            }),
-        ];
-        return () => {
-            for (const end of ends) end();
-        };
-    }, [room]);
-
-    const { came, left } = changes;
-    const users = useMemo(
-        () => members.users && new Map([...members.users, ...came].filter(([user]) => !left.has(user))),
-        [members.users, came, left],
-    );
-    useEffect(() => {
-        if (!users || users.size > FOLLOWED_MAX) return;
-        const ends = [...users.keys()].map((user) => client.people.watch(user));
-        return () => {
-            for (const end of ends) end();
-        };
-    }, [users]);
-    return { ...members, users, more: came.size - left.size, retry: () => void read() };
+        const ends = watched
+            .split(",")
+            .filter(Boolean)
+            .map((user) => client.people.watch(user));
+        return () => ends.forEach((end) => void end());
+    }, [watched]);
+    const show = (position: number) => {
+        if (Math.floor(position / WINDOW) === near.current) return;
+        near.current = Math.floor(position / WINDOW);
+        void members.reload();
+    };
+    return { ...members, show };
 }
 
 /** People of a long list by the beginning of their name, asked of the server. */

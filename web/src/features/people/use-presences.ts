@@ -1,11 +1,12 @@
 import type { Presence, User, UserId } from "@hubbub/sdk";
-import { useEffect, useState } from "react";
+import { useLayoutEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
 
 /** The presence of all of them, as one value that changes when any does. Whoever shows them has them watched. */
 export function usePresences(users: ReadonlyMap<UserId, User> | null): ReadonlyMap<UserId, Presence> {
     const [presences, setPresences] = useState<ReadonlyMap<UserId, Presence>>(new Map());
-    useEffect(() => {
+    // Before painting, or everybody would be listed as offline for a moment.
+    useLayoutEffect(() => {
         const ids = [...(users?.keys() ?? [])];
         const read = () => {
             const known = ids.map((id) => client.state.presence.get(id)).filter((one) => !!one);

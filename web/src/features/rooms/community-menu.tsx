@@ -1,12 +1,14 @@
-import { isUnread } from "@hubbub/sdk";
-import { CheckCheck, ChevronDown, Flag, LogOut, Plus, Settings, UserPlus } from "lucide-react";
+import { BookOpen, CheckCheck, ChevronDown, Flag, LogOut, Plus, Settings, UserPlus } from "lucide-react";
 import { useLocation } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
+import { useLevels } from "@/lib/notification-levels.ts";
 import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useReports } from "@/parts/moderation/use-reports.ts";
+import { levelItems } from "@/parts/room/level-items.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
+import { markRead } from "@/parts/room/sync-marks.ts";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
 import css from "./community-menu.module.css";
 
@@ -15,13 +17,14 @@ export function CommunityMenu({ id }: { id: string }) {
     const community = useCommunities().get(id);
     const may = useRights({ community: id });
     const [, navigate] = useLocation();
+    useLevels();
     const reports = useReports(id).value?.items.length ?? 0;
     if (!community) return null;
     const { name } = community;
     const waiting = text("reports.waiting", { count: reports });
-    const markRead = () => {
+    const markAllRead = () => {
         for (const room of client.state.rooms.get().values()) {
-            if (room.community === id && isUnread(room)) client.read(room.id, room.head);
+            if (room.community === id) markRead(room);
         }
     };
     const items: (MenuItem | null | false)[] = [
@@ -41,12 +44,19 @@ export function CommunityMenu({ id }: { id: string }) {
             icon: <Plus size={16} />,
             run: () => openDialog({ kind: "new-room", community: id }),
         },
-        { label: text("rooms.markRead"), icon: <CheckCheck size={16} />, run: markRead },
+        { label: text("rooms.markRead"), icon: <CheckCheck size={16} />, run: markAllRead },
+        {
+            label: text("welcomePage.open"),
+            icon: <BookOpen size={16} />,
+            run: () => openDialog({ kind: "welcome", community: id }),
+        },
         {
             label: text("rooms.settings"),
             icon: <Settings size={16} />,
             run: () => navigate(routes.communitySettings(id)),
         },
+        null,
+        ...levelItems(id),
         null,
         {
             label: text("rooms.leave", { name }),

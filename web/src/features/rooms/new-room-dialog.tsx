@@ -65,6 +65,13 @@ export default function NewRoomDialog({ community, category = "", onClose }: New
                             {text("dialogs.announcement")} <small>{text("dialogs.announcementNote")}</small>
                         </span>
                     </label>
+                    <label>
+                        <input type="radio" name="kind" value="forum" />
+                        <span>
+                            {text("dialogs.forum")}
+                            <small>{text("dialogs.forumNote")}</small>
+                        </span>
+                    </label>
                 </fieldset>
                 <Field
                     label={text("dialogs.topic")}

@@ -1,5 +1,5 @@
 import type { RoomId } from "@hubbub/sdk";
-import { Pin, Search, Users } from "lucide-react";
+import { MessagesSquare, Pin, Search, Users } from "lucide-react";
 import { useLocation } from "wouter";
 import { useAccess } from "@/lib/client.ts";
 import { useIsPhone } from "@/lib/media.ts";
@@ -13,7 +13,7 @@ import { IconButton } from "@/ui/button.tsx";
 import { NotificationMenu } from "./notification-menu.tsx";
 import { PublishedMark } from "./published-mark.tsx";
 import css from "./room-actions.module.css";
-import { RoomMenu } from "./room-menu.tsx";
+import { hasThreadList, RoomMenu } from "./room-menu.tsx";
 
 /** What stands beside a room, and what can be done with it. */
 export function RoomActions({ room: id, pane }: { room: RoomId; pane: string | undefined }) {
@@ -27,6 +27,14 @@ export function RoomActions({ room: id, pane }: { room: RoomId; pane: string | u
     return (
         <>
             <PublishedMark room={room} />
+            {!isPhone && hasThreadList(room) && (
+                <IconButton
+                    label={text("threads.all")}
+                    icon={<MessagesSquare size={18} />}
+                    pressed={pane === "threads"}
+                    onClick={() => toggle("threads")}
+                />
+            )}
             <IconButton
                 label={text("rooms.pins")}
                 icon={<Pin size={18} />}

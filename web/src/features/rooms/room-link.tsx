@@ -14,15 +14,17 @@ import css from "./room-link.module.css";
 interface RoomLinkProps {
     room: RoomEntry;
     isOpen: boolean;
+    /** The person has marked it as unread. */
+    isMarked?: boolean;
     level: Level;
     /** Another conversation in the list has the same name. */
     hasNamesake: boolean;
 }
 
 /** A room in the list: bold when unread, with a count of mentions. */
-export const RoomLink = memo(function RoomLink({ room, isOpen, level, hasNamesake }: RoomLinkProps) {
-    const isMuted = level === "none";
-    const isNews = isUnread(room) && !isOpen;
+export const RoomLink = memo(function RoomLink({ room, isOpen, isMarked, level, hasNamesake }: RoomLinkProps) {
+    const isMuted = level === "none" && !isMarked;
+    const isNews = (isUnread(room) && !isOpen) || !!isMarked;
     const parent = room.kind === "thread" ? room.parent : null;
     const inThreads = useThreadMentions(room.id);
     const mentions = (isNews ? room.mentions : 0) + (parent ? 0 : inThreads);

@@ -1,11 +1,12 @@
 import { Plus, Search } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { useLocation } from "wouter";
-import { useCommunities, useMe } from "@/lib/client.ts";
+import { useCommunities, useMe, useValue } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
 import { usePreferences } from "@/lib/preferences.ts";
 import { useRights } from "@/lib/rights.ts";
+import { roomMarks } from "@/lib/room-marks.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
@@ -81,15 +82,20 @@ function Sections({ chosen }: { chosen: Chosen }) {
     const [, , open = "", pane, thread = ""] = path.split("/");
     const direct = useDirect().filter((room) => room.id === open || isListed(room));
     const { groups, archived, threads } = useMemo(() => groupRooms(rooms.values(), chosen), [rooms, chosen]);
-    const common = { open, levels, community: chosen };
+    const marks = useValue(roomMarks);
+    const common = { open, levels, marks, community: chosen };
     if (chosen === DIRECT) {
         if (!direct.length) return <p className={css.empty}>{text("rooms.noDirect")}</p>;
         return <RoomSection {...common} rooms={direct} />;
     }
+    const favourites = [...rooms.values()].filter(
+        (room) => marks[room.id]?.favourite && (room.community ?? chosen) === chosen,
+    );
     const shown = direct.filter((room, at) => at < DIRECT_SHOWN || room.id === open || room.head > room.read);
     return (
         <>
             {!groups.length && !archived.length && <p className={css.empty}>{text("rooms.empty")}</p>}
+            {favourites.length > 0 && <RoomSection {...common} name={text("rooms.favourites")} rooms={favourites} />}
             {groups.map(({ name, rooms: members }) => (
                 <RoomSection
                     key={name}

@@ -1,17 +1,42 @@
-import { asRefusal, isConversation, leaveRoom, type RoomEntry, type RoomId, type Seq } from "@hubbub/sdk";
-import { Ellipsis, Link2, LogOut, Search, Settings, UserPlus, X } from "lucide-react";
+import {
+    asRefusal,
+    isConversation,
+    isUnread,
+    leaveRoom,
+    type RoomEntry,
+    type RoomId,
+    readHistory,
+    type Seq,
+} from "@hubbub/sdk";
+import {
+    CheckCheck,
+    Ellipsis,
+    Link2,
+    LogOut,
+    MessageSquareDot,
+    MessagesSquare,
+    Pencil,
+    Search,
+    Settings,
+    Star,
+    UserPlus,
+    X,
+} from "lucide-react";
 import { useLocation } from "wouter";
-import { client } from "@/lib/client.ts";
+import { client, useValue } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { isPhone } from "@/lib/media.ts";
 import { useRights } from "@/lib/rights.ts";
+import { roomMarks } from "@/lib/room-marks.ts";
 import { routes } from "@/lib/routes.ts";
 import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
+import { markFavourite, markRead, markUnread } from "@/parts/room/sync-marks.ts";
 import { openSearch } from "@/parts/search/open-search.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
 import { toast } from "@/ui/toasts.tsx";
@@ -27,12 +52,15 @@ function closeConversation(id: RoomId): void {
     client.read(id, head);
 }
 
-/** The menu in a room's header. */
-export function RoomMenu({ room }: { room: RoomEntry }) {
+/** What can be done with a room. */
+export function useRoomItems(room: RoomEntry): MenuItem[] {
+    const mark = useValue(roomMarks)[room.id];
+    // `room` may be as old as the view's last drawing.
+    const current = () => client.state.rooms.get().get(room.id) ?? room;
     const may = useRights({ room: room.id });
     const [, navigate] = useLocation();
     const hasOwnMembers = room.kind === "group" || (room.private && room.kind !== "dm");
-    const mayManage = !isConversation(room) && may("manageRoom");
+    const mayManage = !isConversation(room) && !room.parent && may("manageRoom");
     const leave = async () => {
         try {
             await leaveRoom(client.api, room.id);
@@ -47,8 +75,24 @@ export function RoomMenu({ room }: { room: RoomEntry }) {
             () => toast(text("common.copied")),
             () => toast(location.origin + routes.room(room.id)),
         );
-    const items: (MenuItem | null | false)[] = [
-        isPhone() && { label: text("rooms.search"), icon: <Search size={16} />, run: () => openSearch() },
+    const items: (MenuItem | false)[] = [
+        mark?.unread_from || isUnread(room)
+            ? { label: text("rooms.markOneRead"), icon: <CheckCheck size={16} />, run: () => markRead(current()) }
+            : room.head > 0 && {
+                  label: text("rooms.markUnread"),
+                  icon: <MessageSquareDot size={16} />,
+                  run: () => attempt(markLastUnread(room.id)),
+              },
+        !room.parent && {
+            label: text(mark?.favourite ? "rooms.unfavourite" : "rooms.favourite"),
+            icon: <Star size={16} />,
+            run: () => markFavourite(room.id, !mark?.favourite),
+        },
+        room.kind === "group" && {
+            label: text("rooms.rename"),
+            icon: <Pencil size={16} />,
+            run: () => openDialog({ kind: "rename-group", room: room.id }),
+        },
         mayManage && {
             label: text("rooms.roomSettings"),
             icon: <Settings size={16} />,
@@ -76,11 +120,39 @@ export function RoomMenu({ room }: { room: RoomEntry }) {
             run: () => void leave(),
         },
     ];
+    return items.filter((item) => item !== false);
+}
+
+async function markLastUnread(room: RoomId): Promise<void> {
+    const [last] = (await readHistory(client.api, room, { limit: 1 })).messages;
+    if (last) markUnread(room, last.seq);
+}
+
+/** The menu in a room's header. A phone has no room there for two of the buttons. */
+export function RoomMenu({ room }: { room: RoomEntry }) {
+    const [, navigate] = useLocation();
+    const ofPhone = [
+        { label: text("rooms.search"), icon: <Search size={16} />, run: () => openSearch() },
+        ...(hasThreadList(room)
+            ? [
+                  {
+                      label: text("threads.all"),
+                      icon: <MessagesSquare size={16} />,
+                      run: () => navigate(routes.pane(room.id, "threads")),
+                  },
+              ]
+            : []),
+    ];
+    // The open room is being read, and its head is that of the last drawing.
+    const items = useRoomItems({ ...room, head: 1, read: 1 });
     return (
         <Menu
             label={text("rooms.more")}
-            items={items.filter((item) => item !== false)}
+            items={isPhone() ? [...ofPhone, ...items] : items}
             trigger={(props) => <IconButton label={text("rooms.more")} icon={<Ellipsis size={18} />} {...props} />}
         />
     );
 }
+
+/** A forum is a list of threads already. */
+export const hasThreadList = ({ kind }: RoomEntry): boolean => kind === "text" || kind === "announcement";

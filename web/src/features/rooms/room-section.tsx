@@ -2,6 +2,7 @@ import type { RoomEntry, RoomId } from "@hubbub/sdk";
 import { ChevronDown, Plus } from "lucide-react";
 import { useId, useState } from "react";
 import { type Level, levelOf } from "@/lib/notification-levels.ts";
+import type { RoomMarks } from "@/lib/room-marks.ts";
 import { load, save } from "@/lib/storage.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { RoomLink } from "./room-link.tsx";
@@ -14,6 +15,7 @@ interface RoomSectionProps {
     rooms: readonly RoomEntry[];
     open: RoomId;
     levels: Readonly<Record<RoomId, Level>>;
+    marks: RoomMarks;
     isFoldedFirst?: boolean;
     onAdd?: (() => void) | undefined;
     addLabel?: string;
@@ -21,7 +23,7 @@ interface RoomSectionProps {
 
 /** A category. Folded, it shows only what is open or has news. */
 export function RoomSection(props: RoomSectionProps) {
-    const { community, name = "", rooms, open, levels, isFoldedFirst = false, onAdd, addLabel = "" } = props;
+    const { community, name = "", rooms, open, levels, marks, isFoldedFirst = false, onAdd, addLabel = "" } = props;
     const key = `${community} ${name}`;
     const [isFolded, fold] = useState(() => load<Record<string, boolean>>("folded", {})[key] ?? isFoldedFirst);
     const id = useId();
@@ -30,7 +32,10 @@ export function RoomSection(props: RoomSectionProps) {
         save("folded", { ...load("folded", {}), [key]: !isFolded });
     };
     const isShown = (room: RoomEntry) =>
-        !isFolded || room.id === open || (room.head > room.read && levelOf(room.id, levels) !== "none");
+        !isFolded ||
+        room.id === open ||
+        marks[room.id]?.unread_from ||
+        (room.head > room.read && levelOf(room.id, levels) !== "none");
     const names = new Set<string>();
     const shared = new Set(rooms.map((room) => room.name).filter((one) => names.has(one) || !names.add(one)));
     return (
@@ -52,6 +57,7 @@ export function RoomSection(props: RoomSectionProps) {
                         key={room.id}
                         room={room}
                         isOpen={room.id === open}
+                        isMarked={!!marks[room.id]?.unread_from}
                         level={levelOf(room.id, levels)}
                         hasNamesake={room.kind === "dm" && shared.has(room.name)}
                     />

@@ -4,10 +4,14 @@ import { type Level, useLevels } from "@/lib/notification-levels.ts";
 import { setPreferences, usePreferences } from "@/lib/preferences.ts";
 import { text } from "@/lib/text/text.ts";
 import { setLevel } from "@/parts/room/sync-levels.ts";
+import { turnPushOff } from "@/parts/room/web-push.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { Switch } from "@/ui/switch.tsx";
 import css from "./appearance.module.css";
+import { KeywordSettings } from "./keyword-settings.tsx";
+import { PushSettings } from "./push-settings.tsx";
 
 const LEVELS: readonly Level[] = ["all", "mentions", "none"];
 
@@ -21,6 +25,7 @@ export function Notifications() {
         const answer = on && permission === "default" ? await Notification.requestPermission() : permission;
         setPermission(answer);
         setPreferences({ notify: on && answer === "granted" });
+        if (!on) attempt(turnPushOff());
     };
     const hint = !isSupported
         ? text("notifications.unsupported")
@@ -43,6 +48,8 @@ export function Notifications() {
                     </Row>
                 )}
             </Panel>
+            {isOn && <PushSettings />}
+            <KeywordSettings />
             <RoomLevels />
         </>
     );

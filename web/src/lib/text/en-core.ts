@@ -51,6 +51,7 @@ export const coreEnglish = {
     "rooms.newDirect": "New message…",
     "rooms.noDirect": "Write to one person, or to a few at once.",
     "rooms.archived": "Archived",
+    "rooms.favourites": "Favourites",
     "rooms.threads": "Threads",
     "rooms.empty": "There is no room here that you can see.",
     "rooms.muted": "muted",

@@ -24,6 +24,7 @@ import { MarkdownTools } from "./markdown-tools.tsx";
 import { namesIn, withSources } from "./names.ts";
 import { ReplyBar } from "./reply-bar.tsx";
 import { sendFinished, sendText } from "./send.ts";
+import { AlsoToRoom, MoreMenu } from "./send-options.tsx";
 import { Toolbar } from "./toolbar.tsx";
 import css from "./tools.module.css";
 import { useMessageDraft } from "./use-message-draft.ts";
@@ -61,6 +62,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const reply = useValue(replies)[room];
     const wait = useSlowMode(room);
     const [isUnfolded, setUnfolded] = useState(false);
+    const [alsoToRoom, setAlsoToRoom] = useState(false);
     const { limits } = useConnection();
     const named = useMemo(() => namesIn(writing.text, knownNames(room)), [room, writing.text]);
     const source = useMemo(() => withSources(writing.text, named), [writing.text, named]);
@@ -73,7 +75,8 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
         const written = writing.current();
         if (!written.trim() || lengthOf(withMentions(written, room)) > limits.text_chars || wait) return;
         writing.put("");
-        sendText(room, written, takeReply(room));
+        sendText(room, written, takeReply(room), alsoToRoom || undefined);
+        setAlsoToRoom(false);
         writing.field.current?.focus();
     };
     const onKeyDown = (event: KeyboardEvent) => {
@@ -88,6 +91,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const onType = () => client.people.type(room);
     return (
         <>
+            <AlsoToRoom thread={room} checked={alsoToRoom} onChange={setAlsoToRoom} />
             {reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
             {fill(above, <Formatting writing={writing} source={source} isUnfolded={isUnfolded} />)}
             {fill(
@@ -103,6 +107,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
             {fill(
                 after,
                 <>
+                    <MoreMenu room={room} written={writing.current} />
                     <EmojiButton field={writing.field} />
                     <SendButton disabled={!source.trim() || left < 0 || wait > 0} onClick={send} />
                 </>,

@@ -1,5 +1,6 @@
 /** The names that a text of a room can use, from what the client knows. */
 
+import type { Role } from "@hubbub/sdk";
 import { isConversation, type RoomEntry, type RoomId, type UserId } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import type { Names } from "./names.ts";
@@ -18,6 +19,17 @@ export function roomsBeside(room: RoomId): RoomEntry[] {
 const communityOf = (room: RoomEntry | undefined): string | null =>
     room?.community ?? client.state.rooms.get().get(room?.parent?.room ?? "")?.community ?? null;
 
+/** The roles that the server has suggested, by community. */
+const suggestedRoles = new Map<string | null, Map<string, Role>>();
+
+export function learnRoles(room: RoomId, roles: readonly Role[]): void {
+    const community = communityOf(client.state.rooms.get().get(room));
+    suggestedRoles.set(
+        community,
+        new Map([...(suggestedRoles.get(community) ?? []), ...roles.map((role) => [role.id, role] as const)]),
+    );
+}
+
 export function knownNames(room: RoomId): Names {
     let users: Map<string, UserId> | undefined;
     return {
@@ -32,5 +44,6 @@ export function knownNames(room: RoomId): Names {
         },
         nameOf: (id) => client.state.users.get(id)?.name,
         rooms: roomsBeside(room),
+        roles: [...(suggestedRoles.get(communityOf(client.state.rooms.get().get(room)))?.values() ?? [])],
     };
 }

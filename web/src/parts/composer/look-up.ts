@@ -1,12 +1,10 @@
 /** Resolves typed names on the server, so that mentions also work for people who have not been loaded. */
 
-import { listRoomMembers, type RoomId, type User } from "@hubbub/sdk";
+import { type RoomId, suggestMentions, type User } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
-import { knownNames } from "./known-names.ts";
-import { NAME_MIN, toSource, unknownNames } from "./names.ts";
+import { knownNames, learnRoles } from "./known-names.ts";
+import { toSource, unknownNames } from "./names.ts";
 
-/** Members are listed oldest first, 100 per page, so the exact match may be on a later page. */
-const PAGES_MAX = 5;
 /** Names looked up for one message; further ones stay plain text. */
 const NAMES_MAX = 50;
 /** After this time a message goes out with the names that are known. */
@@ -15,18 +13,12 @@ const LOOK_UP_MS_MAX = 8_000;
 /** The text as it is sent, with the names of known people and rooms turned into mentions. */
 export const withMentions = (text: string, room: RoomId): string => toSource(text, knownNames(room));
 
-/** Members of the room whose name begins with `query`. */
+/** The first members of the room whose name begins with `query`. The roles that do become known too. */
 export async function findMembers(room: RoomId, query: string, signal: AbortSignal): Promise<User[]> {
-    const found: User[] = [];
-    let cursor: string | null = null;
-    for (let pages = 0; pages < PAGES_MAX; pages++) {
-        const page = await listRoomMembers(client.api, room, { ...(query ? { q: query } : {}), cursor }, { signal });
-        found.push(...page.items.map(({ user }) => user));
-        cursor = page.next;
-        if (!cursor || query.length < NAME_MIN || found.some(({ name }) => name === query.toLowerCase())) break;
-    }
-    client.people.learn(found);
-    return found;
+    const { users, roles } = await suggestMentions(client.api, room, query, { signal });
+    client.people.learn(users);
+    learnRoles(room, roles);
+    return users;
 }
 
 /** Settles when the names in `text` have been looked up, or could not be; null if all are known. */

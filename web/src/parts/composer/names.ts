@@ -1,5 +1,5 @@
 /**
- * People and rooms in what somebody writes, and in what is sent: `@ada` is `<@ID>` there, `#general` is `<#ID>`.
+ * People, roles and rooms in what somebody writes, and in what is sent: `@ada` is `<@ID>` there, `#general` is `<#ID>`.
  * Names in code and in addresses stay names.
  */
 
@@ -12,6 +12,7 @@ export interface Names {
     userOf(name: string): UserId | undefined;
     nameOf(user: UserId): string | undefined;
     rooms: readonly { readonly id: RoomId; readonly name: string }[];
+    roles?: readonly { readonly id: string; readonly name: string }[];
 }
 
 export interface Named {
@@ -21,8 +22,9 @@ export interface Named {
 }
 
 const PERSON = /(?<![\p{L}\p{N}_./@<-])@([A-Za-z0-9_.-]{3,32})(?![\p{L}\p{N}])/gu;
+const ROLE = /(?<![\p{L}\p{N}_./@<-])@(?=\S)/gu;
 const ROOM = /(?<![\p{L}\p{N}_#/&<])#(?=[^\s#])/gu;
-const MENTION = /<(@|#)([0-7][0-9A-HJKMNP-TV-Z]{12})>/g;
+const MENTION = /<(@&?|#)([0-7][0-9A-HJKMNP-TV-Z]{12})>/g;
 const EVERYONE = ["everyone", "here"];
 
 /** The shortest name of an account. */
@@ -39,6 +41,13 @@ export function namesIn(text: string, names: Names): Named[] {
             if (user) found.push({ from: index, to: index + 1 + name.length, source: `<@${user}>` });
             if (user || !/[._-]$/.test(name)) break;
         }
+    }
+    const roles = names.roles?.toSorted((one, other) => other.name.length - one.name.length) ?? [];
+    for (const { index } of text.matchAll(ROLE)) {
+        const role = roles.find(({ name }) => isNamedAt(text, index + 1, name));
+        // A person with the same name comes first.
+        if (role && !found.some(({ from }) => from === index))
+            found.push({ from: index, to: index + 1 + role.name.length, source: `<@&${role.id}>` });
     }
     const rooms = names.rooms.toSorted((one, other) => other.name.length - one.name.length);
     for (const { index } of text.matchAll(ROOM)) {
@@ -88,8 +97,11 @@ export function withSources(text: string, found: readonly Named[]): string {
 /** What stands in the field for a text that was sent. A name that would not lead back stays an id. */
 export function toShown(source: string, names: Names): string {
     return source.replace(MENTION, (mention, kind: string, id: string) => {
-        const name = kind === "@" ? names.nameOf(id) : names.rooms.find((room) => room.id === id)?.name;
-        const shown = `${kind}${name}`;
+        const name =
+            kind === "@"
+                ? names.nameOf(id)
+                : (kind === "#" ? names.rooms : names.roles)?.find((one) => one.id === id)?.name;
+        const shown = `${kind[0]}${name}`;
         return name && toSource(shown, names) === mention ? shown : mention;
     });
 }

@@ -9,6 +9,7 @@ const WAIT_MS_MAX = 15_000;
 interface Waiting {
     readonly room: RoomId;
     readonly replyTo: Seq | null;
+    readonly alsoToRoom: boolean | undefined;
     /** The text to send, with the names that are known so far resolved. */
     source: () => string;
     isReady: boolean;
@@ -19,9 +20,9 @@ const waiting: Waiting[] = [];
 
 export const isWaitingToSend = (room: RoomId): boolean => waiting.some((message) => message.room === room);
 
-export function sendText(room: RoomId, text: string, replyTo: Seq | null = null): void {
+export function sendText(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean): void {
     if (!text.trim()) return;
-    const message = { room, replyTo, source: () => text, isReady: !/[@#]/.test(text) };
+    const message = { room, replyTo, alsoToRoom, source: () => text, isReady: !/[@#]/.test(text) };
     waiting.push(message);
     sendReady();
     if (message.isReady) return;
@@ -42,7 +43,7 @@ function sendReady(): void {
     for (const message of waiting.splice(0)) {
         const { room, source, replyTo, isReady } = message;
         if (!isReady || isWaitingToSend(room)) waiting.push(message);
-        else client.send(room, source().replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo);
+        else client.send(room, source().replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo, message.alsoToRoom);
     }
 }
 

@@ -1,10 +1,11 @@
 /** What fits a word that was begun with `@`, `#` or `:`. */
 
 import { can, type RoomId, type User } from "@hubbub/sdk";
-import { AtSign } from "lucide-react";
+import { AtSign, Shield, Smile } from "lucide-react";
 import type { ReactNode } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
+import { customEmojiOf } from "@/parts/emoji/custom.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { knownNames, roomsBeside } from "./known-names.ts";
@@ -33,7 +34,12 @@ let lastFound: { room: RoomId; users: readonly User[] } | null = null;
 
 export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
     if (kind === "#") return { now: suggestRooms(query, room) };
-    if (kind === ":") return emojiFor ? { now: emojiFor(query) } : { now: [], later: () => loadEmoji(query) };
+    if (kind === ":") {
+        const withCustom = (standard: Suggestion[]) => [...suggestCustom(query, room), ...standard].slice(0, SHOWN_MAX);
+        return emojiFor
+            ? { now: withCustom(emojiFor(query)) }
+            : { now: [], later: () => loadEmoji(query).then(withCustom) };
+    }
     const named = client.state.users.get(knownNames(room).userOf(query.toLowerCase()) ?? "");
     const earlier = lastFound?.room === room ? lastFound.users : [];
     const known = [...(named ? [named] : []), ...peopleHere(room), ...earlier].filter((user) => isCalled(user, query));
@@ -85,7 +91,19 @@ function peopleAndAll(people: readonly User[], query: string, room: RoomId): Sug
             note: name,
         }),
     );
-    const suggested = wholeFirst(everybody, `@${query}`).slice(0, SHOWN_MAX - (isAllowed ? all.length : 0));
+    const roles = (knownNames(room).roles ?? [])
+        .filter(({ name }) => query && plain(name).startsWith(plain(query)))
+        .map(
+            ({ id, name }): Suggestion => ({
+                key: id,
+                words: `@${name} `,
+                icon: <Shield size={18} />,
+                label: name,
+                note: text("composer.role"),
+            }),
+        );
+    const first = wholeFirst(everybody, `@${query}`).slice(0, Math.max(SHOWN_MAX / 2, SHOWN_MAX - roles.length));
+    const suggested = wholeFirst([...first, ...roles], `@${query}`).slice(0, SHOWN_MAX - (isAllowed ? all.length : 0));
     if (!isAllowed) return suggested;
     const items = [
         ...suggested,
@@ -94,7 +112,7 @@ function peopleAndAll(people: readonly User[], query: string, room: RoomId): Sug
             words: `@${word} `,
             icon: <AtSign size={18} />,
             label: `@${word}`,
-            note: text("composer.everyone"),
+            note: text(word === "here" ? "composer.here" : "composer.everyone"),
         })),
     ];
     return wholeFirst(items, `@${query}`);
@@ -112,6 +130,13 @@ function suggestRooms(query: string, room: RoomId): Suggestion[] {
         note: entry.topic,
     }));
     return wholeFirst(items, `#${query}`).slice(0, SHOWN_MAX);
+}
+
+function suggestCustom(query: string, room: RoomId): Suggestion[] {
+    const names = customEmojiOf(client.state.rooms.get().get(room)?.community).filter((name) =>
+        name.includes(query.toLowerCase()),
+    );
+    return names.map((name) => ({ key: name, words: `:${name}: `, icon: <Smile size={18} />, label: `:${name}:` }));
 }
 
 /** Set once the list of emoji is loaded. */

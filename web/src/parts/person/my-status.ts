@@ -48,3 +48,8 @@ export function hearMyStatus({ status, text = "", emoji = "" }: Presence): void 
     if (wasForgotten) void setMyStatus({}).catch(() => {});
     else if (status !== "offline" && !isKnown) keep({ status, text, emoji });
 }
+
+/** The server remembers for all devices that the person is invisible, and says so with the account. */
+export function hearInvisible(): void {
+    keep({ ...mine.get(), status: "invisible" });
+}

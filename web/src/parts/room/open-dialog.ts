@@ -1,14 +1,16 @@
 /** The dialog that is open over everything else, opened from wherever it is offered. */
 
-import type { CommunityId, Member, RoomId, Seq, UserId } from "@hubbub/sdk";
+import type { CommunityId, Member, RoomId, ScheduledMessage, Seq, UserId } from "@hubbub/sdk";
 import { createStore } from "@/lib/store.ts";
 import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 
 export type OpenDialog =
     | { kind: "new-community" | "join" | "directory" | "new-direct" | "status" | "switcher" | "help" }
     | { kind: "new-room"; community: CommunityId; category?: string }
-    | { kind: "invite" | "leave"; community: CommunityId }
-    | { kind: "room-settings" | "add-people"; room: RoomId }
+    | { kind: "invite" | "leave" | "welcome"; community: CommunityId }
+    | { kind: "room-settings" | "add-people" | "rename-group" | "new-poll" | "post-tags"; room: RoomId }
+    | { kind: "forward" | "remind"; room: RoomId; seq: Seq }
+    | { kind: "schedule"; room: RoomId; text: string; scheduled?: ScheduledMessage }
     | { kind: "roles"; community: CommunityId; member: Member }
     | { kind: "sanction"; community: CommunityId; user: UserId; action: "timeout" | "kick" | "ban" }
     | { kind: "report"; community: CommunityId; user: UserId; message?: { room: RoomId; seq: Seq } };

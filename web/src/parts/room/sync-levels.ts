@@ -2,7 +2,7 @@
 
 import { asRefusal, NotificationLevels, type RoomId } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
-import { LEVELS_COPY, type Level, type Levels, LOCAL_LEVELS } from "@/lib/notification-levels.ts";
+import { LEVELS_COPY, type Level, type Levels, LOCAL_LEVELS, levelOf } from "@/lib/notification-levels.ts";
 import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
 import { why } from "@/lib/why.ts";
@@ -14,8 +14,11 @@ const FINAL = ["bad_request", "forbidden", "not_found", "not_member"];
 const levels = new NotificationLevels(client);
 const { notificationLevels, rooms } = client.state;
 
-export function setLevel(room: RoomId, level: Level): void {
-    levels.set(room, level === "mentions" ? null : level).then(
+/** Sets the level of a room, thread or community; for `seconds`, or for good. */
+export function setLevel(room: RoomId, level: Level, seconds?: number): void {
+    const { [room]: _, ...others } = notificationLevels.get();
+    const until = seconds ? new Date(client.serverNow() + seconds * 1_000).toISOString() : undefined;
+    levels.set(room, level === levelOf(room, others) ? null : level, until).then(
         () => dropLocal(room),
         (error) => toast(`${text("notifications.notSaved")} ${why(asRefusal(error))}`),
     );

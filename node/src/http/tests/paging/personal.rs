@@ -12,6 +12,8 @@ impl ListUnderTest<'_> {
         let (list, messages) =
             (self.path.rsplit('/').next().unwrap_or_default(), format!("/v1/rooms/{general}/messages"));
         let text = if list == "mentions" { format!("<@{}>", id_of(ada)) } else { "hi".to_owned() };
+        // The list of blocks may have left one.
+        self.ask("DELETE", &format!("/v1/users/@me/blocks/{}", id_of(&self.cast.people[at])), ada, None).await;
         let message = self.ask("POST", &messages, &self.cast.people[at], Some(json!({"text": text}))).await;
         let (key, removal) = match list {
             "threads" => {

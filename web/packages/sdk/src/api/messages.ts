@@ -1,7 +1,7 @@
-/** What a room's messages have beside their text: earlier texts, pins, and who reacted. */
+/** What a room's messages have beside their text: earlier texts, pins, who reacted, polls and forwards. */
 
 import type { Api, CallOptions } from "../api.ts";
-import type { Edit, History, Message, Page, RoomId, Seq, User } from "../types.ts";
+import type { Edit, History, Message, NewPoll, Page, RoomId, Seq, User } from "../types.ts";
 import { query } from "./query.ts";
 
 const pathOf = (room: RoomId, seq: Seq) => `/v1/rooms/${room}/messages/${seq}`;
@@ -30,3 +30,23 @@ export const readHistory = (
     window: { before?: Seq; after?: Seq; around?: Seq; limit?: number } = {},
     options?: CallOptions,
 ): Promise<History> => api.call("GET", `/v1/rooms/${room}/messages${query(window)}`, undefined, options);
+
+/** Sends a poll. Another call with the same `key` returns the same message. */
+export const createPoll = (api: Api, room: RoomId, key: string, text: string, poll: NewPoll): Promise<Message> =>
+    api.call("POST", `/v1/rooms/${room}/messages`, { text, poll }, { headers: { "Idempotency-Key": key } });
+
+/** Replaces the person's vote; no answers withdraw it. */
+export const vote = (api: Api, room: RoomId, seq: Seq, answers: readonly number[]): Promise<null> =>
+    api.call("PUT", `${pathOf(room, seq)}/vote`, { answers });
+
+export const closePoll = (api: Api, room: RoomId, seq: Seq): Promise<null> =>
+    api.call("POST", `${pathOf(room, seq)}/close-poll`);
+
+/** Sends a copy of a message to `to`, once for each `key`. */
+export const forwardMessage = (
+    api: Api,
+    { room, seq }: Pick<Message, "room" | "seq">,
+    to: RoomId,
+    key: string,
+): Promise<Message> =>
+    api.call("POST", `/v1/rooms/${to}/forwards`, { room, seq }, { headers: { "Idempotency-Key": key } });

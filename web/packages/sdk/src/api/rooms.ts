@@ -6,10 +6,14 @@ import type {
     CreateRoom,
     Explained,
     Member,
+    MemberWindow,
+    MentionSuggestions,
     NotificationLevel,
     Page,
     Room,
     RoomId,
+    RoomNotificationLevel,
+    Timestamp,
     UpdateRoom,
     UserId,
 } from "../types.ts";
@@ -48,12 +52,36 @@ export const explainRights = (api: Api, room: RoomId, user: UserId): Promise<Exp
     api.call("GET", `/v1/rooms/${room}/permissions/${user}/explain`);
 
 /** The rooms for which the person has chosen a notification level. */
-export const listNotificationLevels = (api: Api): Promise<{ room: RoomId; level: NotificationLevel }[]> =>
+export const listNotificationLevels = (api: Api): Promise<RoomNotificationLevel[]> =>
     api.list("/v1/users/@me/notification-levels");
 
-export const setNotificationLevel = (api: Api, room: RoomId, level: NotificationLevel): Promise<null> =>
-    api.call("PUT", `/v1/rooms/${room}/notification-level`, { level }, { keepalive: true });
+/** A room or thread, or a whole community. */
+export type LevelScope = RoomId | { community: CommunityId };
 
-/** Returns the room to the default level. */
-export const clearNotificationLevel = (api: Api, room: RoomId): Promise<null> =>
-    api.call("DELETE", `/v1/rooms/${room}/notification-level`, undefined, { keepalive: true });
+const levelPath = (of: LevelScope) =>
+    `/v1/${typeof of === "string" ? `rooms/${of}` : `communities/${of.community}`}/notification-level`;
+
+/** With `until`, the level ends by itself. */
+export const setNotificationLevel = (
+    api: Api,
+    of: LevelScope,
+    level: NotificationLevel,
+    until?: Timestamp,
+): Promise<null> => api.call("PUT", levelPath(of), { level, until }, { keepalive: true });
+
+/** Returns to the default level. */
+export const clearNotificationLevel = (api: Api, of: LevelScope): Promise<null> =>
+    api.call("DELETE", levelPath(of), undefined, { keepalive: true });
+
+/** Up to 100 of those who can see the room, from the position `from` of their list. */
+export const readMemberWindow = (api: Api, room: RoomId, from: number): Promise<MemberWindow> =>
+    api.call("GET", `/v1/rooms/${room}/member-list?from=${from}&limit=100`);
+
+/** The people and roles that a mention beginning with `q` may mean. */
+export const suggestMentions = (
+    api: Api,
+    room: RoomId,
+    q: string,
+    options?: CallOptions,
+): Promise<MentionSuggestions> =>
+    api.call("GET", `/v1/rooms/${room}/mention-suggestions${query({ q })}`, undefined, options);

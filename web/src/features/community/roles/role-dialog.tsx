@@ -10,6 +10,7 @@ import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
+import { Switch } from "@/ui/switch.tsx";
 import css from "../community.module.css";
 
 /** A colour input cannot be empty. */
@@ -28,7 +29,12 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
     const [colour, setColour] = useState(role?.colour ?? "");
     const isEveryone = role?.id === community;
     const save = async (values: Values) => {
-        const basics = { name: values.name?.trim() ?? "", permissions: String(rights) };
+        const basics = {
+            name: values.name?.trim() ?? "",
+            permissions: String(rights),
+            listed_separately: values.separate === "on",
+            mentionable: values.mentionable === "on",
+        };
         if (!role) await createRole(client.api, community, colour ? { ...basics, colour } : basics);
         else {
             const changes = isEveryone ? { permissions: basics.permissions } : { ...basics, colour };
@@ -70,6 +76,16 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
                                     {text("roles.noColour")}
                                 </Button>
                             </div>
+                            <Switch
+                                name="separate"
+                                label={text("roles.separate")}
+                                defaultChecked={role?.listed_separately ?? false}
+                            />
+                            <Switch
+                                name="mentionable"
+                                label={text("roles.mentionable")}
+                                defaultChecked={role?.mentionable ?? false}
+                            />
                         </>
                     )}
                     <RightSwitches value={rights} may={may} onChange={setRights} />

@@ -38,7 +38,11 @@ test("only lower roles can be edited, and only with rights that one has", async 
     await click("switch", "Remove members");
     await click("button", "Save");
     const permissions = String(bitOf("view") | bitOf("kick"));
-    await waitFor(() => expect(saved.map(({ body }) => body)).toEqual([{ name: "Crew", colour: "", permissions }]));
+    await waitFor(() =>
+        expect(saved.map(({ body }) => body)).toEqual([
+            { name: "Crew", colour: "", permissions, mentionable: false, listed_separately: false },
+        ]),
+    );
 });
 
 test("a refused role keeps its dialog open and says why", async () => {

@@ -1,0 +1,18 @@
+//! What deciding about notifications needs from the rest of the hub.
+
+use std::sync::Arc;
+
+use crate::{
+    directory::Directory, env::Env, member_lists::MemberLists, peers::Notifier, room::Rooms, user_locks::UserLocks,
+};
+
+/// The dependencies of `Notifications`.
+#[derive(Debug)]
+pub(crate) struct Dependencies {
+    pub(crate) env: Arc<Env>,
+    pub(crate) directory: Arc<Directory>,
+    pub(crate) user_locks: Arc<UserLocks>,
+    pub(crate) notifier: Arc<Notifier>,
+    pub(crate) member_lists: Arc<MemberLists>,
+    pub(crate) rooms: Rooms,
+}

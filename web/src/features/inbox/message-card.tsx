@@ -1,0 +1,67 @@
+import type { Message, RoomId } from "@hubbub/sdk";
+import { type ReactNode, useEffect } from "react";
+import { Link } from "wouter";
+import { client } from "@/lib/client.ts";
+import { routes } from "@/lib/routes.ts";
+import { text } from "@/lib/text/text.ts";
+import css from "@/parts/lists/lists.module.css";
+import { excerptOf } from "@/parts/markdown/excerpt.ts";
+import { Markdown } from "@/parts/markdown/markdown.tsx";
+import { PersonName } from "@/parts/person/person-name.tsx";
+import { TextRoom } from "@/parts/roles/text-room.ts";
+import { useRoomName } from "@/parts/room/room-name.ts";
+
+const EXCERPT_MAX = 300;
+
+interface MessageCardProps {
+    room: RoomId;
+    /** Null if the reader can no longer see it. */
+    message: Message | null;
+    /** The name of a room that is not in the room list, such as a thread. */
+    place?: string;
+    note: string;
+    isUnread?: boolean;
+    children?: ReactNode;
+}
+
+/** A message in the inbox, which links to its place. */
+export function MessageCard({ room, message, place = "", note, isUnread = false, children }: MessageCardProps) {
+    const name = useRoomName(room) || place;
+    useEffect(() => message?.mentions.users.forEach((user) => void client.people.need(user)), [message]);
+    return (
+        <li className={css.card} data-unread={isUnread || undefined}>
+            <div>
+                {message && !message.deleted ? (
+                    <>
+                        <Link href={routes.message(room, message.seq)} className={css.title ?? ""}>
+                            <PersonName id={message.by} />
+                            {name && (
+                                <>
+                                    {" "}
+                                    · <bdi>{name}</bdi>
+                                </>
+                            )}
+                            {isUnread && <span className="visually-hidden">, {text("rooms.unread")}</span>}
+                        </Link>
+                        <p className={css.excerpt} dir="auto">
+                            <TextRoom value={room}>
+                                <Markdown
+                                    text={
+                                        message.text.length > EXCERPT_MAX
+                                            ? excerptOf(message.text, EXCERPT_MAX)
+                                            : message.text
+                                    }
+                                    inline
+                                />
+                            </TextRoom>
+                        </p>
+                    </>
+                ) : (
+                    <p className={css.excerpt}>{text("saved.gone")}</p>
+                )}
+                <p className={css.meta}>{note}</p>
+            </div>
+            {children}
+        </li>
+    );
+}

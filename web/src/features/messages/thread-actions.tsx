@@ -1,0 +1,78 @@
+import { followThread, type RoomId, readFollowing, type UpdateRoom, updateRoom } from "@hubbub/sdk";
+import { BellPlus, BellRing, Ellipsis } from "lucide-react";
+import { client, useMe } from "@/lib/client.ts";
+import { changes, useReload } from "@/lib/on-change.ts";
+import { useRights } from "@/lib/rights.ts";
+import { useRoomFacts } from "@/lib/room-facts.ts";
+import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
+import { levelItems } from "@/parts/room/level-items.ts";
+import { openDialog } from "@/parts/room/open-dialog.ts";
+import { useRoomDetails } from "@/parts/room/use-room-details.ts";
+import { attempt } from "@/ui/attempt.ts";
+import { IconButton } from "@/ui/button.tsx";
+import { Menu, type MenuItem } from "@/ui/menu.tsx";
+
+/** The buttons in a thread's header: following it, and its menu. */
+export function ThreadActions({ thread }: { thread: RoomId }) {
+    const follow = useLoaded(thread, () => readFollowing(client.api, thread));
+    useReload(changes("threads"), follow.reload);
+    const { value: room, change } = useRoomDetails(thread);
+    const [may, me] = [useRights({ room: thread }), useMe()?.id];
+    const isInForum = useRoomFacts(room?.parent?.room ?? "")?.kind === "forum";
+    const isFollowing = follow.value?.following ?? false;
+    const toggle = () =>
+        attempt(
+            followThread(client.api, thread, !isFollowing).then(() =>
+                follow.change(() => ({ following: !isFollowing })),
+            ),
+        );
+    const update = (wanted: UpdateRoom) => () =>
+        attempt(updateRoom(client.api, thread, wanted).then((changed) => change(() => changed)));
+    const items = (): (MenuItem | null)[] => {
+        const first = client.state.timelines
+            .get(room?.parent?.room ?? "")
+            ?.messages.find(({ seq }) => seq === room?.parent?.seq);
+        const mayManage = may("manageThreads");
+        // For a post that is not loaded the server decides who its author is.
+        const mayMark = isInForum && (mayManage || (may("send") && (!first || first.by === me)));
+        const actions = room
+            ? [
+                  mayMark && {
+                      label: text(room.solved ? "threads.unsolve" : "threads.solve"),
+                      run: update({ solved: !room.solved }),
+                  },
+                  mayMark && {
+                      label: text("threads.editTags"),
+                      run: () => openDialog({ kind: "post-tags", room: thread }),
+                  },
+                  mayManage && {
+                      label: text(room.locked ? "threads.unlock" : "threads.lock"),
+                      run: update({ locked: !room.locked }),
+                  },
+                  mayManage && {
+                      label: text(room.archived ? "threads.unarchive" : "threads.archive"),
+                      run: update({ archived: !room.archived }),
+                  },
+              ].filter((item) => item !== false)
+            : [];
+        return [...actions, ...(actions.length ? [null] : []), ...levelItems(thread)];
+    };
+    return (
+        <>
+            <IconButton
+                label={text("threads.follow")}
+                icon={isFollowing ? <BellRing size={18} /> : <BellPlus size={18} />}
+                pressed={isFollowing}
+                onClick={toggle}
+            />
+            <Menu
+                label={text("threads.menu")}
+                items={items}
+                trigger={(props) => (
+                    <IconButton label={text("threads.menu")} icon={<Ellipsis size={18} />} {...props} />
+                )}
+            />
+        </>
+    );
+}

@@ -1,0 +1,30 @@
+import { type RoomId, updateRoom } from "@hubbub/sdk";
+import { client } from "@/lib/client.ts";
+import { useRoomFacts } from "@/lib/room-facts.ts";
+import { text } from "@/lib/text/text.ts";
+import type { Values } from "@/lib/use-form.ts";
+import { Confirm } from "@/ui/confirm.tsx";
+import { Field } from "@/ui/field.tsx";
+
+export default function RenameGroupDialog({ room: id, onClose }: { room: RoomId; onClose: () => void }) {
+    const room = useRoomFacts(id);
+    const rename = async ({ name = "" }: Values) => {
+        await updateRoom(client.api, id, { name: name.trim() });
+        await client.directory.read(null);
+    };
+    return (
+        <Confirm title={text("rooms.rename")} action={text("common.save")} run={rename} onClose={onClose}>
+            {(mistakes) => (
+                <Field
+                    name="name"
+                    label={text("room.name")}
+                    error={mistakes.name}
+                    defaultValue={room?.isNamed ? room.name : ""}
+                    maxLength={100}
+                    autoComplete="off"
+                    required
+                />
+            )}
+        </Confirm>
+    );
+}
