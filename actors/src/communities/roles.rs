@@ -323,9 +323,8 @@ fn changed(state: &State, before: &Role, change: &rest::UpdateRole) -> Result<Ro
 
 fn free_name(state: &State, id: RoleId, name: String) -> Result<String, Refusal> {
     let name = names::checked("name", name)?;
-    let wanted = names::folded(&name);
-    let is_reserved = ["everyone", "here"].contains(&wanted.trim_start_matches('@'));
-    if is_reserved || state.policy().roles.iter().any(|role| role.id != id && names::folded(&role.name) == wanted) {
+    let taken = state.policy().roles.iter().filter(|role| role.id != id).map(|role| role.name.as_str());
+    if taken.chain(["everyone", "@everyone", "here", "@here"]).any(|other| look_alike(&name, other)) {
         let message = "a role of this community has that name, or one that reads the same";
         return Err(Refusal { field: Some("name".to_owned()), ..Refusal::new(ErrorCode::Conflict, message) });
     }
@@ -337,4 +336,17 @@ fn free_lowest_position(roles: &mut [Role]) {
     let gap =
         (1..=u32::MAX).find(|position| roles.iter().all(|role| role.position != *position)).unwrap_or(u32::MAX);
     roles.iter_mut().filter(|role| role.position < gap).for_each(|role| role.position += 1);
+}
+
+/// Whether one name could be taken for the other, also through letters of another script such as a Cyrillic `А`.
+fn look_alike(one: &str, other: &str) -> bool {
+    let skeleton = |name: &str| unicode_security::skeleton(name).collect::<String>();
+    let (one_folded, other_folded) = (names::folded(one), names::folded(other));
+    if one_folded == other_folded {
+        return true;
+    }
+    // Both orders, because a letter may resemble another in only one of its cases.
+    !(one.is_ascii() && other.is_ascii())
+        && (skeleton(&one_folded) == skeleton(&other_folded)
+            || names::folded(&skeleton(one)) == names::folded(&skeleton(other)))
 }

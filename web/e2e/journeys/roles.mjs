@@ -15,7 +15,11 @@ export default function roles({ node, open }) {
         await button(odile, "New role").click();
         await odile.getByLabel("Name", { exact: true }).fill("Crew");
         await odile.getByRole("switch", { name: "Pin messages" }).check();
+        await odile.getByLabel("Reason").fill("For the regatta & more");
         await confirm(odile, "Save");
+
+        await section(odile, "Audit log");
+        await odile.getByText("For the regatta & more").waitFor();
 
         await section(odile, "Permissions");
         await odile.getByLabel("Room or category").selectOption({ label: "#bridge" });

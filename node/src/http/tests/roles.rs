@@ -101,6 +101,8 @@ async fn bad_roles_and_overwrites_are_refused() {
     let (everyone, overwrite) = (&lab.community, format!("PUT {}/{}", lab.room("/overwrites"), lab.community));
     for (request, body, code, field) in [
         ("POST ~/roles", json!({"name": " ＳＴＲＡＳＳＥ\u{200b}"}), "conflict", "name"),
+        ("POST ~/roles", json!({"name": "Str\u{430}ße"}), "conflict", "name"),
+        ("POST ~/roles", json!({"name": "S\u{422}RASSE"}), "conflict", "name"),
         ("POST ~/roles", json!({"name": "@Everyone"}), "conflict", "name"),
         ("POST ~/roles", json!({"name": ""}), "bad_request", "name"),
         ("POST ~/roles", json!({"name": "a", "colour": "red"}), "bad_request", "colour"),

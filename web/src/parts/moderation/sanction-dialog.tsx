@@ -84,9 +84,7 @@ export default function SanctionDialog({ community, user, action, onClose }: San
                                 none={text("moderation.noPurge")}
                                 mistakes={mistakes}
                             />
-                            <div data-form="">
-                                <Switch name="revoke_invite" label={text("moderation.revokeInvite")} />
-                            </div>
+                            <Switch name="revoke_invite" label={text("moderation.revokeInvite")} />
                         </>
                     )}
                 </>

@@ -72,14 +72,18 @@ export const resolveReport = (api: Api, id: CommunityId, report: string, body: R
 export const listAutomodRules = (api: Api, id: CommunityId): Promise<AutomodRule[]> =>
     api.list(`/v1/communities/${id}/automod`);
 
-export const createAutomodRule = (api: Api, id: CommunityId, body: AutomodSettings): Promise<AutomodRule> =>
-    api.call("POST", `/v1/communities/${id}/automod`, body);
+export const createAutomodRule = (
+    api: Api,
+    id: CommunityId,
+    body: AutomodSettings,
+    reason = "",
+): Promise<AutomodRule> => api.call("POST", `/v1/communities/${id}/automod${query({ reason })}`, body);
 
-export const replaceAutomodRule = (api: Api, id: CommunityId, rule: AutomodRule): Promise<AutomodRule> =>
-    api.call("PUT", `/v1/communities/${id}/automod/${rule.id}`, rule.settings);
+export const replaceAutomodRule = (api: Api, id: CommunityId, rule: AutomodRule, reason = ""): Promise<AutomodRule> =>
+    api.call("PUT", `/v1/communities/${id}/automod/${rule.id}${query({ reason })}`, rule.settings);
 
-export const deleteAutomodRule = (api: Api, id: CommunityId, rule: string): Promise<null> =>
-    api.call("DELETE", `/v1/communities/${id}/automod/${rule}`);
+export const deleteAutomodRule = (api: Api, id: CommunityId, rule: string, reason = ""): Promise<null> =>
+    api.call("DELETE", `/v1/communities/${id}/automod/${rule}${query({ reason })}`);
 
 /** Checks the newest messages against a rule, without acting on them. */
 export const tryAutomodRule = (api: Api, id: CommunityId, body: AutomodSettings): Promise<AutomodTrial> =>

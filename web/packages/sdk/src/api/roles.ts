@@ -3,6 +3,7 @@
 import type { Api } from "../api.ts";
 import type { Category, CreateRole, Overwrite, Role, UpdateRole } from "../gen/server.ts";
 import type { CommunityId, Explained, RoomId, UserId } from "../types.ts";
+import { query } from "./query.ts";
 
 export type { Category, Overwrite, Role };
 
@@ -12,14 +13,14 @@ export async function listRoles(api: Api, id: CommunityId): Promise<Role[]> {
     return roles.sort((one, other) => other.position - one.position);
 }
 
-export const createRole = (api: Api, id: CommunityId, body: CreateRole): Promise<Role> =>
-    api.call("POST", `/v1/communities/${id}/roles`, body);
+export const createRole = (api: Api, id: CommunityId, body: CreateRole, reason = ""): Promise<Role> =>
+    api.call("POST", `/v1/communities/${id}/roles${query({ reason })}`, body);
 
-export const updateRole = (api: Api, id: CommunityId, role: string, changes: UpdateRole): Promise<Role> =>
-    api.call("PATCH", `/v1/communities/${id}/roles/${role}`, changes);
+export const updateRole = (api: Api, id: CommunityId, role: string, changes: UpdateRole, reason = ""): Promise<Role> =>
+    api.call("PATCH", `/v1/communities/${id}/roles/${role}${query({ reason })}`, changes);
 
-export const deleteRole = (api: Api, id: CommunityId, role: string): Promise<null> =>
-    api.call("DELETE", `/v1/communities/${id}/roles/${role}`);
+export const deleteRole = (api: Api, id: CommunityId, role: string, reason = ""): Promise<null> =>
+    api.call("DELETE", `/v1/communities/${id}/roles/${role}${query({ reason })}`);
 
 export const setMemberRole = (api: Api, id: CommunityId, user: UserId, role: string, on: boolean): Promise<null> =>
     api.call(on ? "PUT" : "DELETE", `/v1/communities/${id}/members/${user}/roles/${role}`);
@@ -59,10 +60,11 @@ export const setOverwrite = (
     place: OverwritePlace,
     subject: string,
     body: { allow: string; deny: string },
-): Promise<null> => api.call("PUT", `${pathOf(place)}/overwrites/${subject}`, body);
+    reason = "",
+): Promise<null> => api.call("PUT", `${pathOf(place)}/overwrites/${subject}${query({ reason })}`, body);
 
-export const deleteOverwrite = (api: Api, place: OverwritePlace, subject: string): Promise<null> =>
-    api.call("DELETE", `${pathOf(place)}/overwrites/${subject}`);
+export const deleteOverwrite = (api: Api, place: OverwritePlace, subject: string, reason = ""): Promise<null> =>
+    api.call("DELETE", `${pathOf(place)}/overwrites/${subject}${query({ reason })}`);
 
 /** Replaces a room's overwrites with those of its category. */
 export const copyOverwrites = (api: Api, room: RoomId): Promise<null> =>

@@ -10,6 +10,8 @@ import { client } from "@/lib/client.ts";
 import { durationOf, MINUTE } from "@/lib/duration.ts";
 import { type Given, given } from "@/lib/given.ts";
 import { text } from "@/lib/text/text.ts";
+import type { Values } from "@/lib/use-form.ts";
+import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { TIMEOUTS } from "@/parts/moderation/sanction-dialog.tsx";
 import { Choices } from "@/parts/roles/choices.tsx";
 import { useRoles } from "@/parts/roles/use-roles.ts";
@@ -56,9 +58,9 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
     const change = (changes: Partial<Draft>) => setSettings((before) => ({ ...before, ...changes }));
     const roles = useRoles(community)?.filter(({ id }) => id !== community) ?? [];
     const rooms = useCommunityRooms(community).map(({ id, name }) => ({ id, name: `#${name}` }));
-    const save = async () => {
-        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings: given(settings) });
-        else await createAutomodRule(client.api, community, given(settings));
+    const save = async ({ reason }: Values) => {
+        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings: given(settings) }, reason);
+        else await createAutomodRule(client.api, community, given(settings), reason);
         await onSaved();
     };
     const lines = (field: "words" | "patterns" | "allowed_words" | "allowed_domains") => (
@@ -111,14 +113,12 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
                         {limit("mentions_max")}
                         {limit("repeats_max")}
                     </div>
-                    <div data-form="">
-                        <Switch
-                            label={text("automod.links")}
-                            hint={text("automod.linksHint")}
-                            checked={settings.links}
-                            onChange={(event) => change({ links: event.currentTarget.checked })}
-                        />
-                    </div>
+                    <Switch
+                        label={text("automod.links")}
+                        hint={text("automod.linksHint")}
+                        checked={settings.links}
+                        onChange={(event) => change({ links: event.currentTarget.checked })}
+                    />
                     <div hidden={!settings.links}>{lines("allowed_domains")}</div>
                     <Select
                         label={text("automod.action")}
@@ -160,13 +160,12 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
                         onChange={(exempt_rooms) => change({ exempt_rooms })}
                     />
                     <Trial community={community} settings={given(settings)} />
-                    <div data-form="">
-                        <Switch
-                            label={text("automod.enabled")}
-                            checked={settings.enabled}
-                            onChange={(event) => change({ enabled: event.currentTarget.checked })}
-                        />
-                    </div>
+                    <Switch
+                        label={text("automod.enabled")}
+                        checked={settings.enabled}
+                        onChange={(event) => change({ enabled: event.currentTarget.checked })}
+                    />
+                    <ReasonField mistakes={mistakes} />
                 </>
             )}
         </Confirm>

@@ -4,6 +4,7 @@ import { useState } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { attempt } from "@/ui/attempt.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -72,9 +73,11 @@ export function Automod({ id }: SectionProps) {
                     title={text("forms.deleteOf", { name: asked.settings.name ?? "" })}
                     action={text("forms.delete")}
                     isDanger
-                    run={() => deleteAutomodRule(client.api, id, asked.id).then(reload)}
+                    run={({ reason }) => deleteAutomodRule(client.api, id, asked.id, reason).then(reload)}
                     onClose={() => ask(null)}
-                />
+                >
+                    {(mistakes) => <ReasonField mistakes={mistakes} />}
+                </Confirm>
             )}
         </>
     );

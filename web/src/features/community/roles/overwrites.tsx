@@ -4,6 +4,7 @@ import { useEffect, useState } from "react";
 import { client, useValue } from "@/lib/client.ts";
 import { useRights } from "@/lib/rights.ts";
 import { text } from "@/lib/text/text.ts";
+import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { RightGroups } from "@/parts/roles/right-groups.tsx";
 import { hasRight, hintOf, namesOf, withRight } from "@/parts/roles/rights.ts";
@@ -90,10 +91,15 @@ export function Overwrites({ community, place, hint, overwrites, onChanged }: Ov
                     title={text("permissions.delete")}
                     action={text("forms.delete")}
                     isDanger
-                    run={() => deleteOverwrite(client.api, place, asked.id).then(onChanged)}
+                    run={({ reason }) => deleteOverwrite(client.api, place, asked.id, reason).then(onChanged)}
                     onClose={() => ask(null)}
                 >
-                    <p>{text("permissions.deleteAsk")}</p>
+                    {(mistakes) => (
+                        <>
+                            <p>{text("permissions.deleteAsk")}</p>
+                            <ReasonField mistakes={mistakes} />
+                        </>
+                    )}
                 </Confirm>
             )}
         </>
@@ -164,27 +170,41 @@ function OverwriteDialog({ community, place, overwrite, onChanged, onClose }: Ov
             title={text("permissions.of", { name })}
             action={text("common.save")}
             size="medium"
-            run={() => setOverwrite(client.api, place, overwrite.id, body).then(onChanged)}
+            run={({ reason }) => setOverwrite(client.api, place, overwrite.id, body, reason).then(onChanged)}
             onClose={onClose}
         >
-            <RightGroups isRoom>
-                {(right) => (
-                    <Row title={text(`right.${right}`)} hint={hintOf(right)}>
-                        <div className={css.choice}>
-                            <Segments
-                                label={text(`right.${right}`)}
-                                value={hasRight(allow, right) ? "allow" : hasRight(deny, right) ? "deny" : "inherit"}
-                                options={CHOICES.map((value) => ({ value, label: text(`permissions.${value}`) }))}
-                                disabled={!may(right)}
-                                onChange={(choice) => {
-                                    setAllow(withRight(allow, right, choice === "allow"));
-                                    setDeny(withRight(deny, right, choice === "deny"));
-                                }}
-                            />
-                        </div>
-                    </Row>
-                )}
-            </RightGroups>
+            {(mistakes) => (
+                <>
+                    <RightGroups isRoom>
+                        {(right) => (
+                            <Row title={text(`right.${right}`)} hint={hintOf(right)}>
+                                <div className={css.choice}>
+                                    <Segments
+                                        label={text(`right.${right}`)}
+                                        value={
+                                            hasRight(allow, right)
+                                                ? "allow"
+                                                : hasRight(deny, right)
+                                                  ? "deny"
+                                                  : "inherit"
+                                        }
+                                        options={CHOICES.map((value) => ({
+                                            value,
+                                            label: text(`permissions.${value}`),
+                                        }))}
+                                        disabled={!may(right)}
+                                        onChange={(choice) => {
+                                            setAllow(withRight(allow, right, choice === "allow"));
+                                            setDeny(withRight(deny, right, choice === "deny"));
+                                        }}
+                                    />
+                                </div>
+                            </Row>
+                        )}
+                    </RightGroups>
+                    <ReasonField mistakes={mistakes} />
+                </>
+            )}
         </Confirm>
     );
 }

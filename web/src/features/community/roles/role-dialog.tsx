@@ -4,6 +4,7 @@ import { client } from "@/lib/client.ts";
 import { useRights } from "@/lib/rights.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
+import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { RightSwitches } from "@/parts/roles/right-groups.tsx";
 import { readRoles } from "@/parts/roles/use-roles.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -35,10 +36,10 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
             listed_separately: values.separate === "on",
             mentionable: values.mentionable === "on",
         };
-        if (!role) await createRole(client.api, community, colour ? { ...basics, colour } : basics);
+        if (!role) await createRole(client.api, community, colour ? { ...basics, colour } : basics, values.reason);
         else {
             const changes = isEveryone ? { permissions: basics.permissions } : { ...basics, colour };
-            await updateRole(client.api, community, role.id, changes);
+            await updateRole(client.api, community, role.id, changes, values.reason);
         }
         attempt(readRoles(community));
     };
@@ -89,6 +90,7 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
                         </>
                     )}
                     <RightSwitches value={rights} may={may} onChange={setRights} />
+                    <ReasonField mistakes={mistakes} />
                 </>
             )}
         </Confirm>

@@ -4,6 +4,7 @@ import { useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { namesOf } from "@/parts/roles/rights.ts";
 import { RoleDot } from "@/parts/roles/role-badges.tsx";
 import { readRoles, useRank, useRoles } from "@/parts/roles/use-roles.ts";
@@ -98,10 +99,15 @@ export function Roles({ id }: SectionProps) {
                     title={text("forms.deleteOf", { name: asked.name })}
                     action={text("forms.delete")}
                     isDanger
-                    run={() => deleteRole(client.api, id, asked.id).then(reload)}
+                    run={({ reason }) => deleteRole(client.api, id, asked.id, reason).then(reload)}
                     onClose={() => ask(null)}
                 >
-                    <p>{text("roles.deleteAsk")}</p>
+                    {(mistakes) => (
+                        <>
+                            <p>{text("roles.deleteAsk")}</p>
+                            <ReasonField mistakes={mistakes} />
+                        </>
+                    )}
                 </Confirm>
             )}
         </>
