@@ -65,6 +65,7 @@ export async function choose(page, text, item) {
 
 /** Opens a menu by its button, and chooses from it. */
 export async function chooseFrom(page, button, item) {
-    await page.getByRole("button", { name: button }).click();
+    // A message under the pointer has a button "More" too, which comes later in the page.
+    await page.getByRole("button", { name: button }).first().click();
     await page.getByRole("menu").getByText(item, { exact: true }).click();
 }
