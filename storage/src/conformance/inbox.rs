@@ -94,6 +94,12 @@ pub async fn a_subscription_lasts_as_long_as_its_session_and_its_browser(store: 
     assert_eq!(store.push_subscriptions(&[BOB], Timestamp(9)).await.expect("a read"), []);
     assert_eq!(store.push_subscribers(OWLS).await.expect("a read"), [BOB]);
     assert_eq!(store.push_subscribers(CATS).await.expect("a read"), []);
+    // A large community is read in another way.
+    for (community, expected) in [(OWLS, &[BOB][..]), (CATS, &[])] {
+        let crowd = (10_000..12_100).map(|id| Effect::PutMember(member(community, UserId::from_raw(id))));
+        apply(&store, &crowd.collect::<Vec<_>>()).await;
+        assert_eq!(store.push_subscribers(community).await.expect("a read"), expected);
+    }
     assert_eq!(store.pushed_levels(&[ROOM]).await.expect("a read"), [wants_all(BOB)]);
     assert_eq!(store.levels_of(&[ADA], &[ROOM, OTHER_ROOM]).await.expect("a read"), [wants_all(ADA)]);
     assert_eq!(store.notification_levels(ADA, Timestamp(5), None, 9).await.expect("a read"), []);

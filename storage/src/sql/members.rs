@@ -52,6 +52,11 @@ async fn end_of_scan<D: Database>(
     Ok(database.read("members", end).await?.first().map(|row| row.number(0)))
 }
 
+/// Whether a community has too many members to look at each of them.
+pub(super) async fn is_large<D: Database>(database: &D, community: CommunityId) -> Result<bool, StoreError> {
+    Ok(end_of_scan(database, community, None).await?.is_some())
+}
+
 /// The members of `community` after the id `after` who meet `condition`, whose parameters begin at `$4`.
 fn member_page(community: CommunityId, after: i64, limit: usize, condition: &str) -> Statement {
     let sql = format!(
@@ -194,7 +199,7 @@ impl<D: Database> MemberStore for D {
         limit: usize,
     ) -> Result<Vec<User>, StoreError> {
         // A few members are read faster than all accounts with a common prefix.
-        let is_large = end_of_scan(self, community, None).await?.is_some();
+        let is_large = is_large(self, community).await?;
         let mut found = Vec::new();
         for name in ["u.name", "lower(u.display)"] {
             let source = if is_large {

@@ -37,8 +37,14 @@ impl<D: Database> PushStore for D {
     }
 
     async fn push_subscribers(&self, community: CommunityId) -> Result<Vec<UserId>, StoreError> {
-        let sql = "SELECT DISTINCT p.user_id FROM push_subscription p JOIN member m ON m.user_id = p.user_id \
-                   WHERE m.community_id = $1 ORDER BY 1";
+        // The subquery keeps the planner from reading every member of a large community.
+        let sql = if super::members::is_large(self, community).await? {
+            "SELECT DISTINCT p.user_id FROM push_subscription p \
+             WHERE (SELECT 1 FROM member m WHERE m.community_id = $1 AND m.user_id = p.user_id) = 1 ORDER BY 1"
+        } else {
+            "SELECT DISTINCT p.user_id FROM member m CROSS JOIN push_subscription p \
+             WHERE m.community_id = $1 AND p.user_id = m.user_id ORDER BY 1"
+        };
         let found = self.read("push subscriptions", Statement::of(sql).bind(community.to_sql())).await?;
         Ok(found.iter().map(|row| UserId::from_sql(row.number(0))).collect())
     }
