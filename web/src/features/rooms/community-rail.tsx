@@ -1,6 +1,6 @@
-import { MessageCircle, Server } from "lucide-react";
+import { MessageCircle } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
-import { Link, useLocation } from "wouter";
+import { Link } from "wouter";
 import { useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
@@ -16,6 +16,7 @@ import { type News, newsOf } from "./room-groups.ts";
 
 const AddMenu = soon(() => import("./menus.ts").then((menus) => ({ default: menus.AddMenu })));
 const MentionsBelow = soon(() => import("./menus.ts").then((menus) => ({ default: menus.MentionsBelow })));
+const OperatorButton = soon(() => import("./menus.ts").then((menus) => ({ default: menus.OperatorButton })));
 
 /** One tile for each community, and one for direct messages. */
 export function CommunityRail() {
@@ -24,7 +25,6 @@ export function CommunityRail() {
     const levels = useLevels();
     const chosen = useChosen();
     const me = useMe();
-    const [, navigate] = useLocation();
     const news = useMemo(() => newsOf(rooms.values(), levels), [rooms, levels]);
     const isOperator = me !== null && "owner" in me && me.owner;
     return (
@@ -63,16 +63,9 @@ export function CommunityRail() {
                 <MentionsBelow />
             </Part>
             {isOperator && (
-                <button
-                    type="button"
-                    className={css.plain}
-                    aria-label={text("rooms.operator")}
-                    data-tip={text("rooms.operator")}
-                    data-tip-side="beside"
-                    onClick={() => navigate(routes.operator())}
-                >
-                    <Server size={20} />
-                </button>
+                <Part instead={null}>
+                    <OperatorButton className={css.plain ?? ""} />
+                </Part>
             )}
         </nav>
     );

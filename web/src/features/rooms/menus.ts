@@ -5,4 +5,5 @@ export { CommunityMenu } from "./community-menu.tsx";
 export { OtherPerson, WholeTopic } from "./header-details.tsx";
 export { ListResizer } from "./list-resizer.tsx";
 export { MentionsBelow } from "./mentions-below.tsx";
+export { OperatorButton } from "./operator-button.tsx";
 export { RoomActions } from "./room-actions.tsx";

@@ -45,7 +45,7 @@ export const coreEnglish = {
     "rooms.unread": "unread",
     "rooms.mentions": "{count|one:# mention|other:# mentions}",
     "rooms.conversations": "{count|one:# unread conversation|other:# unread conversations}",
-    "rooms.operator": "Operate this server",
+
     "rooms.jump": "Jump to…",
     "rooms.newRoomIn": "New room in {category}",
     "rooms.newDirect": "New message…",

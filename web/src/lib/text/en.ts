@@ -1085,6 +1085,7 @@ export const english = {
         "All messages of {room} go, for everybody and for good. To keep them for reading, archive it instead.",
 
     "rooms.members": "Members",
+    "rooms.operator": "Operate this server",
     "rooms.pins": "Pinned messages",
     "rooms.mentionsBelow": "Mentions further down",
     "rooms.add": "Add a community",
