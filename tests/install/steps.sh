@@ -39,7 +39,8 @@ ends() {
 talks() {
   local token
   curl --fail --silent --output /dev/null http://127.0.0.1:8080/readyz || fail "/readyz"
-  curl --fail --silent http://127.0.0.1:8080/ | grep -q "${HUBBUB_TEST_PAGE:-<html}" || fail "the web page"
+  # Not through a pipe: `grep -q` ends at the first match, which fails a writer that has more to write.
+  grep -q "${HUBBUB_TEST_PAGE:-<html}" <<<"$(curl --fail --silent http://127.0.0.1:8080/)" || fail "the web page"
   hubbub user create ada --owner >/dev/null
   token="$(hubbub token ada 2>/dev/null)"
   curl --fail --silent --output /dev/null --header "authorization: Bearer $token" \
@@ -49,5 +50,5 @@ talks() {
 }
 
 remembers() {
-  hubbub chat messages general --token "$(hubbub token ada 2>/dev/null)" | grep -qF "ada: $1" || fail "'$1' is lost"
+  grep -qF "ada: $1" <<<"$(hubbub chat messages general --token "$(hubbub token ada 2>/dev/null)")" || fail "'$1' is lost"
 }
