@@ -27,6 +27,8 @@ pub struct CommunityBrief<'a> {
     id: CommunityId,
     name: &'a str,
     description: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    avatar: Option<&'a str>,
     owner: UserId,
     public: bool,
     created_at: Timestamp,
@@ -41,6 +43,7 @@ pub fn community_brief(community: &Community, permissions: Permissions) -> Commu
         id: *id,
         name,
         description,
+        avatar: community.avatar.as_deref(),
         owner: *owner,
         public: *public,
         created_at: *created_at,

@@ -28,6 +28,7 @@ pub mod conversations;
 mod discovery;
 mod emoji;
 mod explaining;
+mod file_rules;
 mod governing;
 pub mod invites;
 mod joining;
@@ -250,7 +251,7 @@ impl Communities {
     ) -> Result<rest::Community, Refusal> {
         let context = self.require(caller, id, Permissions::MANAGE_COMMUNITY, "change the community").await?;
         let permissions = Some(context.in_community());
-        let rest::UpdateCommunity { name, description, public } = change;
+        let rest::UpdateCommunity { name, description, public, avatar } = change;
         let name = name.map(|name| names::checked("name", name)).transpose()?;
         let description =
             description.map(|text| optional_line("description", text, TOPIC_CHARS_MAX)).transpose()?;
@@ -265,6 +266,10 @@ impl Communities {
                 if let Some(description) = &description {
                     after.description.clone_from(description);
                     changed.insert("description".into(), description.clone().into());
+                }
+                if let Some(avatar) = &avatar {
+                    after.avatar = Some(avatar.clone()).filter(|avatar| !avatar.is_empty());
+                    changed.insert("avatar".into(), after.avatar.clone().into());
                 }
                 if let Some(public) = public {
                     after.public = public;
@@ -320,6 +325,7 @@ fn rest_community_with(community: &facts::Community, member_count: u64) -> rest:
         id: community.id,
         name: community.name.clone(),
         description: community.description.clone(),
+        avatar: community.avatar.clone(),
         owner: community.owner,
         public: community.public,
         created_at: community.created_at,

@@ -74,6 +74,8 @@ pub struct HubConfig {
     pub appenders: usize,
     /// Whether times are measured.
     pub measure: bool,
+    /// The bytes of files that one community's messages may have; none for no limit.
+    pub community_quota: Option<u64>,
 }
 
 impl Default for HubConfig {
@@ -86,6 +88,7 @@ impl Default for HubConfig {
             actors_max: 250_000,
             appenders: 1,
             measure: true,
+            community_quota: None,
         }
     }
 }

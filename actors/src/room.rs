@@ -14,6 +14,7 @@ pub mod change;
 pub mod core;
 mod dependencies;
 mod extras;
+pub mod files;
 pub mod handle;
 pub mod json;
 pub mod keys;

@@ -1,4 +1,5 @@
-//! Writes a community as an archive: room settings, then the messages of rooms and threads ordered by time and id.
+//! Writes a community as an archive: the content of files, room settings, then the messages of rooms and threads
+//! ordered by time and id.
 //! Initial thread titles precede the messages, and later titles follow them.
 //!
 //! Logs are read room by room and sorted on output ([`sort`]), so memory use does not depend on the community's
@@ -12,6 +13,7 @@
 //! * Each room has a unique name in the archive, even if two rooms share a name here.
 
 mod exporter;
+mod files;
 pub mod reactions;
 mod rooms;
 pub mod sort;
@@ -91,7 +93,17 @@ impl Exporter {
             }
         }
         let (labels, users, rooms_with_messages) = (rooms::labels(&rooms), HashMap::new(), HashSet::new());
-        Ok(Self { store, community, rooms, labels, threads, users, rooms_with_messages })
+        Ok(Self {
+            store,
+            community,
+            rooms,
+            labels,
+            threads,
+            users,
+            rooms_with_messages,
+            files: None,
+            written_content: HashSet::new(),
+        })
     }
 
     /// Writes the archive to `out`, stopping early if the reader is gone.
@@ -105,7 +117,7 @@ impl Exporter {
             let mut ids: Vec<RoomId> = self.rooms.keys().copied().collect();
             ids.sort_unstable();
             for room in ids {
-                self.read_room(room, &mut sorter).await?;
+                self.read_room(room, &mut sorter, &out).await?;
                 if out.is_closed() {
                     return Ok(());
                 }
@@ -118,7 +130,12 @@ impl Exporter {
         })
     }
 
-    async fn read_room(&mut self, room: RoomId, sorter: &mut Sorter) -> Result<(), Refusal> {
+    async fn read_room(
+        &mut self,
+        room: RoomId,
+        sorter: &mut Sorter,
+        out: &mpsc::Sender<Bytes>,
+    ) -> Result<(), Refusal> {
         let mut after = Seq(0);
         loop {
             let page = or_unavailable(self.store.messages(room, Window::After(after), PAGE).await)?;
@@ -127,7 +144,7 @@ impl Exporter {
                 self.rooms_with_messages.insert(self.parent_room(room));
             }
             for message in &page.messages {
-                let line = self.line(message).await?;
+                let line = Line { files: self.write_files(message, out).await?, ..self.line(message).await? };
                 let key = [line.ts.as_bytes(), b"\0", line.id.as_bytes()].concat();
                 let mut text = Vec::with_capacity(line.text.len() + 128);
                 Entry::Message(Box::new(line)).write(&mut text);
@@ -210,6 +227,7 @@ impl Exporter {
             bot: imported.bot,
             edited: imported.edited || message.edited_at.is_some(),
             pinned: message.pinned,
+            files: Vec::new(),
         })
     }
 

@@ -14,6 +14,7 @@
 pub mod changes;
 pub mod community;
 mod creating;
+mod files;
 pub mod finding;
 pub mod group;
 pub mod import_notes;

@@ -38,6 +38,8 @@ pub enum SkipReason {
     RoomPrivate,
     /// The thread's title has only invisible characters.
     Title,
+    /// A file is missing or was rejected.
+    File,
 }
 
 impl SkipReason {
@@ -54,6 +56,9 @@ impl SkipReason {
             }
             Self::FewerUnnamed => "has fewer reactions of people without names: these cannot be taken back",
             Self::InParts => "was replayed in parts, as it is long: its changed text was not taken over",
+            Self::File => {
+                "a file is missing from the archive, damaged, infected or beyond a limit: the message is here without it"
+            }
             Self::RoomName => "its room was given another name here, and keeps it",
             Self::RoomSettings => "the settings of the room are not ones that a room can have",
             Self::RoomPrivate => "the room is private here and stays so: open it in its settings",

@@ -3,6 +3,7 @@
 pub mod convert;
 pub mod export;
 pub mod export_names;
+pub mod files;
 pub mod import;
 pub mod left_out;
 pub mod line;

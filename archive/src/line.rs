@@ -6,6 +6,7 @@
 //!   with no whitespace between them and no unnecessary escapes.
 //! * Equivalent forms written by other programs are accepted too ([`lenient`], [`timestamps`]).
 
+mod files;
 mod lenient;
 mod timestamps;
 
@@ -13,6 +14,8 @@ use std::borrow::Cow;
 
 use hubbub_protocol::{names, room::RoomKind};
 use serde::{Deserialize, Serialize};
+
+pub use self::files::{ContentLine, LineFile};
 
 /// Maximum line length in bytes; the longest line in any known archive is 11 KB.
 pub const LINE_BYTES_MAX: usize = 4 * 1024 * 1024;
@@ -61,6 +64,9 @@ pub struct Line {
     /// Whether it is pinned.
     #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
     pub pinned: bool,
+    /// Its files, whose content comes earlier in the archive.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<LineFile>,
 }
 
 /// A reaction by one user, or by a number of anonymous users.
@@ -139,6 +145,8 @@ pub enum Entry {
     Title(Title),
     /// A room's settings.
     Room(Box<RoomLine>),
+    /// A piece of a file.
+    Content(ContentLine),
 }
 
 /// Why a line was refused.
@@ -196,6 +204,7 @@ struct Fields {
     id: Option<serde::de::IgnoredAny>,
     text: Option<serde::de::IgnoredAny>,
     room: Option<serde::de::IgnoredAny>,
+    sha256: Option<serde::de::IgnoredAny>,
 }
 
 impl Line {
@@ -237,6 +246,9 @@ impl Entry {
         }
         // Report invalid JSON first, since it explains any other error.
         let fields: Fields = serde_json::from_slice(bytes)?;
+        if fields.sha256.is_some() {
+            return Ok(Self::Content(serde_json::from_slice(bytes)?));
+        }
         if fields.title.is_some() && fields.text.is_none() {
             return Ok(Self::Title(serde_json::from_slice(bytes)?));
         }
@@ -250,6 +262,7 @@ impl Entry {
     fn normalize(&mut self) -> Result<(), LineError> {
         let line = match self {
             Self::Message(line) => line,
+            Self::Content(_) => return Ok(()),
             Self::Title(title) => {
                 require_text("thread", &title.thread)?;
                 return normalize_room(&mut title.room);
@@ -284,6 +297,7 @@ impl Entry {
             Self::Message(line) => serde_json::to_writer(&mut *out, line),
             Self::Title(title) => serde_json::to_writer(&mut *out, title),
             Self::Room(room) => serde_json::to_writer(&mut *out, room),
+            Self::Content(content) => serde_json::to_writer(&mut *out, content),
         };
         written.expect("strings and numbers can always be written to memory");
         out.push(b'\n');

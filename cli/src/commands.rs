@@ -10,6 +10,7 @@ pub mod config;
 pub mod doctor;
 mod examples;
 pub mod export;
+pub mod file;
 pub mod form;
 pub mod health;
 pub mod import;
@@ -99,6 +100,9 @@ pub enum Command {
     /// Make, list and revoke tokens: those that let nodes join the cluster, and those of accounts, for programs.
     #[command(after_help = examples::TOKEN)]
     Token(token::TokenCommand),
+    /// List, scan and remove uploaded files, on a running or a stopped node.
+    #[command(after_help = file::EXAMPLES)]
+    File(file::Files),
     /// Take an archive in, on a running or a stopped node.
     #[command(subcommand, after_help = examples::IMPORT)]
     Import(import::ImportCommand),
@@ -183,6 +187,7 @@ impl Cli {
             Command::Upgrade(command) => command.run(&self.data_dir).await,
             Command::User(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Community(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::File(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Token(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Import(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Backup(command) => Box::pin(command.run(&self.data_dir, &loaded().finish()?)).await,

@@ -21,6 +21,9 @@ fn workers() -> usize {
 /// Runs the command line and returns the exit code.
 #[must_use]
 pub fn run() -> ExitCode {
+    if let Some(code) = hubbub_files::worker::run_if_asked() {
+        return code;
+    }
     if rustls::crypto::ring::default_provider().install_default().is_err() {
         output::to_stderr("hubbub: another TLS provider was installed first; this is a fault in the program");
         return ExitCode::FAILURE;

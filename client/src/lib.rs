@@ -24,6 +24,7 @@ mod track;
 pub mod trust;
 mod update;
 mod update_queue;
+pub mod upload;
 
 pub use backoff::Backoff;
 pub use config::Config;

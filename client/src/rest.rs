@@ -96,12 +96,17 @@ impl Rest {
         &self.base
     }
 
-    fn request(&self, method: Method, path: &str) -> RequestBuilder {
+    pub(crate) fn request(&self, method: Method, path: &str) -> RequestBuilder {
         let request = self.http.request(method, format!("{}{path}", self.base));
         match &self.token {
             Some(token) => request.bearer_auth(token),
             None => request,
         }
+    }
+
+    /// A `PUT` to a signed address, which may be another host's and so must not get the token.
+    pub(crate) fn put_without_token(&self, url: &str) -> RequestBuilder {
+        self.http.put(if url.starts_with('/') { format!("{}{url}", self.base) } else { url.to_owned() })
     }
 
     async fn send(&self, request: RequestBuilder) -> Result<(StatusCode, Bytes), RestError> {
@@ -117,7 +122,7 @@ impl Rest {
         }
     }
 
-    async fn read<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, RestError> {
+    pub(crate) async fn read<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, RestError> {
         let (status, body) = self.send(request).await?;
         serde_json::from_slice(&body).map_err(|_| unreadable(status, &body))
     }

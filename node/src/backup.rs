@@ -3,6 +3,7 @@
 //! [`hubbub_storage::transfer::backup`] defines the contents. This module writes them atomically to a file,
 //! optionally encrypted, in a folder that retains the newest backups.
 
+pub mod files;
 pub mod folder;
 pub mod hook;
 pub mod opening;

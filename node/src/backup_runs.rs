@@ -157,7 +157,7 @@ async fn write_backup(
             backups.set_progress(rows, total);
         })
     });
-    let given = snapshot.write(app.backups.about(app.now()), &to).await;
+    let given = snapshot.write(app.backup_info(), &to).await;
     // Closing the channel ends the file.
     drop(to);
     let made = writing.await.map_err(|panicked| Failure::Failed(panicked.to_string()))?;
@@ -166,6 +166,7 @@ async fn write_backup(
         (Err(_), Err(UnfinishedBackup::Store(error))) => {
             Err(Failure::Failed(format!("the store cannot be read: {error}")))
         }
+        (Err(_), Err(error @ UnfinishedBackup::Content(_))) => Err(Failure::Failed(error.to_string())),
         (Err(failure), _) => Err(failure),
     }
 }

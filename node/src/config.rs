@@ -31,8 +31,8 @@ pub use self::given::Problem;
 pub use self::{
     given::Origin,
     keys::{
-        AuthSettings, BackupSettings, ClusterSettings, EdgeSettings, LimitSettings, ListenConfig, LogConfig,
-        MetricSettings, NodeConfig, SearchSettings, StoreConfig,
+        AuthSettings, BackupSettings, ClusterSettings, EdgeSettings, FileSettings, LimitSettings, ListenConfig,
+        LogConfig, MetricSettings, NodeConfig, SearchSettings, StoreConfig,
     },
     networks::Networks,
 };

@@ -15,6 +15,7 @@ pub mod collect;
 pub mod facts;
 mod finding;
 mod members;
+mod uploads;
 
 use serde::{Deserialize, Serialize};
 

@@ -18,6 +18,7 @@ pub mod admin_archive;
 pub mod admin_cluster;
 pub mod admin_communities;
 pub mod admin_doctor;
+pub mod admin_files;
 pub mod admin_hot;
 pub mod admin_logs;
 pub mod admin_nodes;
@@ -30,9 +31,12 @@ pub mod body;
 pub mod communities;
 pub mod cookies;
 pub mod directory;
+pub mod downloads;
 pub mod emoji;
 pub mod error;
 pub mod events;
+pub mod file_rules;
+pub mod files;
 pub mod forwards;
 pub mod guard;
 pub mod inbox;
@@ -129,6 +133,7 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(inbox::routes())
         .merge(welcome::routes())
         .merge(emoji::routes())
+        .merge(file_rules::routes())
         .merge(member_lists::routes())
         .merge(push::routes())
         .merge(tokens::routes())
@@ -144,6 +149,7 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(admin_hot::routes())
         .merge(admin_logs::routes())
         .merge(admin_search::routes())
+        .merge(admin_files::routes())
 }
 
 /// Every route, with its description.
@@ -157,6 +163,8 @@ fn routes(rare: OpenApiRouter<App>) -> (Router<App>, utoipa::openapi::OpenApi) {
         .merge(events::routes())
         .merge(notification_levels::routes())
         .merge(search::routes())
+        .merge(files::routes())
+        .merge(downloads::routes())
         .merge(rare)
         .split_for_parts();
     error::describe_error_bodies(&mut api);

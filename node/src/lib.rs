@@ -11,6 +11,7 @@ pub mod disk;
 pub mod doctor;
 pub mod edge;
 pub mod failure;
+pub mod files;
 pub mod health;
 pub mod http;
 pub mod limits;

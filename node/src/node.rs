@@ -8,6 +8,7 @@ use std::{sync::Arc, time::Duration};
 
 use hubbub_actors::{Hub, HubConfig, Ports};
 use hubbub_cluster::SingleNode;
+use hubbub_files::decoder::Decoder;
 use hubbub_protocol::{
     ids::TsidGenerator,
     peer::{NoPeers, PeerBus},
@@ -25,6 +26,7 @@ use crate::{
     config::{NodeConfig, StoreConfig},
     datadir::DataDir,
     failure::Failure,
+    files::Files,
     http,
     limits::Limits,
     logs::Levels,
@@ -114,7 +116,10 @@ impl Node {
         sign_out.connect(&hub, &auth);
         let search = SearchService::new(&hub, placement.clone(), bus, config.edge.rate_limits, &config.search);
 
+        let decoder = Decoder::of_this_program(usize::from(config.files.decoders));
+        let files = Files::open(hub.clone(), placement.clone(), data.path(), config, decoder)?;
         let app = Arc::new(AppState {
+            files,
             store,
             clock,
             ids,
@@ -192,6 +197,7 @@ fn hub_config(config: &NodeConfig) -> HubConfig {
     HubConfig {
         appenders: store::appenders(&config.store),
         measure: config.metrics.enabled,
+        community_quota: Some(config.files.community_quota.0).filter(|quota| *quota > 0),
         ..HubConfig::default()
     }
 }

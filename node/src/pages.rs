@@ -11,6 +11,7 @@
 //! * Once something is deleted, edited, renamed or unpublished, no node serves its old page.
 
 mod address;
+mod attachments;
 mod by_name;
 mod cache;
 mod calendar;
@@ -82,7 +83,8 @@ async fn answer(State(pages): State<Arc<Pages>>, request: Request, next: Next) -
     }
     let (request, _) = request.into_parts();
     let timer = pages.app.routes.start_timer(Some(PAGES), &Method::GET);
-    let response = pages.answer(&request).await;
+    let mut response = pages.answer(&request).await;
+    web::allow_files_from(&pages.app.files.origins(), &mut response);
     pages.app.routes.answered(timer, response.status());
     response
 }

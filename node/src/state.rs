@@ -12,17 +12,20 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use hubbub_storage::Store;
+use hubbub_storage::transfer::backup::BackupInfo;
 use serde::Serialize;
 use tokio::sync::Mutex;
 
 use crate::{
     auth::Auth,
+    backup,
     backup::status::Backups,
     cache,
     config::{
         NodeConfig, urls,
         values::{Connections, Registration},
     },
+    files::Files,
     limits::Limits,
     logs::Levels,
     member::Member,
@@ -108,6 +111,8 @@ pub struct AppState {
     pub search: Arc<SearchService>,
     /// Sends notifications to browsers.
     pub push: WebPush,
+    /// Uploaded files.
+    pub files: Arc<Files>,
     /// The actors.
     pub hub: Hub,
 }
@@ -126,6 +131,13 @@ impl AppState {
     #[must_use]
     pub fn now(&self) -> Timestamp {
         self.clock.now()
+    }
+
+    /// What a backup that begins now records about the node, and where it gets the bytes of files.
+    #[must_use]
+    pub fn backup_info(&self) -> BackupInfo {
+        let content = backup::files::source(self.files.storage(), self.backups.settings().files);
+        BackupInfo { content, ..self.backups.about(self.now()) }
     }
 
     /// The next raw id.

@@ -18,6 +18,7 @@ use hubbub_actors::{
     Hub, HubConfig,
     testing::{ManualClock, ports},
 };
+use hubbub_files::decoder::Decoder;
 use hubbub_protocol::{
     ids::{DeviceId, NodeId},
     peer::{BoxFuture, NoPeers},
@@ -26,17 +27,20 @@ use hubbub_protocol::{
 use hubbub_storage::mem::MemStore;
 use parking_lot::Mutex;
 use serde_json::Value;
+use tempfile::TempDir;
 use tower::ServiceExt;
 
 use crate::{
     auth::{Auth, AuthConfig, SignOut},
     backup::status::Backups,
+    config::FileSettings,
     config::{
         NodeConfig, SearchSettings,
         networks::Networks,
         setting::Setting as _,
         values::{Connections, Registration},
     },
+    files::Files,
     http,
     limits::Limits,
     logs::Levels,
@@ -78,6 +82,9 @@ pub struct World {
     pub clock: Arc<ManualClock>,
     pub signed_out: Arc<SignedOut>,
     router: Router,
+    /// The data directory.
+    pub folder: Arc<TempDir>,
+    config: NodeConfig,
 }
 
 /// A fully read response.
@@ -85,7 +92,9 @@ pub struct World {
 pub struct Answer {
     pub status: StatusCode,
     pub headers: HeaderMap,
+    /// Null for the content of a file.
     pub body: Value,
+    pub bytes: Vec<u8>,
 }
 
 impl Answer {
@@ -130,16 +139,43 @@ impl World {
     pub async fn with(registration: Registration, rate_limits: bool) -> Self {
         let config = AuthConfig { registration, ..AuthConfig::default() };
         let clock = ManualClock::default();
-        Self::over(Arc::new(MemStore::new()), Arc::new(clock), config, rate_limits).await
+        Self::over(
+            Arc::new(MemStore::new()),
+            Arc::new(clock),
+            config,
+            rate_limits,
+            (temporary(), NodeConfig::default()),
+        )
+        .await
+    }
+
+    /// A node where anyone may register, with these settings for files.
+    pub async fn with_files(files: FileSettings) -> Self {
+        let auth = AuthConfig { registration: Registration::Open, ..AuthConfig::default() };
+        Self::over(
+            Arc::default(),
+            Arc::default(),
+            auth,
+            false,
+            (temporary(), NodeConfig { files, ..NodeConfig::default() }),
+        )
+        .await
     }
 
     /// The same node after a restart.
     pub async fn restarted(&self) -> Self {
         let (store, clock) = (Arc::clone(&self.store), Arc::clone(&self.clock));
-        Self::over(store, clock, self.app.auth.config().clone(), true).await
+        Self::over(store, clock, self.app.auth.config().clone(), true, (self.folder.clone(), self.config.clone()))
+            .await
     }
 
-    async fn over(store: Arc<MemStore>, clock: Arc<ManualClock>, config: AuthConfig, rate_limits: bool) -> Self {
+    async fn over(
+        store: Arc<MemStore>,
+        clock: Arc<ManualClock>,
+        config: AuthConfig,
+        rate_limits: bool,
+        (folder, node): (Arc<TempDir>, NodeConfig),
+    ) -> Self {
         logged::begin();
         let ports = ports(clock.clone());
         let (ids, placement) = (ports.ids.clone(), ports.placement.clone());
@@ -155,7 +191,8 @@ impl World {
             store: "memory".to_owned(),
         };
         let auth = Auth::open(store.clone(), clock.clone(), ids.clone(), config, signed_out.clone());
-        let hub = Hub::start(store.clone(), ports, HubConfig::default());
+        let community_quota = Some(node.files.community_quota.0);
+        let hub = Hub::start(store.clone(), ports, HubConfig { community_quota, ..HubConfig::default() });
         let hub = hub.await.expect("actors start over a store in memory");
         let search = SearchService::new(
             &hub,
@@ -167,8 +204,10 @@ impl World {
         // Tests run their own push services.
         let loopback = Networks::read(&"127.0.0.1".into()).expect("an address");
         let push = WebPush::new(hub.clone(), OutgoingClient::new(loopback));
+        let files = Files::open(hub.clone(), placement.clone(), folder.path(), &node, Decoder::on_threads());
         let app = Arc::new(AppState {
             push,
+            files: files.expect("the settings can be used"),
             auth: auth.await.expect("a store in memory opens"),
             store: store.clone(),
             clock: clock.clone(),
@@ -192,7 +231,7 @@ impl World {
             member: OnceLock::new(),
             search,
         });
-        Self { router: http::public(&app), app, store, clock, signed_out }
+        Self { router: http::public(&app), app, store, clock, signed_out, folder, config: node }
     }
 
     /// Begins a request.
@@ -223,6 +262,10 @@ impl World {
         assert_eq!(answer.status, StatusCode::CREATED, "{:?}", answer.body);
         planted(answer.body)
     }
+}
+
+fn temporary() -> Arc<TempDir> {
+    Arc::new(tempfile::tempdir().expect("a temporary folder"))
 }
 
 fn planted(signed_in: Value) -> Value {
@@ -274,6 +317,12 @@ impl TestRequest<'_> {
         this.send().await
     }
 
+    /// Sends the request with these bytes as its body.
+    pub async fn bytes(mut self, body: &[u8]) -> Answer {
+        *self.request.body_mut() = Body::from(body.to_vec());
+        self.send().await
+    }
+
     /// Sends the request with a JSON body.
     pub async fn json(self, body: &Value) -> Answer {
         self.raw(body.to_string()).await
@@ -288,11 +337,11 @@ impl TestRequest<'_> {
         };
         let (head, body) = response.into_parts();
         let bytes = to_bytes(body, usize::MAX).await.expect("a body in memory");
-        let body = if bytes.is_empty() {
+        let body = if bytes.is_empty() || head.headers.contains_key(header::CONTENT_DISPOSITION) {
             Value::Null
         } else {
             serde_json::from_slice(&bytes).expect("every answer is JSON")
         };
-        Answer { status: head.status, headers: head.headers, body }
+        Answer { status: head.status, headers: head.headers, body, bytes: bytes.into() }
     }
 }

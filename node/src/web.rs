@@ -30,6 +30,7 @@ use self::{client::Client, first::FirstPage};
 use crate::state::App;
 
 pub(crate) use asset::Asset;
+pub(crate) use headers::allow_files_from;
 pub use headers::with_headers;
 pub(crate) use preview::origin;
 
@@ -50,7 +51,11 @@ async fn answer(State(pages): State<Arc<Pages>>, request: Request, next: Next) -
     let (request, _) = request.into_parts();
     let preview = if asset.is_page() { preview::head(&pages.app, &request).await } else { None };
     let page = preview.and_then(|head| asset.with_head(&head));
-    page.as_ref().unwrap_or(&asset).answer(&request.method, &request.headers)
+    let mut response = page.as_ref().unwrap_or(&asset).answer(&request.method, &request.headers);
+    if asset.is_page() {
+        allow_files_from(&pages.app.files.origins(), &mut response);
+    }
+    response
 }
 
 /// Both pages.

@@ -96,6 +96,14 @@ codes! {
     PasswordChangeRequired = "password_change_required", 403, false;
     /// Accounts are not open to everyone here; ask for an invite.
     RegistrationClosed = "registration_closed", 403, false;
+    /// The file is still being uploaded, checked or scanned.
+    FileNotReady = "file_not_ready", 409, true;
+    /// The file is damaged, infected, beyond a limit, or of a type that the community does not accept.
+    FileRejected = "file_rejected", 422, false;
+    /// The file storage is full, refuses the server, or cannot be reached.
+    FileStorageFailed = "file_storage_failed", 503, true;
+    /// The person or the community has no room for more files.
+    QuotaExceeded = "quota_exceeded", 413, false;
 }
 
 impl fmt::Display for ErrorCode {

@@ -180,6 +180,17 @@ mod tests {
             EventBody::AutomodUpdated { rule: EntryId::from_raw(8), deleted: true },
             EventBody::PollVoted { target: Seq(3), answers: vec![1], counts: vec![0, 1], voters: 1 },
             EventBody::PollClosed { target: Seq(3) },
+            EventBody::FileUpdated {
+                target: Seq(3),
+                file: crate::ids::FileId::from_raw(4),
+                state: crate::attachment::FileState::Ready,
+                size: 5,
+            },
+            EventBody::FileRemoved {
+                target: Seq(3),
+                file: crate::ids::FileId::from_raw(4),
+                reason: "infected".into(),
+            },
         ];
         assert_eq!(bodies.len(), EventKind::ALL.len(), "a kind is missing from this test");
         for body in bodies {

@@ -8,6 +8,7 @@ pub mod emoji;
 pub mod error;
 pub mod event;
 pub mod fields;
+pub mod file_name;
 pub mod frame;
 pub mod ids;
 pub mod limits;

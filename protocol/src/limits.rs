@@ -17,6 +17,16 @@ pub const SUBSCRIPTIONS_MAX: usize = 16_384;
 pub const DEVICE_CHARS_MAX: usize = 64;
 /// Files of one message.
 pub const FILES_MAX: usize = 10;
+/// Longest name of a file, in characters; a longer one is shortened.
+pub const FILE_NAME_CHARS_MAX: usize = 255;
+/// Longest description of a file, in characters.
+pub const FILE_DESCRIPTION_CHARS_MAX: usize = 1_500;
+/// Messages that one file may be in, through forwards.
+pub const FILE_USES_MAX: usize = 1_000;
+/// Size of a part of an upload, in bytes. Larger files can be uploaded in parts.
+pub const UPLOAD_PART_BYTES: u64 = 8 << 20;
+/// Entries in each of a community's lists of file types.
+pub const FILE_RULES_MAX: usize = 100;
 /// Different emoji on one message.
 pub const REACTIONS_DISTINCT_MAX: usize = 20;
 /// Pinned messages of one room.

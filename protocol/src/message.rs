@@ -39,6 +39,8 @@ pub struct MessageState {
     pub reply_to: Option<Seq>,
     /// Its files; none once deleted.
     pub files: Vec<Attachment>,
+    /// How many files have left it.
+    pub files_removed: u32,
     /// The mentions in the current text.
     pub mentions: Mentions,
     /// The same mentions (`None` for everyone), each with the seq of the event that introduced it.
@@ -93,6 +95,7 @@ impl MessageState {
             deleted: imported.as_ref().is_some_and(|from| from.kind.as_deref() == Some("deleted")),
             reply_to,
             files,
+            files_removed: 0,
             mentions: Mentions::default(),
             mentioned: Vec::new(),
             reactions: Vec::new(),
@@ -129,6 +132,15 @@ impl MessageState {
             EventBody::MessageDeleted { .. } => self.delete(),
             EventBody::ReactionAdded { emoji, count, .. } => self.react(emoji, event.by, *count),
             EventBody::ReactionRemoved { emoji, .. } => self.unreact(emoji, event.by),
+            EventBody::FileUpdated { file, state, size, .. } => {
+                for changed in self.files.iter_mut().filter(|known| known.id == *file) {
+                    (changed.state, changed.size) = (*state, *size);
+                }
+            }
+            EventBody::FileRemoved { file, .. } => {
+                self.files_removed += u32::from(self.files.iter().any(|known| known.id == *file));
+                self.files.retain(|known| known.id != *file);
+            }
             EventBody::MessagePinned { .. } => self.pinned = true,
             EventBody::MessageUnpinned { .. } => self.pinned = false,
             EventBody::PollVoted { answers, .. } => {
@@ -172,7 +184,7 @@ impl MessageState {
         self.deleted = true;
         self.pinned = false;
         clear_words(&mut self.text);
-        self.files.clear();
+        (self.files, self.files_removed) = (Vec::new(), 0);
         (self.poll, self.forwarded) = (None, None);
         self.reactions.clear();
         self.mention(Mentions::default(), self.seq);
@@ -267,6 +279,10 @@ pub struct Message {
     pub reply_to: Option<Seq>,
     /// Its files.
     pub files: Vec<Attachment>,
+    /// How many files have left it; absent if none has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub files_removed: Option<u32>,
     /// Whom it mentions.
     pub mentions: Mentions,
     /// Reactions, in order of first use.
@@ -320,6 +336,7 @@ impl MessageState {
             deleted: self.deleted,
             reply_to: self.reply_to,
             files: self.files,
+            files_removed: Some(self.files_removed).filter(|count| *count > 0),
             mentions: self.mentions,
             reactions: self.reactions.into_iter().map(summary).collect(),
             thread,

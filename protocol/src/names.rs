@@ -67,7 +67,7 @@ fn breaks(char: char) -> bool {
     char.is_control() || matches!(char, '\u{2028}' | '\u{2029}')
 }
 
-fn is_visible(char: char) -> bool {
+pub(crate) fn is_visible(char: char) -> bool {
     let blank = char.is_whitespace() || breaks(char) || IGNORABLE.contains(char);
     // Drawn as nothing though Unicode does not call them ignorable: an empty Braille pattern, marks for annotations,
     // an object without its object, joiners of hieroglyphs, an empty note, a filler, and what is no character.

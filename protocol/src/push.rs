@@ -155,6 +155,8 @@ pub enum Push {
     Thread { room: RoomId, seq: Seq },
     /// The time has come to remind the user of a saved message.
     Reminder { room: RoomId, seq: Seq },
+    /// A file that the user has uploaded has reached another state.
+    File { file: Box<crate::rest::File> },
     /// Events `from` to `to` were not sent; fetch them.
     Gap { room: RoomId, from: Seq, to: Seq },
     /// Reconnect after this delay.

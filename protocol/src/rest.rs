@@ -12,6 +12,7 @@ use crate::{
 mod accounts;
 mod communities;
 mod directory;
+mod files;
 mod masked;
 mod member_lists;
 mod messages;
@@ -29,6 +30,7 @@ mod welcome;
 pub use accounts::*;
 pub use communities::*;
 pub use directory::*;
+pub use files::*;
 pub use member_lists::*;
 pub use messages::*;
 pub use moderation::*;

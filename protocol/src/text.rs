@@ -34,6 +34,14 @@ impl Text {
         Ok(Self(text))
     }
 
+    /// The same for a message with files, whose text may be empty.
+    ///
+    /// # Errors
+    /// `too_long`, or `bad_request` for a NUL.
+    pub fn parse_caption(text: String) -> Result<Self, Refusal> {
+        if text.trim().is_empty() { Ok(Self(String::new())) } else { Self::parse(text) }
+    }
+
     /// The text itself.
     #[must_use]
     pub fn as_str(&self) -> &str {

@@ -1,8 +1,10 @@
 //! A message as it is searched: its tokens, and what filters ask for.
 
+use std::borrow::Cow;
 use std::collections::HashSet;
 
 use hubbub_protocol::{
+    attachment::Attachment,
     ids::{RoomId, Seq, UserId},
     message::MessageState,
     time::Timestamp,
@@ -59,8 +61,17 @@ pub(crate) const EVERYONE: u64 = 0;
 
 impl Attribute {
     /// Every attribute.
-    pub(crate) const ALL: [Self; 6] =
-        [Self::Link, Self::Code, Self::Reaction, Self::Pinned, Self::Thread, Self::Reply];
+    pub(crate) const ALL: [Self; 9] = [
+        Self::Link,
+        Self::Code,
+        Self::Reaction,
+        Self::Pinned,
+        Self::Thread,
+        Self::Reply,
+        Self::File,
+        Self::Image,
+        Self::Video,
+    ];
 
     pub(crate) const fn bit(self) -> u64 {
         1 << self as u64
@@ -74,6 +85,9 @@ impl Attribute {
             Self::Pinned => message.pinned,
             Self::Thread => message.thread.is_some() || place.scope != message.room,
             Self::Reply => message.reply_to.is_some(),
+            Self::File => !message.files.is_empty(),
+            Self::Image => message.files.iter().any(|file| file.media_type.starts_with("image/")),
+            Self::Video => message.files.iter().any(|file| file.media_type.starts_with("video/")),
         }
     }
 }
@@ -82,7 +96,8 @@ impl Document {
     /// The message as it is searched; `None` when there is nothing to find: it is deleted, or says nothing.
     pub(crate) fn of(message: &MessageState, place: &Place) -> Option<Self> {
         let kind = message.imported.as_ref().and_then(|from| from.kind.as_deref());
-        if message.deleted || message.text.is_empty() || kind.is_some_and(|kind| UNSEARCHED.contains(&kind)) {
+        let text = searched_text(message);
+        if message.deleted || text.is_empty() || kind.is_some_and(|kind| UNSEARCHED.contains(&kind)) {
             return None;
         }
         let has = Attribute::ALL.into_iter().filter(|attribute| attribute.is_of(message, place));
@@ -97,7 +112,7 @@ impl Document {
             by: message.by,
             attributes: has.map(Attribute::bit).sum(),
             mentions,
-            tokens: tokens_of(&message.text, place.title.as_deref()),
+            tokens: tokens_of(&text, place.title.as_deref()),
         })
     }
 }
@@ -108,6 +123,12 @@ impl Document {
         let words = self.tokens.iter().filter(|token| !token.stem.is_empty()).count();
         u32::try_from(words).unwrap_or(u32::MAX)
     }
+}
+
+/// A message's text, followed by the names and descriptions of its files.
+pub(crate) fn searched_text(message: &MessageState) -> Cow<'_, str> {
+    let words = message.files.iter().flat_map(Attachment::words);
+    words.fold(Cow::Borrowed(&message.text), |text, words| format!("{text}\n{words}").into())
 }
 
 /// The tokens of a text and of a title that says more than the text.

@@ -2,7 +2,13 @@
 
 use hubbub_protocol::message::MessageState;
 
-use crate::{analysis::tokens, document::tokens_of, matching::Plan, query::Query, request::Correction};
+use crate::{
+    analysis::tokens,
+    document::{searched_text, tokens_of},
+    matching::Plan,
+    query::Query,
+    request::Correction,
+};
 
 /// Finds a search in texts.
 #[derive(Debug, Clone)]
@@ -26,7 +32,7 @@ impl Highlighter {
     /// found by the thread's title, which the log does not know.
     #[must_use]
     pub fn matches(&self, message: &MessageState) -> bool {
-        message.thread.is_some() || self.matches_text(&message.text, None)
+        message.thread.is_some() || self.matches_text(&searched_text(message), None)
     }
 
     /// Whether a message with this text matches, and with the title of the thread that it began.

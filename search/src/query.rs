@@ -137,6 +137,12 @@ pub enum Attribute {
     Thread,
     /// It answers another message (`is:reply`).
     Reply,
+    /// A file of any type (`has:file`).
+    File,
+    /// A picture (`has:image`).
+    Image,
+    /// A video (`has:video`).
+    Video,
 }
 
 /// The order of an answer.

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     error::StoreError,
     facts::{Community, Invite, Member, Room, User},
+    files::FileEffect,
     moderation::ModerationEffect,
 };
 
@@ -130,6 +131,8 @@ pub enum Effect {
     },
     /// Changes the roles or the moderation of a community.
     Moderation(CommunityId, Box<ModerationEffect>),
+    /// Changes which files a message has.
+    File(FileEffect),
 }
 
 impl ModerationEffect {

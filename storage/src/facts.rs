@@ -128,6 +128,9 @@ pub struct Community {
     pub name: String,
     /// A short description.
     pub description: String,
+    /// The file id of its picture, if it has one.
+    #[serde(default)]
+    pub avatar: Option<String>,
     /// Who owns it.
     pub owner: UserId,
     /// Whether anyone may join without an invite.
@@ -146,6 +149,7 @@ impl Community {
             id,
             name: name.into(),
             description: String::new(),
+            avatar: None,
             owner,
             public: false,
             member_permissions: Permissions::MEMBER,

@@ -12,6 +12,7 @@ pub mod effect;
 pub mod error;
 pub mod facts;
 pub mod feed;
+pub mod files;
 pub mod imports;
 pub mod inbox;
 pub mod info;
@@ -48,6 +49,7 @@ pub use cache::{BucketUsage, CacheStatus, Hint, HintCache, NoCache, redis::Redis
 pub use communities::CommunityStore;
 pub use effect::{Effect, EffectStore};
 pub use error::{Aftermath, Diagnosis, ErrorChain, StoreError};
+pub use files::FileStore;
 pub use imports::ImportStore;
 pub use inbox::InboxStore;
 pub use info::{Durability, StoreInfo};

@@ -19,6 +19,8 @@ mod communities;
 mod effects;
 mod facts;
 mod faults;
+mod file_facts;
+mod files;
 mod imports;
 mod inbox;
 mod invites;

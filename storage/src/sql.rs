@@ -9,6 +9,8 @@ pub(crate) mod columns;
 mod communities;
 pub(crate) mod effects;
 pub(crate) mod events;
+mod file_effects;
+mod files;
 mod imported_spans;
 mod imports;
 mod inbox;

@@ -2,7 +2,7 @@
 
 use crate::{
     InboxStore, PreferenceStore, PushStore, SavedStore, ScheduledStore, ThreadStore, accounts::AccountStore,
-    blocks::BlockStore, communities::CommunityStore, effect::EffectStore, imports::ImportStore,
+    blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore, imports::ImportStore,
     invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
     notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore,
     secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
@@ -19,6 +19,7 @@ pub trait Store:
     + BlockStore
     + CommunityStore
     + EffectStore
+    + FileStore
     + ImportStore
     + InviteStore
     + LogStore
@@ -45,6 +46,7 @@ impl<T> Store for T where
         + BlockStore
         + CommunityStore
         + EffectStore
+        + FileStore
         + ImportStore
         + InviteStore
         + LogStore

@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::CommunityId,
     limits::CUSTOM_EMOJI_MAX,
     permissions::Permissions,
-    rest::CustomEmoji,
+    rest::{CreateEmoji, CustomEmoji},
 };
 use hubbub_storage::facts::Policy;
 use serde_json::{Map, json};
@@ -52,12 +52,13 @@ impl Communities {
         Ok(self.require(caller, id, Permissions::NONE, "see this community's emoji").await?.policy.emoji.clone())
     }
 
-    /// Adds an emoji.
+    /// Adds an emoji, whose picture the caller has checked.
     ///
     /// # Errors
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn create_emoji(&self, action: &Action, name: String) -> Result<CustomEmoji, Refusal> {
-        let added = CustomEmoji { name, image: None, by: action.by, created_at: self.deps.env.now() };
+    pub async fn create_emoji(&self, action: &Action, wanted: CreateEmoji) -> Result<CustomEmoji, Refusal> {
+        let CreateEmoji { name, image } = wanted;
+        let added = CustomEmoji { name, image, by: action.by, created_at: self.deps.env.now() };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_EMOJI, "manage emoji")?;
             let (name, mut emoji) = (&added.name, state.policy().emoji.clone());

@@ -152,6 +152,7 @@ impl Communities {
         }
         let title = names::checked("title", wanted.title)?;
         settings::check_post_tags(&access.room, &wanted.tags, &[])?;
-        self.deps.rooms.start_post(caller, access, NewPost::of(key, wanted.text), title, wanted.tags).await
+        let post = NewPost { files: wanted.files, ..NewPost::of(key, wanted.text) };
+        self.deps.rooms.start_post(caller, access, post, title, wanted.tags).await
     }
 }

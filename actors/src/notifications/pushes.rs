@@ -110,13 +110,15 @@ impl Notifications {
             return Ok(None);
         };
         directory.read_names(&message.text).await;
+        let shown =
+            message.files.first().filter(|_| message.text.is_empty()).map_or(&message.text, |file| &file.name);
         Ok(Some(PushContent {
             reason: cause,
             room,
             seq,
             room_name: facts.name.clone(),
             author: directory.user(message.by).await?.map(|author| author.display.clone()).unwrap_or_default(),
-            text: thread_title::title_of(&message.text, |named| directory.cached_name(room, named)),
+            text: thread_title::title_of(shown, |named| directory.cached_name(room, named)),
         }))
     }
 

@@ -63,7 +63,8 @@ pub fn decide(
         }
         Change::Edit(text) => {
             may()?;
-            let text = Text::parse(text.clone())?.into_string();
+            let parse = if message.files.is_empty() { Text::parse } else { Text::parse_caption };
+            let text = parse(text.clone())?.into_string();
             let mentions = Mentions::allowed(&text, rights);
             EventBody::MessageEdited { target, text, mentions }
         }

@@ -132,12 +132,18 @@ impl RoomCore {
             Seen::MaybeSince(_) | Seen::Never => {}
         }
         self.may_send(author, rights, now)?;
-        let text = Text::parse(post.text.clone())?;
+        if let Some(refusal) = post.extras.as_ref().and_then(|extras| extras.files_refused.clone()) {
+            return Err(refusal);
+        }
+        let text = text_of(post)?;
         if post.reply_to.is_some_and(|seq| seq == Seq(0) || seq > self.head) {
             return Err(Refusal::not_found("message to answer"));
         }
-        if !post.files.is_empty() {
+        if post.files.len() != post.attachments().len() {
             return Err(Refusal::not_found("file"));
+        }
+        if !post.files.is_empty() && !rights.has(Permissions::ATTACH) {
+            return Err(Refusal::forbidden("attach files here"));
         }
         let created = content_of(post, text.into_string(), rights, now)?;
         let body = EventBody::MessageCreated(Box::new(created));
@@ -234,6 +240,12 @@ impl RoomCore {
     }
 }
 
+/// The text of a post, which may be empty beside files. A poll needs its question.
+pub(super) fn text_of(post: &NewPost) -> Result<Text, Refusal> {
+    let is_caption = !post.files.is_empty() && post.extras.as_ref().is_none_or(|extras| extras.poll.is_none());
+    if is_caption { Text::parse_caption(post.text.clone()) } else { Text::parse(post.text.clone()) }
+}
+
 /// The content of the message that `post` becomes. A copy mentions nobody.
 pub(super) fn content_of(
     post: &NewPost,
@@ -250,6 +262,7 @@ pub(super) fn content_of(
     if let Some(extras) = &post.extras {
         content.poll = extras.poll.as_ref().map(|poll| poll.opened(now)).transpose()?;
         (content.forwarded, content.also_to_room) = (extras.forwarded, extras.also_to_room);
+        content.files.clone_from(&extras.files);
         if content.forwarded.is_some() {
             content.mentions = Mentions::default();
         }

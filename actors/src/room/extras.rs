@@ -1,6 +1,7 @@
 //! Polls, forwards, posts of forums, and replies in a thread that also go to its room.
 
 use hubbub_protocol::{
+    attachment::Attachment,
     error::Refusal,
     event::{EventBody, Forwarded},
     ids::{MessageKey, RoomId, Seq, UserId},
@@ -23,8 +24,14 @@ use crate::{answer::OrUnavailable, caller::Caller, directory::Access};
 const COPY_SKEW_MS: i64 = 120_000;
 
 impl Rooms {
+    /// Checks a post's extras and looks its files up.
+    pub(super) async fn prepared(&self, user: UserId, access: &Access, post: NewPost) -> Result<NewPost, Refusal> {
+        self.check_extras(user, access, &post).await?;
+        self.with_files(user, access, post).await
+    }
+
     /// Checks the rights that a post's extras need; the room checks the rest.
-    pub(super) async fn check_extras(&self, user: UserId, access: &Access, post: &NewPost) -> Result<(), Refusal> {
+    async fn check_extras(&self, user: UserId, access: &Access, post: &NewPost) -> Result<(), Refusal> {
         let Some(extras) = &post.extras else { return Ok(()) };
         if extras.poll.is_some()
             && access.room.community.is_some()
@@ -44,7 +51,8 @@ impl Rooms {
         let above = self.directory().access(user, parent.room).await?;
         // The copy is sent later, when nobody could be told to wait.
         let must_wait = above.room.slow_mode_s > 0 && !above.permissions.has(Permissions::BYPASS_SLOW_MODE);
-        if must_wait || !above.permissions.has(Permissions::SEND) {
+        let may_attach = post.files.is_empty() || above.permissions.has(Permissions::ATTACH);
+        if must_wait || !may_attach || !above.permissions.has(Permissions::SEND) {
             return Err(Refusal::forbidden("also send replies to this thread's room"));
         }
         Ok(())
@@ -96,7 +104,12 @@ impl Rooms {
         };
         let forwarded = Some(Forwarded { from_thread: false, ..original.forwarded.unwrap_or(first) });
         let extras = PostExtras { forwarded, ..PostExtras::default() }.if_any();
-        self.post_and_show(caller, room, NewPost { extras, ..NewPost::of(key, original.text) }).await
+        self.post_and_show(
+            caller,
+            room,
+            NewPost { extras, files: ids_of(&original.files), ..NewPost::of(key, original.text) },
+        )
+        .await
     }
 
     /// Sends a message to a forum and starts its thread, whose `title` and `tags` are valid. A retry with the same key
@@ -134,6 +147,7 @@ impl Rooms {
                 Some(Forwarded { room: reply.room, seq: reply.seq, by: reply.by, ts: reply.ts, from_thread: true });
             let post = NewPost {
                 extras: PostExtras { forwarded, ..PostExtras::default() }.if_any(),
+                files: ids_of(&reply.files),
                 ..NewPost::of(key, reply.text)
             };
             return self.post(Caller::without_device(reply.by), parent, post).await.map(drop);
@@ -141,8 +155,9 @@ impl Rooms {
         let found = self.store().find_key(parent, reply.by, key, reply.ts.plus_ms(-COPY_SKEW_MS)).await;
         let Some(target) = found.or_unavailable()?.map(|found| found.seq) else { return Ok(()) };
         let copy = self.store().message(parent, target).await.or_unavailable()?;
-        let is_outdated =
-            |copy: MessageState| copy.forwarded.is_some_and(|from| from.from_thread) && copy.text != reply.text;
+        let is_outdated = |copy: MessageState| {
+            copy.forwarded.is_some_and(|from| from.from_thread) && (reply.deleted || copy.text != reply.text)
+        };
         if !copy.is_some_and(is_outdated) {
             return Ok(());
         }
@@ -153,4 +168,8 @@ impl Rooms {
         };
         self.record(parent, by, body, Vec::new()).await.map(drop)
     }
+}
+
+fn ids_of(files: &[Attachment]) -> Vec<String> {
+    files.iter().map(|file| file.id.to_string()).collect()
 }

@@ -129,11 +129,13 @@ impl Rooms {
     pub async fn post_in_order(&self, caller: Caller, room: RoomId, post: NewPost, answer: Answer<RoomReply>) {
         match self.access(caller, room).await {
             Ok(access) => {
-                if post.extras.is_some()
-                    && let Err(refusal) = Box::pin(self.check_extras(caller.user, &access, &post)).await
-                {
-                    return answer.give(Err(refusal));
-                }
+                let is_plain = post.extras.is_none() && post.files.is_empty();
+                let prepared =
+                    if is_plain { Ok(post) } else { Box::pin(self.prepared(caller.user, &access, post)).await };
+                let post = match prepared {
+                    Ok(post) => post,
+                    Err(refusal) => return answer.give(Err(refusal)),
+                };
                 let request = RoomRequest::Post { caller, post };
                 self.request(room, PendingRequest { request, access: Some(access), answer });
             }
@@ -166,7 +168,7 @@ impl Rooms {
     /// The refusals of `send`.
     pub async fn post(&self, caller: Caller, room: RoomId, post: NewPost) -> Result<Sent, Refusal> {
         let access = self.access(caller, room).await?;
-        self.check_extras(caller.user, &access, &post).await?;
+        let post = self.prepared(caller.user, &access, post).await?;
         self.ask(room, RoomRequest::Post { caller, post }, Some(access)).await?.sent()
     }
 

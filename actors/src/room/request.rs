@@ -10,6 +10,7 @@ use std::{fmt, sync::Arc};
 
 use bytes::Bytes;
 use hubbub_protocol::{
+    attachment::Attachment,
     audit::AuditEntry,
     emoji::Emoji,
     error::Refusal,
@@ -81,6 +82,12 @@ pub struct NewPost {
 }
 
 impl NewPost {
+    /// The files that were found for it.
+    #[must_use]
+    pub fn attachments(&self) -> &[Attachment] {
+        self.extras.as_ref().map_or(&[], |extras| &extras.files)
+    }
+
     /// A post that is only a text.
     #[must_use]
     pub const fn of(key: MessageKey, text: String) -> Self {
@@ -98,6 +105,10 @@ pub struct PostExtras {
     pub forwarded: Option<Forwarded>,
     /// Whether a copy is to appear in the thread's parent room.
     pub also_to_room: bool,
+    /// The post's files, as the sender's node found them.
+    pub files: Vec<Attachment>,
+    /// Why the files cannot be sent. The room decides, since a retry of a stored message succeeds anyway.
+    pub files_refused: Option<Refusal>,
 }
 
 impl PostExtras {

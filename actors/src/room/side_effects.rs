@@ -1,6 +1,7 @@
 //! What follows from an event: facts that are stored with it, and what is done once it is on disk.
 
 use hubbub_protocol::{
+    attachment::Attachment,
     event::{Event, EventBody},
     ids::{RoomId, UserId},
     markdown::Named,
@@ -9,6 +10,7 @@ use hubbub_protocol::{
     thread_title,
 };
 use hubbub_storage::Effect;
+use hubbub_storage::files::{FileEffect, FileUse};
 
 use super::mentions::MentionChange;
 
@@ -81,4 +83,33 @@ impl RenamedThread {
         let effects: Vec<Effect> = old.into_iter().filter_map(retitle).collect();
         (!effects.is_empty()).then_some(Self { thread, title, effects })
     }
+}
+
+/// How an event changes which files are in which messages.
+pub(super) fn file_effects(event: &Event) -> Vec<Effect> {
+    let (room, seq, by, ts) = (event.room, event.seq, event.by, event.ts);
+    let effect = match event.body {
+        EventBody::MessageCreated(ref created) => {
+            let used = |file: &Attachment| FileUse {
+                file: file.id,
+                room,
+                seq,
+                by,
+                ts,
+                size: file.size,
+                state: file.state,
+            };
+            return created.files.iter().map(|file| Effect::File(FileEffect::Attach(used(file)))).collect();
+        }
+        EventBody::FileUpdated { target, file, state, .. } => FileEffect::Update { file, room, seq: target, state },
+        EventBody::FileRemoved { target, file, .. } => FileEffect::Detach { file, room, seq: target },
+        EventBody::MessageDeleted { target, .. } => {
+            FileEffect::DetachAll { room, by: None, from: target, to: target }
+        }
+        EventBody::MessagesPurged { user, from, to } => {
+            FileEffect::DetachAll { room, by: user, from, to: to.min(seq) }
+        }
+        _ => return Vec::new(),
+    };
+    vec![Effect::File(effect)]
 }

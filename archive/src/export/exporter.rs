@@ -5,6 +5,7 @@ use std::{
     sync::Arc,
 };
 
+use crate::files::ArchiveFiles;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, UserId},
@@ -23,6 +24,9 @@ pub struct Exporter {
     pub(super) users: HashMap<UserId, String>,
     /// Rooms that have messages, or threads that do.
     pub(super) rooms_with_messages: HashSet<RoomId>,
+    pub(super) files: Option<Arc<dyn ArchiveFiles>>,
+    /// The hashes of the content that has been written, some 100 bytes each.
+    pub(super) written_content: HashSet<String>,
 }
 
 pub(super) fn or_unavailable<T>(result: Result<T, hubbub_storage::StoreError>) -> Result<T, Refusal> {

@@ -100,5 +100,12 @@ fn created(item: &Item, reply_to: Option<Seq>) -> MessageContent {
         edited: line.edited,
         emoji: if as_they_are { Vec::new() } else { called.cloned().collect() },
     };
-    MessageContent { text: line.text.clone(), reply_to, imported: Some(imported), ..MessageContent::default() }
+    let files = line.files.iter().filter_map(|file| file.stored.clone()).collect();
+    MessageContent {
+        text: line.text.clone(),
+        reply_to,
+        files,
+        imported: Some(imported),
+        ..MessageContent::default()
+    }
 }

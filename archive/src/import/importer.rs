@@ -12,6 +12,7 @@
 //! and produces the same logs as an uninterrupted import.
 
 use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
 use hubbub_actors::Hub;
@@ -25,7 +26,9 @@ use hubbub_storage::facts::Community;
 use tokio::sync::mpsc;
 
 use super::{
-    community, finding,
+    community,
+    files::ImportedFiles,
+    finding,
     matching::{self, Incoming, Verdict},
     name_cache::{self, NameCache, UnknownNames},
     plan,
@@ -34,6 +37,7 @@ use super::{
     storing::store_groups,
 };
 use crate::{
+    files::ArchiveFiles,
     left_out::{LeftOut, SkipReason, SkipReasons},
     line::{Entry, Title},
     progress::Progress,
@@ -60,6 +64,7 @@ pub struct Importer {
     pub(super) progress: Progress,
     pub(super) left_out: SkipReasons,
     pub(super) deferred_changes: Vec<room_change::Change>,
+    files: ImportedFiles,
 }
 
 impl Importer {
@@ -71,7 +76,15 @@ impl Importer {
         let community = community::find_or_make(&hub, community).await?;
         let known = NameCache::of(&**hub.store(), community.id).await?;
         let (progress, left_out) = (Progress::default(), SkipReasons::default());
-        Ok(Self { hub, community, known, progress, left_out, deferred_changes: Vec::new() })
+        Ok(Self {
+            hub,
+            community,
+            known,
+            progress,
+            left_out,
+            deferred_changes: Vec::new(),
+            files: ImportedFiles::default(),
+        })
     }
 
     /// The community.
@@ -117,11 +130,26 @@ impl Importer {
         batches: mpsc::Receiver<Result<Batch, SourceError>>,
         mut report: impl FnMut(Progress) + Send,
     ) -> Result<Progress, Refusal> {
-        Self::import_batches(hub, community, batches, &mut report).await
+        Self::import_batches(hub, None, community, batches, &mut report).await
+    }
+
+    /// The same with the archive's files, which are otherwise left out.
+    ///
+    /// # Errors
+    /// As [`Importer::import`].
+    pub async fn import_with_files(
+        hub: Hub,
+        files: Arc<dyn ArchiveFiles>,
+        community: &str,
+        batches: mpsc::Receiver<Result<Batch, SourceError>>,
+        mut report: impl FnMut(Progress) + Send,
+    ) -> Result<Progress, Refusal> {
+        Self::import_batches(hub, Some(files), community, batches, &mut report).await
     }
 
     fn import_batches<'a>(
         hub: Hub,
+        files: Option<Arc<dyn ArchiveFiles>>,
         community: &'a str,
         mut batches: mpsc::Receiver<Result<Batch, SourceError>>,
         report: &'a mut (dyn FnMut(Progress) + Send),
@@ -130,7 +158,7 @@ impl Importer {
         Box::pin(async move {
             let unread = |error: SourceError| Refusal::new(ErrorCode::BadRequest, error.to_string());
             let mut next = batches.recv().await.transpose().map_err(unread)?;
-            let mut importer = Self::begin(hub, community).await?;
+            let mut importer = Self { files: ImportedFiles::new(files), ..Self::begin(hub, community).await? };
             while let Some(batch) = next {
                 importer.import_batch(batch).await?;
                 report(importer.progress.clone());
@@ -166,6 +194,7 @@ impl Importer {
                     self.left_out.add(SkipReason::Title, number);
                 }
                 Entry::Title(title) => titles.push(title),
+                Entry::Content(piece) => self.files.add_content(piece).await?,
                 Entry::Room(_) => {}
             }
         }
@@ -221,7 +250,7 @@ impl Importer {
 
     async fn store_messages(
         &mut self,
-        lines: Vec<(Incoming, bool)>,
+        mut lines: Vec<(Incoming, bool)>,
         positions: HashMap<String, name_cache::LogPosition>,
     ) -> Result<(), Refusal> {
         if lines.is_empty() {
@@ -233,6 +262,14 @@ impl Importer {
         self.make_names(new_lines(), &[]).await?;
         let positions = self.known.add_reply_targets(&**hub.store(), new_lines(), positions).await?;
         let mut names = self.known.names(&**hub.store(), new_lines(), positions).await?;
+        for (Incoming { number, line, .. }, _) in
+            lines.iter_mut().filter(|(incoming, _)| !incoming.line.files.is_empty())
+        {
+            let owner = names.users.get(&line.user).copied().unwrap_or(community.owner);
+            if !self.files.store(line, owner).await? {
+                self.left_out.add(SkipReason::File, *number);
+            }
+        }
         let new_thread =
             |room, title| new_room(&hub, &community, RoomKind::Thread, title, Some(Parent { room, seq: Seq(0) }));
         let plan = plan::plan(community.id, lines, &mut names, community.owner, new_thread);

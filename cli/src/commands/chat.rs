@@ -3,6 +3,7 @@
 //! It is an ordinary client, with that user's permissions.
 
 mod failures;
+mod files;
 mod names;
 mod printable;
 mod rooms;
@@ -11,12 +12,13 @@ mod search;
 use std::{
     io::{BufRead, IsTerminal},
     path::Path,
+    path::PathBuf,
     pin::pin,
 };
 
 use clap::{Args, Subcommand};
 use hubbub::{config::PartialConfig, failure::Failure, output};
-use hubbub_client::{Client, Config, RequestError, Update, Updates, rest::Rest};
+use hubbub_client::{Client, Config, Draft, RequestError, Update, Updates, rest::Rest};
 use hubbub_protocol::{
     event::{Event, EventBody},
     message::Message,
@@ -28,7 +30,7 @@ use tokio::sync::mpsc;
 use self::{
     failures::{failed, refused},
     names::Names,
-    printable::printable,
+    printable::{printable, with_files},
     rooms::find,
 };
 use super::target::NodeTarget;
@@ -70,8 +72,15 @@ pub enum ChatCommand {
     Send {
         /// A room: `general`, `Lab/general` where several communities have one, or its id.
         room: String,
-        /// The text.
-        text: String,
+        /// The text, which may be left out if there is a file.
+        #[arg(required_unless_present = "files")]
+        text: Option<String>,
+        /// A file to send with it; up to 10 times.
+        #[arg(long = "file", value_name = "FILE")]
+        files: Vec<PathBuf>,
+        /// What a file shows, for those who cannot see it: the first for the first file, and so on.
+        #[arg(long = "description", value_name = "TEXT", requires = "files")]
+        descriptions: Vec<String>,
     },
     /// Follow a room; lines typed are sent.
     Live {
@@ -93,9 +102,12 @@ impl Chat {
         let token = self.reach.token()?;
         let url = self.reach.address(data_dir, config).await?;
         let talk = self.talk(&url, &token);
-        // No waiting notice when following a room, where waiting is normal.
-        let is_live = matches!(self.command, ChatCommand::Live { .. });
-        let talked = if is_live { talk.await } else { with_notice(at(&url), talk).await };
+        // No waiting notice when following a room or uploading, where waiting is normal.
+        let takes_time = match &self.command {
+            ChatCommand::Send { files, .. } => !files.is_empty(),
+            other => matches!(other, ChatCommand::Live { .. }),
+        };
+        let talked = if takes_time { talk.await } else { with_notice(at(&url), talk).await };
         talked.map_err(|failure| explain_expiry(failure, &token))
     }
 
@@ -114,10 +126,15 @@ impl Chat {
                 Ok(())
             }
             ChatCommand::Search(search) => search.run(&rest, self.json).await,
-            ChatCommand::Send { room, text } => {
+            ChatCommand::Send { room, text, files, descriptions } => {
                 let room = find(&rest, room).await?;
+                let files = files::upload_all(&rest, room, files, descriptions).await?;
+                let draft = Draft { files, ..Draft::new(room, text.as_deref().unwrap_or_default()) };
                 let (client, _updates) = connect(&rest, url, token).await?;
-                let sent = client.send(room, text, None).await.map_err(|error| refused(&error))?;
+                let sent = client
+                    .send_draft(&draft, Config::new(url, token).send_within)
+                    .await
+                    .map_err(|error| refused(&error))?;
                 if self.json {
                     output::json(&sent)
                 } else {
@@ -149,7 +166,7 @@ impl Chat {
         if self.json {
             return output::line(&json!(message).to_string());
         }
-        let text = if message.deleted { "(deleted)".to_owned() } else { printable(&message.text) };
+        let text = if message.deleted { "(deleted)".to_owned() } else { with_files(&message.text, &message.files) };
         output::line(&format!(
             "{} {} {}: {text}",
             message.seq,
@@ -228,7 +245,7 @@ fn describe(event: &Event, by: &str) -> String {
     match &event.body {
         EventBody::MessageCreated(created) => {
             let ts = created.imported.as_ref().and_then(|imported| imported.time()).unwrap_or(ts);
-            format!("{seq} {ts} {by}: {}", printable(&created.text))
+            format!("{seq} {ts} {by}: {}", with_files(&created.text, &created.files))
         }
         EventBody::MessageEdited { target, text, .. } => {
             format!("{seq} {ts} {by} edited {target}: {}", printable(text))

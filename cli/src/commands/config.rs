@@ -7,6 +7,7 @@ use hubbub::{
     clock::SystemClock,
     config::{self, PartialConfig, Problem, keys::KEYS, reference},
     failure::Failure,
+    files::opening,
     net::Tls,
     output,
 };
@@ -51,7 +52,7 @@ impl ConfigCommand {
 }
 
 fn check(loaded: &PartialConfig, form: Form) -> Result<(), Failure> {
-    let further = [certificate(loaded), address_of_both(loaded)].into_iter().flatten();
+    let further = [certificate(loaded), address_of_both(loaded), files(loaded)].into_iter().flatten();
     let problems: Vec<Problem> = loaded.problems().iter().cloned().chain(further).collect();
     if form.json {
         let told = problems.iter().map(
@@ -75,6 +76,15 @@ fn certificate(loaded: &PartialConfig) -> Option<Problem> {
     let listen = &loaded.config().listen;
     let why = Tls::open(listen, SystemClock.now()).err()?;
     problem(loaded, if listen.has_tls() { "listen.tls_cert" } else { "listen.tls_key" }, why.to_string())
+}
+
+/// Reports settings for files that would prevent a node from starting.
+fn files(loaded: &PartialConfig) -> Option<Problem> {
+    let settings = &loaded.config().files;
+    match opening::storage(Path::new("."), settings) {
+        Err(why) => problem(loaded, "files.url", why.to_string()),
+        Ok(_) => problem(loaded, "files.cloudfront_key_file", opening::cloudfront_key(settings).err()?.to_string()),
+    }
 }
 
 /// Reports one address set for both clients and operators, where the second listener would fail with "address in

@@ -8,12 +8,13 @@ use crate::admin_link::AdminLink;
 
 /// All items of a paged list.
 pub(super) async fn all<T: DeserializeOwned>(link: &AdminLink, path: &str) -> Result<Vec<T>, Failure> {
-    let (mut items, mut next) = (Vec::new(), format!("{path}?limit=100"));
+    let first = format!("{path}{}limit=100", if path.contains('?') { '&' } else { '?' });
+    let (mut items, mut next) = (Vec::new(), first.clone());
     loop {
         let page: Page<T> = link.get(&next).await?;
         items.extend(page.items);
         match page.next {
-            Some(cursor) => next = format!("{path}?limit=100&cursor={cursor}"),
+            Some(cursor) => next = format!("{first}&cursor={cursor}"),
             None => return Ok(items),
         }
     }

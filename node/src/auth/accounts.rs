@@ -107,6 +107,9 @@ fn apply(user: &mut User, change: &rest::UpdateMe) -> Result<(), Refusal> {
         user.email = Some(email.clone()).filter(|email| !email.is_empty());
         user.email.as_deref().map_or(Ok(()), check_email)?;
     }
+    if let Some(avatar) = &change.avatar {
+        user.avatar = Some(avatar.clone()).filter(|avatar| !avatar.is_empty());
+    }
     user.unnamed_on_web = change.unnamed_on_web.unwrap_or(user.unnamed_on_web);
     Ok(())
 }

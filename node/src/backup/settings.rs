@@ -42,6 +42,7 @@ pub fn about(config: &NodeConfig, now: Timestamp) -> BackupInfo {
         now,
         shard_bits: config.store.shard_bits,
         settings: changed(config),
+        content: None,
     }
 }
 

@@ -166,6 +166,7 @@ fn fill(
     let source =
         |why: &dyn std::fmt::Display| Stop::Source(format!("what the node sends {why}: no backup was made"));
     let (mut frames, mut header, mut rows) = (Splitter::default(), None::<Header>, 0);
+    let mut is_packing = true;
     while let Some(chunk) = chunks.blocking_recv() {
         frames.push(&chunk);
         while let Some(frame) = frames.next_frame().map_err(|flaw| source(&flaw))? {
@@ -174,8 +175,8 @@ fn fill(
             }
             rows += frame.rows();
             step(rows, header.as_ref().map_or(0, |header| header.rows));
-            if frame.kind == Kind::End {
-                // The end is not compressed, so that `folder::list` finds it.
+            // Most uploaded files are compressed already, and `folder::list` looks for the end as it is.
+            if frame.kind == Kind::End || frame.kind == Kind::Bytes && std::mem::take(&mut is_packing) {
                 out = GzEncoder::new(out.finish()?, Compression::none());
             }
             out.write_all(&Frame::bytes(frame.kind, &frame.content))?;

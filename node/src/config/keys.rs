@@ -15,6 +15,7 @@ use super::{
     setting::{Rule, Setting, Size, masked},
     urls,
     values::{self, Connections, LogFormat, Registration},
+    values::{BackupFiles, Password},
 };
 
 /// One key.
@@ -117,6 +118,7 @@ macro_rules! keys {
 const ADDRESS: &str = "an address and a port, such as \"127.0.0.1:8080\"";
 const LABEL: &str = "a text of at most 64 bytes";
 const FILE: &str = "the path of a file, or empty";
+const WEB_ADDRESS: &str = "empty, or an address such as \"https://files.example\"";
 const SWITCH: &str = "true or false";
 
 const fn days(days: u64) -> Duration {
@@ -236,11 +238,68 @@ keys! {
         keep: u8 = 7, Rule::Within("a number", 1, 250, "7");
         /// File with a passphrase on its first line that seals them. Empty leaves them open to whoever can read them.
         passphrase_file: String = String::new(), Rule::Any(FILE);
+        /// Whether a backup holds the bytes of uploaded files ("include") or only their hashes ("name").
+        /// "auto" includes those of a folder, and names those of a bucket.
+        files: BackupFiles = BackupFiles::Auto, Rule::Any("\"auto\", \"include\" or \"name\"");
         /// A command for the shell after each one, with the file as `$1`: to copy it to another machine.
         command: String = String::new(), Rule::Any("a command, or empty");
         /// How long it may take; it is ended after that.
         command_within: Duration = Duration::from_secs(3_600),
             Rule::Within("a time", Duration::from_secs(1), days(7), "\"1h\"");
+    }
+
+    /// Uploaded files: where they are kept, their limits, and virus scanning. See docs/files.md.
+    files: FileSettings {
+        /// Where they are kept: a folder, or a bucket with an optional prefix. Empty is `files` in the data directory.
+        /// All nodes of a cluster need the same bucket, or a folder that they share.
+        url: String = String::new(), Rule::Where(
+            "empty, the path of a folder, or s3://BUCKET/PREFIX", |url| urls::is_files_url(url)
+        );
+        /// The address of the bucket's server. Empty is Amazon S3.
+        endpoint: String = String::new(), Rule::Where(WEB_ADDRESS, |url| urls::is_web_url(url));
+        /// The bucket's region.
+        region: String = "us-east-1".to_owned(), Rule::Where(LABEL, |text| text.len() <= 64);
+        /// The id of the key for the bucket.
+        access_key: String = String::new(), Rule::Any("a text");
+        /// That key. It is best set by the environment.
+        secret_key: Password = Password::default(), Rule::Any("a text");
+        /// Whether clients upload to and download from the bucket themselves, which needs its CORS rules to allow that.
+        /// Off passes all bytes through the node, for a bucket that clients cannot reach.
+        direct: bool = true, Rule::Any(SWITCH);
+        /// The address of a CDN that files are delivered through. Its origin is the nodes or, with a CloudFront key,
+        /// the bucket.
+        cdn_url: String = String::new(), Rule::Where(WEB_ADDRESS, |url| urls::is_web_url(url));
+        /// The id of a public key that the CloudFront distribution trusts.
+        cloudfront_key_id: String = String::new(), Rule::Where(
+            "letters and digits, or empty", |id| id.bytes().all(|byte| byte.is_ascii_alphanumeric())
+        );
+        /// File with the private half of that RSA key, in PEM.
+        cloudfront_key_file: String = String::new(), Rule::Any(FILE);
+        /// The largest file.
+        size_max: Size = Size(2 << 30), Rule::Within("a size", Size(1), Size(5 << 30), "\"2 GiB\"");
+        /// The size of all files of one person. 0 is no limit.
+        user_quota: Size = Size(10 << 30), Rule::Within("a size", Size(0), Size(1 << 60), "\"10 GiB\"");
+        /// The size of all files in the messages of one community. 0 is no limit.
+        community_quota: Size = Size(100 << 30), Rule::Within("a size", Size(0), Size(1 << 60), "\"100 GiB\"");
+        /// How long a file that nothing uses is kept: one that was never sent, or whose messages were deleted.
+        /// A backup that only names its files can be restored whole for this long.
+        unused_for: Duration = days(1), Rule::Within("a time", Duration::from_secs(60), days(365), "\"1 day\"");
+        /// Processes that decode pictures at once. Each may take 1 GiB of memory; a phone's photo takes a tenth of that.
+        decoders: u8 = 2, Rule::Within("a number", 1, 64, "2");
+        /// Where clamd listens. Empty scans nothing.
+        scanner: String = String::new(), Rule::Where(
+            "empty, the path of a socket, or a host and a port, such as \"127.0.0.1:3310\"",
+            |text| text.is_empty() || text.starts_with('/') || host_port(text).is_ok()
+        );
+        /// The largest file that is scanned; at most clamd's `StreamMaxLength` and `MaxFileSize`. Larger ones are refused.
+        scan_size_max: Size = Size(25 << 20), Rule::Within("a size", Size(1), Size(2 << 30), "\"25 MiB\"");
+        /// Whether larger files are accepted without a scan instead.
+        accept_unscanned: bool = false, Rule::Any(SWITCH);
+        /// How long one scan may take.
+        scan_within: Duration = Duration::from_secs(120),
+            Rule::Within("a time", Duration::from_secs(1), Duration::from_secs(3_600), "\"2min\"");
+        /// Scans at once.
+        scans: u8 = 2, Rule::Within("a number", 1, 16, "2");
     }
 
     /// A Redis that all nodes of a cluster share. The cluster is as right without it, and does more work.

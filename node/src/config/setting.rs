@@ -10,6 +10,7 @@ use super::{
     address,
     peer_address::PeerListen,
     units,
+    values::{BackupFiles, Password},
     values::{Connections, LogFormat, Registration},
 };
 
@@ -174,7 +175,17 @@ macro_rules! words {
     )+};
 }
 
-words!(Registration, LogFormat);
+words!(Registration, LogFormat, BackupFiles);
+
+impl Setting for Password {
+    fn read(value: &Value) -> Option<Self> {
+        text(value).map(Self)
+    }
+
+    fn toml(&self) -> String {
+        quoted(if self.0.is_empty() { "" } else { "***" })
+    }
+}
 
 impl Setting for String {
     fn read(value: &Value) -> Option<Self> {

@@ -1,4 +1,4 @@
-//! The addresses of the store and the cache.
+//! The addresses of the store, the cache and the file storage.
 
 use std::str::FromStr;
 
@@ -23,4 +23,26 @@ pub fn display_url(url: &str) -> String {
 #[must_use]
 pub fn is_cache_url(url: &str) -> bool {
     url.is_empty() || RedisUrl::from_str(url).is_ok()
+}
+
+/// The bucket and the prefix in a value of `files.url`, if it names a bucket.
+#[must_use]
+pub fn bucket_of(url: &str) -> Option<(&str, &str)> {
+    let path = url.strip_prefix("s3://")?.trim_end_matches('/');
+    Some(path.split_once('/').unwrap_or((path, "")))
+}
+
+/// Whether `url` names a folder or a bucket, or is empty.
+#[must_use]
+pub fn is_files_url(url: &str) -> bool {
+    let is_plain = |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_./".contains(&byte));
+    bucket_of(url)
+        .map_or(!url.contains("://"), |(bucket, prefix)| !bucket.is_empty() && is_plain(bucket) && is_plain(prefix))
+}
+
+/// Whether `url` is empty, or an HTTP address that paths can be appended to.
+#[must_use]
+pub fn is_web_url(url: &str) -> bool {
+    let is_base = |url: reqwest::Url| matches!(url.scheme(), "http" | "https") && url.username().is_empty();
+    url.is_empty() || url.is_ascii() && !url.contains(['?', '#', ' ', '"', ';']) && url.parse().is_ok_and(is_base)
 }

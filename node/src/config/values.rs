@@ -79,3 +79,24 @@ pub fn time_of_day(text: &str) -> Option<i64> {
     };
     Some((number(hour, 24)? * 60 + number(minute, 60)?) * MINUTE_MS)
 }
+
+/// What a backup holds of uploaded files.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub enum BackupFiles {
+    /// `Include` for a folder, and `Name` for a bucket.
+    Auto,
+    /// Their bytes.
+    Include,
+    /// Their hashes and sizes.
+    Name,
+}
+
+/// A setting that is never shown.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Default)]
+pub struct Password(pub String);
+
+impl std::fmt::Debug for Password {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Password")
+    }
+}

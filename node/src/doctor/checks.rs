@@ -11,6 +11,7 @@ mod proxies;
 mod samples;
 mod search;
 mod store;
+mod uploads;
 mod wording;
 
 use super::{Facts, finding::Finding};
@@ -26,6 +27,7 @@ pub fn check(facts: &Facts) -> Vec<Finding> {
     findings.extend(facts.cache.iter().map(cache::check));
     findings.extend(facts.backups.iter().map(backup::check));
     findings.extend(facts.search.iter().map(search::check));
+    findings.extend(facts.uploads.iter().flat_map(uploads::check));
     findings.extend(facts.identity.iter().flat_map(|identity| identity::check(identity, facts.now)));
     match &facts.cluster {
         Some(cluster) => findings.extend(cluster::check(cluster)),

@@ -23,7 +23,7 @@ use super::{
         CacheFacts, ClusterFacts, DiskFacts, Facts, FileFacts, IdentityFacts, ReachedStore, SocketFacts,
         StoreFacts, ValidityFacts,
     },
-    members,
+    members, uploads,
 };
 use crate::{
     cache,
@@ -69,7 +69,8 @@ pub async fn running(app: &AppState) -> Facts {
     let data_fault = conflict(async {
         if member.is_none() { store_cluster::check(app.store(), &app.settings.store, None).await } else { Ok(()) }
     });
-    let (store, cache, mut cluster, data_fault) = tokio::join!(
+    let (uploads, store, cache, mut cluster, data_fault) = tokio::join!(
+        uploads::probe(&app.files),
         probe_store(app.store(), &*app.clock),
         probe_cache(&here.redis, &**app.hub.cache()),
         cluster,
@@ -96,6 +97,7 @@ pub async fn running(app: &AppState) -> Facts {
         cache,
         backups: Some(app.backups.status(app.now())),
         search: Some(app.search.status()),
+        uploads: Some(uploads),
         identity: member.map(|_| identity(&here.data_dir)),
         cluster,
     }
@@ -121,6 +123,7 @@ pub async fn starting(startup: &Startup) -> Facts {
         cache,
         backups: None,
         search: None,
+        uploads: None,
         identity: member.map(|_| identity(data_dir)),
         cluster: member.map(|member| ClusterFacts { starting: true, ..members::cluster_facts(member) }),
     }
@@ -148,6 +151,7 @@ pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
         cache: probe_configured_cache(&here.redis, config).await,
         backups: None,
         search: None,
+        uploads: None,
         identity: member.then(|| identity(data_dir)),
         cluster: None,
     }

@@ -37,6 +37,8 @@ pub struct Facts {
     pub cache: Option<CacheFacts>,
     /// The backup status, for a running node.
     pub backups: Option<BackupStatus>,
+    /// The storage of uploaded files, for a running node.
+    pub uploads: Option<UploadFacts>,
     /// The search index, for a running node.
     pub search: Option<SearchStatus>,
     /// Certificates, for a cluster member.
@@ -196,4 +198,17 @@ pub struct MemberFacts {
     pub versions: VersionRange,
     /// How far its reported clock is ahead of this machine's.
     pub clock: Option<ClockFacts>,
+}
+
+/// Whether uploaded files can be stored and scanned.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UploadFacts {
+    /// `files.url`; empty for the node's own folder.
+    pub url: String,
+    /// Whether other nodes run that cannot read that folder.
+    pub is_unshared: bool,
+    /// Why the storage takes no write.
+    pub failure: Option<String>,
+    /// The scanner's address, and why it does not answer.
+    pub scanner: Option<(String, Option<String>)>,
 }

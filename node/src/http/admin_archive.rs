@@ -117,9 +117,15 @@ async fn import(
     let (reports, answer) = mpsc::channel(REPORTS_AHEAD);
     tokio::spawn(async move {
         // The import continues even if the client stops reading its reports.
-        let done = Importer::import(app.hub.clone(), &query.community, batches(archive, BATCH_LINES), |progress| {
-            let _ = reports.try_send(Ok(line(&Report::Progress(progress))));
-        });
+        let done = Importer::import_with_files(
+            app.hub.clone(),
+            app.files.for_archives(),
+            &query.community,
+            batches(archive, BATCH_LINES),
+            |progress| {
+                let _ = reports.try_send(Ok(line(&Report::Progress(progress))));
+            },
+        );
         let last = match done.await {
             Ok(progress) => Report::Done(progress),
             Err(refusal) => Report::Error(refusal),
@@ -177,6 +183,7 @@ async fn export(
 ) -> ApiResult<Response> {
     let community = community::named(app.store(), &query.community).await?;
     let exporter = Exporter::begin(app.store.clone(), community.id, query.private).await?;
+    let exporter = exporter.with_files(app.files.for_archives());
     let (lines, mut written) = mpsc::channel(export::CHUNKS_AHEAD);
     let (chunks, answer) = mpsc::channel(1);
     tokio::spawn(async move {

@@ -119,8 +119,9 @@ async fn update(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(change): ApiJson<rest::UpdateCommunity>,
+    ApiJson(mut change): ApiJson<rest::UpdateCommunity>,
 ) -> ApiResult<Json<rest::Community>> {
+    app.files.hold(caller.user, "avatar", &mut change.avatar, id.raw()).await?;
     Ok(Json(app.hub.communities().update(caller, id, change).await?))
 }
 

@@ -60,12 +60,11 @@ async fn create_emoji(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::CreateEmoji>,
+    ApiJson(mut wanted): ApiJson<rest::CreateEmoji>,
 ) -> ApiResult<(StatusCode, Json<rest::CustomEmoji>)> {
-    Ok((
-        StatusCode::CREATED,
-        Json(app.hub.communities().create_emoji(&query.action(caller, id)?, wanted.name).await?),
-    ))
+    wanted.image.take_if(|id| id.is_empty());
+    app.files.hold(caller.user, "image", &mut wanted.image, id.raw()).await?;
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create_emoji(&query.action(caller, id)?, wanted).await?)))
 }
 
 /// Deletes an emoji.

@@ -32,6 +32,11 @@ const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
 /// between would leave a right in force that the store no longer grants.
 const NEVER_CANCELLED: [&str; 5] =
     ["/v1/communities", "/v1/rooms", "/v1/dms", "/v1/users", "/v1/admin/communities"];
+/// Routes whose time depends on the size or number of files, and the longest that they may take.
+const LONG_ROUTES: [&str; 3] =
+    ["/v1/files/{id}/parts/{number}", "/v1/admin/files/remove-unused", "/v1/admin/files/{id}/scan"];
+const LONG_REQUEST_TIME_MAX: Duration = Duration::from_secs(6 * 3_600);
+
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
 /// Lets an extractor pass the state of a rate limit on to the headers of the response.
@@ -70,7 +75,9 @@ pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> R
     );
     let must_finish =
         !request.method().is_safe() && NEVER_CANCELLED.iter().any(|start| request.uri().path().starts_with(start));
-    let work = tokio::time::timeout(REQUEST_TIME_MAX, next.run(request).instrument(span));
+    let is_long = path.as_ref().is_some_and(|path| LONG_ROUTES.contains(&path.as_str()));
+    let within = if is_long { LONG_REQUEST_TIME_MAX } else { REQUEST_TIME_MAX };
+    let work = tokio::time::timeout(within, next.run(request).instrument(span));
     let answer = if must_finish { tokio::spawn(work).await.ok().and_then(Result::ok) } else { work.await.ok() };
     let mut response = answer.unwrap_or_else(|| {
         tracing::warn!(request.id = %id, "a request took too long and was given up");

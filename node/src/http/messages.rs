@@ -108,8 +108,9 @@ pub(super) fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey,
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
         (status = 404, description = "`not_found`"),
-        (status = 409, description = "`archived`"),
-        (status = 422, description = "`empty`, `too_long`"),
+        (status = 409, description = "`archived`, `file_not_ready`"),
+        (status = 413, description = "`quota_exceeded`"),
+        (status = 422, description = "`empty`, `too_long`, `file_rejected`"),
         (status = 429, description = "`slow_mode`, `rate_limited`"),
     )
 )]
@@ -122,7 +123,7 @@ async fn post(
 ) -> ApiResult<(StatusCode, Json<Message>)> {
     let (key, retry) = key_of(&headers, app.clock.now())?;
     let rest::PostMessage { text, reply_to, files, poll, also_to_room } = wanted;
-    let extras = PostExtras { poll, also_to_room, forwarded: None }.if_any();
+    let extras = PostExtras { poll, also_to_room, ..PostExtras::default() }.if_any();
     let post = NewPost { key, text, reply_to, files, retry, extras };
     let (message, was_there) = app.hub.rooms().post_and_show(caller, room, post).await?;
     let status = if was_there { StatusCode::OK } else { StatusCode::CREATED };

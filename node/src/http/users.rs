@@ -60,13 +60,16 @@ async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Jso
         (status = 400, description = "`bad_request`"),
         (status = 401, description = "`unauthorized`"),
         (status = 403, description = "`forbidden`: the password so far is another"),
+        (status = 404, description = "`not_found`: there is no such picture"),
+        (status = 409, description = "`conflict`, `file_not_ready`"),
     )
 )]
 async fn update_me(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiJson(change): ApiJson<rest::UpdateMe>,
+    ApiJson(mut change): ApiJson<rest::UpdateMe>,
 ) -> ApiResult<Json<rest::Me>> {
+    app.files.hold(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
     let user = app.auth.update(caller.user, caller.device, change).await?;
     app.hub.changed(vec![Fact::User(user.id)]).await;
     let me = me_of(&user);

@@ -160,6 +160,12 @@ catalog! {
         BACKUP_MISSED: Gauge "hubbub_backup_missed", "1 when the node is set to make backups (`backup.folder`) and one that was due is missing; see [backups](backups.md)";
         BACKUP_FAILED: Gauge "hubbub_backup_failed", "1 when the last try of this node to make one, or `backup.command` after it, failed";
     }
+    "Files" {
+        FILES_READY: Counter "hubbub_files_ready_total", "uploads that this node has made ready";
+        FILES_REJECTED: Counter "hubbub_files_rejected_total", "files that it has rejected or removed: damaged, beyond a limit, infected or cancelled";
+        FILES_QUARANTINED: Counter "hubbub_files_quarantined_total", "attempts that got no verdict from the virus scanner; see [files](files.md)";
+        FILES_DELAYED: Counter "hubbub_files_delayed_total", "attempts that failed for another reason, as when the file storage is full";
+    }
     "Search" {
         SEARCH_DOCUMENTS: Gauge "hubbub_search_documents", "messages that the search index of this node has";
         SEARCH_BYTES: Gauge "hubbub_search_bytes", "size of that index on disk";

@@ -58,6 +58,7 @@ impl Parts {
         routes(&mut page, &self.app.routes);
         pools(&mut page, &self.app);
         backups(&mut page, &self.app);
+        files(&mut page, &self.app);
         search(&mut page, &self.app);
         redis(&mut page, &self.app.hub);
         if let Some(member) = self.app.member.get() {
@@ -113,6 +114,18 @@ fn backups(page: &mut Page, app: &App) {
     page.count(name::BACKUP_BYTES, &[], bytes);
     page.count(name::BACKUP_MISSED, &[], u64::from(standing.missed));
     page.count(name::BACKUP_FAILED, &[], u64::from(standing.failure.is_some()));
+}
+
+fn files(page: &mut Page, app: &App) {
+    let counts = &app.files.counts;
+    for (name, count) in [
+        (name::FILES_READY, &counts.ready),
+        (name::FILES_REJECTED, &counts.rejected),
+        (name::FILES_QUARANTINED, &counts.quarantined),
+        (name::FILES_DELAYED, &counts.delayed),
+    ] {
+        page.count(name, &[], count.load(std::sync::atomic::Ordering::Relaxed));
+    }
 }
 
 fn search(page: &mut Page, app: &App) {

@@ -4,6 +4,7 @@ use hubbub_protocol::error::Refusal;
 use sha2::{Digest as _, Sha256};
 
 use super::{
+    attachments,
     html::Html,
     markup::{self, Medium, plain},
     message::Said,
@@ -46,6 +47,7 @@ impl Source<'_> {
         for one in said.iter().rev() {
             let mut content = Html::default();
             markup::write(&mut content, &one.blocks, &names, Medium::Feed);
+            attachments::write(&mut content, &one.files);
             // With its time, since a restored store gives a seq to another message.
             let id = id_of(&format!("{feed}/{}/{}", one.seq, one.ts.0));
             xml.markup("<entry><title>").text(names.of(one.by)).markup(": ");

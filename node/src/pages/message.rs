@@ -1,6 +1,7 @@
 //! Messages as they stand on a page, below each other.
 
 use hubbub_protocol::{
+    attachment::Attachment,
     ids::{Seq, UserId},
     markdown::{Block, parse},
     message::MessageState,
@@ -8,6 +9,7 @@ use hubbub_protocol::{
 };
 
 use super::{
+    attachments,
     day::Day,
     html::Html,
     markup::{self, Medium, Names},
@@ -35,6 +37,8 @@ pub(super) struct Said {
     pub(super) path: String,
     answers: Option<Answered>,
     reactions: Vec<(String, u64)>,
+    /// Its files that are ready.
+    pub(super) files: Vec<Attachment>,
     /// The answers of its poll.
     poll: Vec<String>,
     /// Whether its text is that of somebody's other message.
@@ -75,6 +79,7 @@ impl Said {
             ts: state.written_at(),
             edited_at: state.edited_at,
             poll: state.poll.iter().flat_map(|state| state.poll.answers.clone()).collect(),
+            files: state.files.iter().filter(|file| file.state.is_ready()).cloned().collect(),
             is_forwarded: state.forwarded.is_some_and(|from| !from.from_thread),
             by: state.by,
             blocks,
@@ -97,7 +102,8 @@ impl Said {
 /// Whether a message is anything to read: deleted ones are not, nor what an archive has for somebody who joined.
 pub(super) fn is_shown(state: &MessageState) -> bool {
     let kind = state.imported.as_ref().and_then(|from| from.kind.as_deref());
-    !state.deleted && !state.text.trim().is_empty() && !matches!(kind, Some("join" | "system"))
+    let has_content = !state.text.trim().is_empty() || state.files.iter().any(|file| file.state.is_ready());
+    !state.deleted && has_content && !matches!(kind, Some("join" | "system"))
 }
 
 /// Writes messages, with a heading for each day where `by_day` says so.
@@ -149,6 +155,7 @@ fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names, me
         html.markup("</ul>");
     }
     html.markup("</div>");
+    attachments::write(html, &said.files);
     if said.is_cut || said.edited_at.is_some() || !said.reactions.is_empty() || said.thread.is_some() {
         html.markup("<p class='marks'>");
         write_marks(html, said);

@@ -76,9 +76,10 @@ fn touch(event: &StoredEvent) -> Option<Touch> {
             about(Seq(0), Seq(u64::MAX), Missed::Changes)
         }
         EventBody::MessageCreated(_) => about(at, at, Missed::News),
-        EventBody::MessageEdited { target, .. } | EventBody::MessageDeleted { target, .. } => {
-            about(target, target, Missed::Changes)
-        }
+        EventBody::MessageEdited { target, .. }
+        | EventBody::MessageDeleted { target, .. }
+        | EventBody::FileUpdated { target, .. }
+        | EventBody::FileRemoved { target, .. } => about(target, target, Missed::Changes),
         EventBody::MessagesPurged { from, to, .. } => about(from, to, Missed::Changes),
         EventBody::ReactionAdded { target, .. } | EventBody::ReactionRemoved { target, .. } => {
             about(target, target, Missed::News)

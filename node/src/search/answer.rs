@@ -172,6 +172,7 @@ impl SearchService {
         let users = self.people_of(&messages, counts.as_ref()).await;
         let best = messages.first().map_or(0.0, |(hit, _)| hit.score);
         let items = messages.into_iter().zip(highlights).map(|((hit, state), highlights)| SearchHit {
+            files: state.files.clone(),
             room: state.room,
             seq: state.seq,
             ts: state.written_at(),

@@ -12,7 +12,7 @@ use crate::{
 
 /// The tasks.
 #[derive(Debug)]
-pub(super) struct Background([JoinHandle<()>; 6]);
+pub(super) struct Background([JoinHandle<()>; 7]);
 
 impl Background {
     /// Starts them. They end when `edge` stops.
@@ -25,6 +25,7 @@ impl Background {
             tokio::spawn(backup_runs::make_backups(app.clone(), stopping.clone())),
             tokio::spawn(search::follow(app.search.clone(), startup.data_dir.join("search"), stopping.clone())),
             tokio::spawn(notify(app.clone(), stopping.clone())),
+            tokio::spawn(continue_files(app.clone(), stopping.clone())),
             tokio::spawn(stay_connected(app.clone(), stopping.clone())),
         ])
     }
@@ -64,4 +65,8 @@ async fn notify(app: App, stopping: CancellationToken) {
     let personal = app.hub.personal();
     let all = async { tokio::join!(app.hub.notifications().follow(), personal.run(), app.push.run()) };
     stopping.run_until_cancelled(Box::pin(all)).await;
+}
+
+async fn continue_files(app: App, stopping: CancellationToken) {
+    stopping.run_until_cancelled(Box::pin(app.files.run())).await;
 }

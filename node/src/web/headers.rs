@@ -5,6 +5,7 @@ use axum::{
     extract::Request,
     http::{HeaderName, HeaderValue, StatusCode, header},
     middleware::{self, Next},
+    response::Response,
 };
 
 use crate::net::proxies::OverHttps;
@@ -22,6 +23,20 @@ const HEADERS: [(HeaderName, &str); 5] = [
 
 /// Only over HTTPS: elsewhere browsers ignore it, and complain about it on every page.
 const OPENER: (HeaderName, &str) = (HeaderName::from_static("cross-origin-opener-policy"), "same-origin");
+
+/// Lets a page exchange files with `origins`, which are separated by spaces.
+pub(crate) fn allow_files_from(origins: &str, response: &mut Response) {
+    let policy = response.headers_mut().get_mut(header::CONTENT_SECURITY_POLICY);
+    let Some(policy) = policy.filter(|_| !origins.is_empty()) else { return };
+    let text = policy.to_str().unwrap_or_default();
+    let text = text
+        .replace("img-src", &format!("img-src {origins}"))
+        .replace("media-src", &format!("media-src {origins}"));
+    let text = text.replace("default-src 'self';", &format!("default-src 'self'; connect-src 'self' {origins};"));
+    if let Ok(wider) = HeaderValue::try_from(text) {
+        *policy = wider;
+    }
+}
 
 /// Adds any of these headers that the responses of `routes` lack.
 pub fn with_headers(routes: Router) -> Router {

@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{MessageContent, error::EventError};
 use crate::{
+    attachment::FileState,
     emoji::Emoji,
-    ids::{EntryId, RoleId, RoomId, Seq, UserId},
+    ids::{EntryId, FileId, RoleId, RoomId, Seq, UserId},
     text::Mentions,
     time::Timestamp,
 };
@@ -165,6 +166,10 @@ bodies! {
     PollVoted = 25, "poll.voted" { target: Seq, answers: Vec<u32>, counts: Vec<u64>, voters: u64 };
     /// A poll was closed before its time.
     PollClosed = 26, "poll.closed" { target: Seq };
+    /// A file of a message has reached another state. Removing a picture's metadata changes its size.
+    FileUpdated = 27, "file.updated" { target: Seq, file: FileId, state: FileState, size: u64 };
+    /// A file has left a message, because it was rejected or its sender removed it.
+    FileRemoved = 28, "file.removed" { target: Seq, file: FileId, reason: String };
 }
 
 impl EventBody {
@@ -180,6 +185,8 @@ impl EventBody {
             | Self::MessageUnpinned { target }
             | Self::PollVoted { target, .. }
             | Self::PollClosed { target }
+            | Self::FileUpdated { target, .. }
+            | Self::FileRemoved { target, .. }
             | Self::ThreadCreated { target, .. } => Some(*target),
             Self::MessageCreated(_)
             | Self::MessagesPurged { .. }

@@ -50,6 +50,8 @@ impl EventKind {
             | Self::ThreadCreated
             | Self::PollVoted
             | Self::PollClosed
+            | Self::FileUpdated
+            | Self::FileRemoved
             | Self::RoomUpdated
             | Self::RoomCreated
             | Self::RoomDeleted

@@ -149,6 +149,9 @@ pub struct UpdateMe {
     /// Whether pages of published rooms call one "a member".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unnamed_on_web: Option<bool>,
+    /// The id of a picture that the caller has uploaded; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub avatar: Option<String>,
     /// A new password; `current_password` must come with it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<String>,

@@ -19,6 +19,10 @@ pub struct Community {
     pub name: String,
     /// A short description.
     pub description: String,
+    /// The file id of its picture; absent if it has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub avatar: Option<String>,
     /// Its owner.
     pub owner: UserId,
     /// Whether anyone may join.
@@ -60,6 +64,9 @@ pub struct UpdateCommunity {
     /// Whether anyone may join.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public: Option<bool>,
+    /// The id of a picture that the caller has uploaded; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub avatar: Option<String>,
 }
 
 /// `PUT /v1/communities/{c}/owner`.

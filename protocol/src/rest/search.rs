@@ -89,6 +89,9 @@ pub struct SearchHit {
     pub by: UserId,
     /// Its text now.
     pub text: String,
+    /// Its files, whose names and descriptions are searched too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<crate::attachment::Attachment>,
     /// What matched: pairs of the first character and the one after the last, in order. Characters are counted as those
     /// of any text.
     #[schema(value_type = Vec<Vec<usize>>)]

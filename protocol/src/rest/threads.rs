@@ -39,4 +39,7 @@ pub struct CreatePost {
     /// At most 5 of the forum's tags.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tags: Vec<String>,
+    /// The ids of its first message's files.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<String>,
 }

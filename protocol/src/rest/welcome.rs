@@ -38,6 +38,9 @@ pub struct WelcomePage {
 pub struct CreateEmoji {
     /// From 2 to 32 of `a-z 0-9 _`. It is written `:name:` in texts and reactions.
     pub name: String,
+    /// The id of a picture that the caller has uploaded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub image: Option<String>,
 }
 
 /// An emoji that a community has added.
@@ -45,7 +48,7 @@ pub struct CreateEmoji {
 pub struct CustomEmoji {
     /// Its name, without colons.
     pub name: String,
-    /// The file id of its picture; null until files are served.
+    /// The file id of its picture, if it has one.
     pub image: Option<String>,
     /// Who added it.
     pub by: UserId,

@@ -35,7 +35,7 @@ pub const OPERATORS: [(&str, &str); 8] = [
     ("from:", "messages by a person"),
     ("in:", "messages in a room and its threads"),
     ("mentions:", "messages that mention a person"),
-    ("has:", "messages with a link, code or a reaction"),
+    ("has:", "messages with a link, code, a reaction or a file"),
     ("is:", "messages that are pinned, in a thread, or a reply"),
     ("before:", "messages before a day"),
     ("after:", "messages from a day on"),
@@ -43,8 +43,14 @@ pub const OPERATORS: [(&str, &str); 8] = [
 ];
 
 /// What `has:` takes.
-pub(super) const HAS: [(&str, Attribute); 3] =
-    [("link", Attribute::Link), ("code", Attribute::Code), ("reaction", Attribute::Reaction)];
+pub(super) const HAS: [(&str, Attribute); 6] = [
+    ("link", Attribute::Link),
+    ("code", Attribute::Code),
+    ("reaction", Attribute::Reaction),
+    ("file", Attribute::File),
+    ("image", Attribute::Image),
+    ("video", Attribute::Video),
+];
 /// What `is:` takes.
 pub(super) const IS: [(&str, Attribute); 3] =
     [("pinned", Attribute::Pinned), ("thread", Attribute::Thread), ("reply", Attribute::Reply)];

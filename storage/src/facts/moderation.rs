@@ -3,7 +3,7 @@
 use hubbub_protocol::{
     automod::AutomodRule,
     ids::{CommunityId, EntryId, RoleId, RoomId, Seq, UserId},
-    rest::{CustomEmoji, RaidMode, Welcome},
+    rest::{CustomEmoji, FileRules, RaidMode, Welcome},
     roles::{Category, Role},
     time::Timestamp,
 };
@@ -25,6 +25,8 @@ pub struct Policy {
     pub welcome: Welcome,
     /// The custom emoji, sorted by name.
     pub emoji: Vec<CustomEmoji>,
+    /// The types of files that it accepts.
+    pub file_rules: FileRules,
 }
 
 impl Policy {

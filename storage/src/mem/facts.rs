@@ -16,6 +16,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
+use super::file_facts::FileFacts;
 use super::moderation_facts::ModerationFacts;
 use crate::{
     effect::{Effect, but_for},
@@ -72,6 +73,7 @@ pub(super) struct Facts {
     pub(super) imported: BTreeMap<ImportedName, (u64, Seq)>,
     pub(super) moderation: BTreeMap<CommunityId, ModerationFacts>,
     pub(super) blocks: BTreeSet<(UserId, UserId)>,
+    pub(super) files: FileFacts,
 }
 
 impl Facts {
@@ -136,6 +138,7 @@ impl Facts {
             Effect::PutInvite(invite) => {
                 self.invites.insert(invite.code.clone(), (**invite).clone());
             }
+            Effect::File(effect) => self.files.apply(*effect),
             Effect::DeleteInvite(code) => {
                 self.invites.remove(code);
             }
@@ -213,6 +216,7 @@ impl Facts {
         self.room_preferences.retain(|&(_, of), _| of != room);
         self.follows.retain(|&(of, _), _| of != room);
         self.notifications.retain(|&(of, ..), _| of != room);
+        self.files.uses.retain(|&(_, of, _), _| of != room);
     }
 
     fn remove_member(&mut self, community: CommunityId, user: UserId) {

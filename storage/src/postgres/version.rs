@@ -14,6 +14,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0005_levels.sql"),
     include_str!("schema/0006_moderation.sql"),
     include_str!("schema/0007_notifications.sql"),
+    include_str!("schema/0008_files.sql"),
 ];
 
 /// The schema this program writes.

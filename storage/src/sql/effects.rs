@@ -5,7 +5,7 @@ use hubbub_protocol::{
     room::{Parent, THREAD_NAME},
 };
 
-use super::{moderation_effects, rows, statement::Statement};
+use super::{file_effects, moderation_effects, rows, statement::Statement};
 use crate::{
     effect::Effect,
     facts::{Community, Invite, Member, Room, User},
@@ -24,6 +24,7 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
         Effect::DeleteRoom(room) => return delete_room(*room),
         Effect::PutMember(member) => return put_member(member),
         Effect::Moderation(community, effect) => return moderation_effects::statements(*community, effect),
+        Effect::File(effect) => return file_effects::statements(*effect),
         Effect::RemoveMember { community, user } => return remove_member(*community, *user),
         Effect::PutRoomMember { room, user } => {
             pair("INSERT INTO room_member (room_id, user_id) VALUES ($1, $2) ON CONFLICT DO NOTHING", *room, *user)
@@ -117,14 +118,15 @@ fn with_user(statement: Statement, user: &User) -> Statement {
 }
 
 fn put_community(community: &Community) -> Statement {
-    let sql = "INSERT INTO community (id, name, description, owner, public, member_permissions, created_at) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO UPDATE SET name = excluded.name, \
+    let sql = "INSERT INTO community (id, name, description, owner, public, member_permissions, created_at, avatar) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (id) DO UPDATE SET name = excluded.name, \
                description = excluded.description, owner = excluded.owner, public = excluded.public, \
-               member_permissions = excluded.member_permissions, created_at = excluded.created_at";
+               member_permissions = excluded.member_permissions, created_at = excluded.created_at, \
+               avatar = excluded.avatar";
     let statement = Statement::of(sql).bind(community.id.to_sql()).bind(community.name.as_str());
     let statement = statement.bind(community.description.as_str()).bind(community.owner.to_sql());
     let permissions = community.member_permissions.0.cast_signed();
-    statement.bind(community.public).bind(permissions).bind(community.created_at.0)
+    statement.bind(community.public).bind(permissions).bind(community.created_at.0).bind(&community.avatar)
 }
 
 fn delete_community(community: CommunityId) -> Vec<Statement> {
@@ -134,6 +136,7 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
         "DELETE FROM notification WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM room_preference WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM thread_follow WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
+        "DELETE FROM file_use WHERE community_id = $1",
         "DELETE FROM room WHERE community_id = $1",
         "DELETE FROM member WHERE community_id = $1",
         "DELETE FROM invite WHERE community_id = $1",
@@ -154,6 +157,7 @@ fn delete_room(room: RoomId) -> Vec<Statement> {
         "DELETE FROM notification WHERE room_id = $1",
         "DELETE FROM room_preference WHERE room_id = $1",
         "DELETE FROM thread_follow WHERE room_id = $1",
+        "DELETE FROM file_use WHERE room_id = $1",
         "DELETE FROM room WHERE id = $1",
     ];
     texts.map(|sql| Statement::of(sql).bind(room.to_sql())).to_vec()

@@ -19,7 +19,7 @@ pub(crate) const SESSION: &str = "id, user_id, device, refresh_hash, previous_ha
      address, is_token";
 /// Columns of a community, in the order of [`community`].
 pub(crate) const COMMUNITY: &str =
-    "c.id, c.name, c.description, c.owner, c.public, c.member_permissions, c.created_at";
+    "c.id, c.name, c.description, c.owner, c.public, c.member_permissions, c.created_at, c.avatar";
 /// Columns of a membership, in the order of [`member`].
 pub(crate) const MEMBER: &str = "m.community_id, m.user_id, m.extra_permissions, m.joined_at, m.timed_out_until, \
      m.invite, (SELECT string_agg(CAST(held.role_id AS text), ',') FROM member_role held \
@@ -83,6 +83,7 @@ pub(crate) fn community(row: &impl Columns) -> Community {
         owner: UserId::from_sql(row.number(3)),
         public: row.flag(4),
         member_permissions: Permissions(row.number(5).cast_unsigned()),
+        avatar: row.maybe_text(7),
         created_at: Timestamp(row.number(6)),
     }
 }

@@ -11,6 +11,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0007_levels.sql"),
     include_str!("schema/0008_moderation.sql"),
     include_str!("schema/0009_notifications.sql"),
+    include_str!("schema/0010_files.sql"),
 ];
 
 /// The schema this program writes.

@@ -14,6 +14,8 @@
 //! | `H` | 1 | [`Header`] as JSON: creator, time, source store and schema, and the tables with their columns |
 //! | `R` | any | table index in the header (2), row count (4), the rows as encoded by `transfer/packed.rs` |
 //! | `D` | one or more per table | the same for its digests: room (0 if none), row count, XOR of the rows' SHA-256 |
+//! | `F` | one per content of an uploaded file | [`NamedContent`] as JSON |
+//! | `B` | any after an `F` | that content's bytes, if the backup includes them |
 //! | `E` | 1 | total row count (8); a file without this frame is truncated |
 //!
 //! A backup saved to a file is compressed with gzip. Its checksums detect a changed byte; the digests detect a
@@ -24,13 +26,14 @@
 //! * All rows come from one point in time: one read transaction of the embedded store, or one PostgreSQL snapshot.
 //! * Writers are not blocked. SQLite's own online backup would restart on every write. A reader only keeps the
 //!   journal from being reset, so the journal grows by whatever is sent during the backup.
-//! * Memory use does not grow with the store, except for about 100 bytes per room.
+//! * Memory use does not grow with the store, except for about 100 bytes per room and per uploaded file.
 //! * No file content can make the reader panic or use more memory than [`frame::CONTENT_BYTES_MAX`] allows for.
 //!
 //! # Failure
 //!
 //! A [`Flaw`] says what is wrong with the file and what to do. Any partial restore from it is undone.
 
+mod content;
 mod error;
 pub mod frame;
 mod header;
@@ -45,6 +48,7 @@ mod tests;
 
 use crate::transfer::shape::Shape;
 
+pub use self::content::{ContentSource, NamedContent};
 pub use self::error::{Flaw, RestoreError, UnfitEnd};
 pub use self::header::{Header, Schemas};
 pub use super::connection::SecretChange;

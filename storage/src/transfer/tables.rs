@@ -97,6 +97,7 @@ pub(super) const TABLES: &[Table] = &[
             ("public", Flag),
             ("member_permissions", Number),
             ("created_at", Number),
+            ("avatar", Text),
         ],
     ),
     table(
@@ -256,6 +257,45 @@ pub(super) const TABLES: &[Table] = &[
             ("origin", Text),
         ],
     ),
+    table(
+        "file",
+        &[
+            ("id", Number),
+            ("owner", Number),
+            ("name", Text),
+            ("description", Text),
+            ("media_type", Text),
+            ("size", Number),
+            ("width", Number),
+            ("height", Number),
+            ("placeholder", Text),
+            ("animated", Flag),
+            ("state", Text),
+            ("reason", Text),
+            ("upload_sha256", Text),
+            ("sha256", Text),
+            ("holder", Number),
+            ("was_attached", Flag),
+            ("unused_since", Number),
+            ("due_at", Number),
+            ("attempts", Number),
+            ("created_at", Number),
+        ],
+    ),
+    table(
+        "file_use",
+        &[
+            ("file_id", Number),
+            ("room_id", Number),
+            ("seq", Number),
+            ("community_id", Number),
+            ("sender", Number),
+            ("ts", Number),
+            ("size", Number),
+            ("state", Text),
+        ],
+    ),
+    table("file_removal", &[("sha256", Text)]),
 ];
 
 /// A row that can also return its UUID keys.

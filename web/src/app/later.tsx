@@ -1,5 +1,6 @@
 /** Features that are not needed for the first paint: shortcuts, notifications, dialogs and cards. */
 
+import { shownPictures } from "@/parts/files/shown-picture.ts";
 import { lazy, useEffect } from "react";
 import { useLocation } from "wouter";
 import { useGreeting } from "@/features/rooms/greet.ts";
@@ -21,6 +22,8 @@ import { useTabTitle } from "./tab-title.ts";
 
 const PersonCard = lazy(() => import("@/parts/person/person-card.tsx"));
 
+const Gallery = lazy(() => import("@/parts/files/gallery.tsx"));
+
 export default function Later() {
     useTabTitle();
     useShortcuts();
@@ -35,10 +38,12 @@ export default function Later() {
     useEffect(followBlocks, []);
     useEffect(followRestrictions, []);
     const person = useValue(shownPerson);
+const pictures = useValue(shownPictures);
     return (
         <>
             <OpenDialogs />
             <RoomContextMenu />
+{pictures && (<Part instead={null} onFail={() => shownPictures.set(null)}><Gallery {...pictures} /></Part>)}
             {person && (
                 <Part key={person.user} instead={null}>
                     <PersonCard {...person} />

@@ -1,5 +1,6 @@
 /** Notifies the reader: in the page while it is visible, otherwise through the browser. */
 
+import { wordsOf } from "@/parts/files/kind.ts";
 import { type NotifyReason, type Push, type RoomEntry, type RoomId, readMessage, type Seq } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { navigate } from "wouter/use-browser-location";
@@ -90,7 +91,7 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     if (isRead) return;
     const title = titleOf(placeOf(room), nameNow(message?.by ?? ""), reason);
     const path = pathOf(id, parent, reason === "news" ? null : seq);
-    const body = excerptOf(message?.text ?? "", BODY_MAX);
+    const body = excerptOf(wordsOf(message), BODY_MAX);
     if (!isLookedAt() && preferences().notify && show(key, title, body, path)) return;
     toast(title, { label: text("notify.show"), run: () => navigate(path) });
     offerOnce();

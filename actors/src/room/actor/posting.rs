@@ -9,6 +9,7 @@ use std::{borrow::Cow, sync::Arc};
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use hubbub_protocol::{
+    attachment::Attachment,
     event::{Event, EventBody},
     frame::Frame,
     ids::Seq,
@@ -23,6 +24,7 @@ use crate::{
     meter::Stamp,
     peers::Fact,
     relay::{Delivery, RelayMessage},
+    room::side_effects::file_effects,
     room::{
         NewPost, RoomRef,
         core::Decision,
@@ -65,7 +67,7 @@ impl RoomState {
         match core.decide_post(author, rights, post, self.deps.env.now(), key_searched) {
             Ok(Decision::Accept(event)) => {
                 if let Some(screening) = screening {
-                    let repeats = self.repeats.count(author, &post.text, event.ts);
+                    let repeats = self.repeats.count(author, &identity_of(post), event.ts);
                     if let Err(refusal) = self.screen(&screening, event.seq, &words_of(post), repeats) {
                         return pending.refuse(refusal);
                     }
@@ -121,7 +123,7 @@ impl RoomState {
                 SideEffects::of(&event, message, |named| self.deps.directory.cached_name(self.room, named));
             // Who is in an archive has not just joined.
             side_effects.joined = side_effects.joined.filter(|_| !is_archive);
-            append.effects.extend(side_effects.to_store());
+            append.effects.extend(side_effects.to_store().chain(file_effects(&event)));
             let frame = Arc::new(Frame::event(&event));
             append.events.push((event.clone(), frame.clone()));
             taken.push((InFlight { event, frame, reply, repeats: Vec::new(), handed_in }, side_effects));
@@ -227,6 +229,13 @@ fn refuse_all(replies: impl Iterator<Item = PendingReply>) {
 
 /// All that a post shows its readers.
 fn words_of(post: &NewPost) -> Cow<'_, str> {
-    let poll = post.extras.as_ref().and_then(|extras| extras.poll.as_ref());
-    poll.map_or(Cow::Borrowed(&post.text), |poll| format!("{}\n{}", post.text, poll.answers.join("\n")).into())
+    let Some(extras) = &post.extras else { return Cow::Borrowed(&post.text) };
+    let answers = extras.poll.iter().flat_map(|poll| &poll.answers).map(String::as_str);
+    let files = extras.files.iter().flat_map(Attachment::words);
+    std::iter::once(post.text.as_str()).chain(answers).chain(files).collect::<Vec<_>>().join("\n").into()
+}
+
+/// What repeats of a post have in common. Without the sizes, all pictures without a text would count as repeats.
+fn identity_of(post: &NewPost) -> Cow<'_, str> {
+    post.attachments().iter().fold(Cow::Borrowed(&post.text), |text, file| format!("{text} {}", file.size).into())
 }

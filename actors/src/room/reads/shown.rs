@@ -18,6 +18,8 @@ use super::Rooms;
 use crate::{
     answer::OrUnavailable as _,
     caller::Caller,
+    room::core::text_of,
+    room::request::RoomRequest,
     room::{NewPost, core::content_of},
 };
 
@@ -32,9 +34,9 @@ impl Rooms {
         room: RoomId,
         post: NewPost,
     ) -> Result<(Message, bool), Refusal> {
-        let rights = self.directory().access(caller.user, room).await?.permissions;
-        let asked = post.clone();
-        let sent = self.post(caller, room, post).await?;
+        let access = self.directory().access(caller.user, room).await?;
+        let (rights, asked) = (access.permissions, self.prepared(caller.user, &access, post).await?);
+        let sent = self.ask(room, RoomRequest::Post { caller, post: asked.clone() }, Some(access)).await?.sent()?;
         if sent.repeat
             && let Ok(message) = self.as_it_stands(caller, room, sent.seq).await
         {
@@ -80,7 +82,8 @@ impl Rooms {
 
 fn as_sent(caller: Caller, room: RoomId, post: NewPost, sent: Sent, rights: Permissions) -> Message {
     // The room has accepted the post, so its content is valid.
-    let content = content_of(&post, post.text.clone(), rights, sent.ts).unwrap_or_default();
+    let content = text_of(&post).and_then(|text| content_of(&post, text.into_string(), rights, sent.ts));
+    let content = content.unwrap_or_default();
     let body = EventBody::MessageCreated(Box::new(content));
     let event = Event { room, seq: sent.seq, ts: sent.ts, by: caller.user, key: Some(post.key), body };
     MessageState::begin(&event).expect("the event creates a message").seen_by(caller.user, None)

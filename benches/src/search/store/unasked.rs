@@ -4,8 +4,11 @@ use std::collections::{BTreeMap, HashMap};
 
 use async_trait::async_trait;
 use hubbub_protocol::{
+    attachment::FileState,
     audit::AuditEntry,
-    ids::{CommunityId, DeviceId, EntryId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId},
+    ids::{
+        CommunityId, DeviceId, EntryId, Epoch, FileId, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId,
+    },
     message::MessageState,
     rest::{NotificationSettings, RoomPreference},
     shard::ShardId,
@@ -21,6 +24,7 @@ use hubbub_storage::{
         Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind,
         Session, User,
     },
+    files::{File, FileFilter, FileStore, FileUse},
     inbox::{Decisions, InboxPlace, InboxStore, Notification},
     members::Grants,
     notifications::ChosenLevel,
@@ -266,4 +270,25 @@ part! {
     due_pushes(Timestamp, usize) -> Vec<Notification>;
     set_push_at(&[Notification], Option<Timestamp>) -> ();
     forget_notifications(Timestamp, usize) -> u64;
+}
+
+part! {
+    FileStore {}
+    add_file(&File) -> ();
+    file(FileId) -> Option<File>;
+    list_files(&FileFilter, Option<FileId>, usize) -> Vec<File>;
+    advance_file(&File, FileState) -> bool;
+    reject_file(FileId, &str) -> ();
+    delete_file(FileId) -> bool;
+    describe_file(FileId, Option<String>) -> ();
+    hold_file(FileId, u64) -> bool;
+    set_file_unused(FileId, Timestamp) -> ();
+    due_files(Timestamp, usize) -> Vec<File>;
+    lease_file(FileId, Timestamp, Timestamp) -> bool;
+    file_uses(FileId, usize) -> Vec<FileUse>;
+    stale_file_uses(usize) -> Vec<FileUse>;
+    file_bytes_of_user(UserId) -> (u64, u64);
+    file_bytes_of_community(CommunityId) -> u64;
+    file_removals(&str, usize) -> Vec<String>;
+    note_file_removal(&str, bool) -> ();
 }

@@ -7,6 +7,7 @@ use std::{
 
 use clap::Args;
 use hubbub::{
+    backup::files::{self, FileReport, Purpose},
     backup::{
         opening::{OpenBackup, flawed, open},
         restored, routine,
@@ -18,6 +19,7 @@ use hubbub::{
     },
     datadir::DataDir,
     failure::Failure,
+    files::opening,
     membership::{self, Membership},
     output, store,
 };
@@ -54,12 +56,42 @@ pub struct Restore {
     pub json: bool,
 }
 
-async fn open_backup(file: &Path, sealing: &Sealing, config: &NodeConfig) -> Result<OpenBackup, Failure> {
+/// Opens a backup, and a second time for its files if it has any.
+async fn open_backup(
+    file: &Path,
+    sealing: &Sealing,
+    config: &NodeConfig,
+) -> Result<(OpenBackup, Option<OpenBackup>), Failure> {
     // The configured file may be missing on a new machine; the error for an encrypted backup then explains how to
     // give a passphrase.
     let passphrase = sealing.passphrase()?.or_else(|| routine::passphrase(&config.backup).ok().flatten());
     let path = file.to_owned();
-    on_thread(move || open(&path, passphrase.as_ref())).await
+    on_thread(move || {
+        let backup = open(&path, passphrase.as_ref())?;
+        let for_files = (backup.header.files > 0).then(|| open(&path, passphrase.as_ref())).transpose()?;
+        Ok((backup, for_files))
+    })
+    .await
+}
+
+async fn read_files(
+    file: &Path,
+    backup: Option<OpenBackup>,
+    purpose: Purpose,
+    data_dir: &Path,
+    config: &NodeConfig,
+) -> Result<FileReport, Failure> {
+    let Some(backup) = backup else { return Ok(FileReport::default()) };
+    files::read(file, backup, &*opening::storage(data_dir, &config.files)?, purpose).await
+}
+
+/// What is to be said of files that are missing, if any are.
+fn missing(FileReport { missing, missing_keys, .. }: &FileReport) -> Option<String> {
+    (*missing > 0).then(|| format!(
+"{missing} uploaded files are missing or damaged, both in the backup and in the file storage, such as {}: give \
+             the `[files]` settings of the node that was backed up, or copy the files back",
+missing_keys.join(", ")
+))
 }
 
 /// Restores into `onto`, which keeps its cluster number only if it equals `cluster`.
@@ -84,7 +116,7 @@ async fn fill(
 
 /// Restores a backup into a temporary store to check it.
 pub(super) async fn verify(options: Verify, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-    let backup = open_backup(&options.file, &options.sealing, config).await?;
+    let (backup, for_files) = open_backup(&options.file, &options.sealing, config).await?;
     let parent = hubbub::scratch::folder(&[hubbub::scratch::named().as_deref().unwrap_or(data_dir), data_dir]);
     let elsewhere =
         |why: String| Failure::Failed(format!("{why}; the variable TMPDIR names another folder, on a disk"));
@@ -95,19 +127,22 @@ pub(super) async fn verify(options: Verify, data_dir: &Path, config: &NodeConfig
         Failure::Failed(why) => elsewhere(why),
         other => other,
     })?;
-    report(&options.file, &restored, "can be restored", options.json)
+    let files = read_files(&options.file, for_files, Purpose::Verify, data_dir, config).await?;
+    report(&options.file, &restored, &files, "can be restored", options.json)?;
+    missing(&files).map_or(Ok(()), |missing| Err(Failure::Damaged(missing)))
 }
 
 fn report(
     file: &Path,
     RestoreSummary { header, moved }: &RestoreSummary,
+    files: &FileReport,
     what: &str,
     json: bool,
 ) -> Result<(), Failure> {
     if json {
         return output::json(&json!({
             "file": file, "cut": header.cut, "hubbub": header.hubbub, "store": header.store,
-            "rows": moved.rows, "events": moved.events, "rooms": moved.rooms,
+            "rows": moved.rows, "events": moved.events, "rooms": moved.rooms, "files": files,
         }));
     }
     output::line(&format!(
@@ -118,6 +153,12 @@ fn report(
         moved.rooms,
         header.cut
     ));
+    if files.included + files.found > 0 {
+        output::line(&format!(
+            "uploaded files: {} in the backup, {} found in the file storage",
+            files.included, files.found
+        ));
+    }
     Ok(())
 }
 
@@ -154,7 +195,7 @@ async fn ensure_empty(data: &DataDir) -> Result<PathBuf, Failure> {
 
 impl Restore {
     pub(super) async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-        let backup = open_backup(&self.file, &self.sealing, config).await?;
+        let (backup, for_files) = open_backup(&self.file, &self.sealing, config).await?;
         let (bits, wanted) = (config.store.shard_bits, backup.header.shard_bits);
         if bits != wanted {
             return Err(Failure::Usage(format!(
@@ -166,14 +207,17 @@ impl Restore {
         let data = DataDir::lock(data_dir)?;
         let member = Membership::load(&data)?;
         let cluster = member.as_ref().map(|member| member.cluster);
-        let restored = if config.store.url == EMBEDDED {
+        // Files come first: putting them back can be repeated, but filling a store cannot.
+        let put_files = read_files(&self.file, for_files, Purpose::Restore, data_dir, config);
+        let (files, restored) = if config.store.url == EMBEDDED {
             if member.is_some() {
                 membership::needs_database(data_dir, &config.store, "be a member of a cluster")?;
             }
-            fill(&self.file, backup, RestoreTarget::File(&ensure_empty(&data).await?), cluster).await?
+            let store = ensure_empty(&data).await?;
+            (put_files.await?, fill(&self.file, backup, RestoreTarget::File(&store), cluster).await?)
         } else {
             let url = PostgresUrl::from_str(&config.store.url).map_err(Failure::Usage)?;
-            fill(&self.file, backup, RestoreTarget::Database(&url), cluster).await?
+            (put_files.await?, fill(&self.file, backup, RestoreTarget::Database(&url), cluster).await?)
         };
         store::location::record_move(data_dir, &config.store.url);
         let settings_file = data_dir.join(SETTINGS);
@@ -181,9 +225,11 @@ impl Restore {
         report(
             &self.file,
             &restored,
+            &files,
             &format!("is restored into {}", urls::display_url(&config.store.url)),
             self.json,
         )?;
+        missing(&files).inspect(|missing| output::to_stderr(missing));
         if let Err(error) = written {
             output::to_stderr(&format!(
                 "cannot write the settings of that node to {}: {error}",

@@ -13,6 +13,7 @@ use hubbub::{
     config::{NodeConfig, urls::EMBEDDED},
     datadir::DataDir,
     failure::Failure,
+    files::opening,
     membership::{self, Membership},
     store::location,
 };
@@ -75,7 +76,8 @@ impl StoppedStore {
             let is_current = is_current(&PostgresStore::inspect(&url).await?, &url.to_string())?;
             (Snapshot::of_database(&url).await?, Place { location: Location::Database(Box::new(url)), is_current })
         };
-        Ok(Self { snapshot, about: backup::about(config, SystemClock.now()), place })
+        let content = backup::files::source(&opening::storage(data_dir, &config.files)?, config.backup.files);
+        Ok(Self { snapshot, about: BackupInfo { content, ..backup::about(config, SystemClock.now()) }, place })
     }
 
     pub(super) async fn send(self, to: mpsc::Sender<Bytes>) -> Result<Place, Failure> {

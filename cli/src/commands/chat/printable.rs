@@ -1,5 +1,7 @@
 //! Makes user text safe to print on a terminal.
 
+use hubbub_protocol::attachment::Attachment;
+
 /// Indent for continuation lines, so that none looks like another message.
 const INDENT: &str = "\n    ";
 
@@ -15,6 +17,19 @@ pub(super) fn printable(text: &str) -> String {
         }
     }
     shown
+}
+
+/// A message's text, followed by the names and ids of its files.
+pub(super) fn with_files(text: &str, files: &[Attachment]) -> String {
+    let files = files.iter().map(|file| format!("[{}, file {}]", file.name, file.id));
+    printable(
+        &Some(text.to_owned())
+            .filter(|text| !text.is_empty())
+            .into_iter()
+            .chain(files)
+            .collect::<Vec<_>>()
+            .join(" "),
+    )
 }
 
 #[cfg(test)]

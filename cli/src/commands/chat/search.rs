@@ -7,7 +7,7 @@ use hubbub::{failure::Failure, output};
 use hubbub_client::rest::Rest;
 use hubbub_protocol::{ids::RoomId, rest::SearchQuestion};
 
-use super::{failures::failed, printable::printable, rooms::all_rooms};
+use super::{failures::failed, printable::with_files, rooms::all_rooms};
 
 /// Options of `chat search`.
 #[derive(Debug, Args)]
@@ -58,7 +58,7 @@ impl Search {
         for hit in &answer.items {
             let place = places.get(&hit.room).cloned().unwrap_or_else(|| hit.room.to_string());
             let by = names.get(&hit.by).map_or_else(|| hit.by.to_string(), ToString::to_string);
-            output::line(&format!("{place} {} {} {by}: {}", hit.seq, hit.ts, printable(&hit.text)));
+            output::line(&format!("{place} {} {} {by}: {}", hit.seq, hit.ts, with_files(&hit.text, &hit.files)));
         }
         if answer.items.is_empty() {
             output::to_stderr("(nothing was found)");

@@ -35,6 +35,7 @@ pub(super) fn alone() -> Facts {
         cache: None,
         backups: None,
         search: None,
+        uploads: None,
         identity: None,
         cluster: None,
     }

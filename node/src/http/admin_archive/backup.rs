@@ -166,7 +166,7 @@ async fn backup(State(app): State<App>, operator: Operator) -> ApiResult<Respons
     let none = || Refusal::new(ErrorCode::Internal, "a store in memory has no backups");
     let snapshot = app.store().snapshot().await?.ok_or_else(none)?;
     let (to, chunks) = mpsc::channel(CHUNKS_AHEAD);
-    let about = app.backups.about(app.now());
+    let about = app.backup_info();
     let writing = tokio::spawn(async move { snapshot.write(about, &to).await });
     // A failure ends the connection early, which the reader notices.
     let end = stream::once(async move {

@@ -22,11 +22,22 @@ pub enum Kind {
     Rows,
     /// Digests of a table's rows.
     Digests,
+    /// The hash and size of an uploaded file.
+    File,
+    /// Bytes of the file that was named last.
+    Bytes,
     /// The total row count.
     End,
 }
 
-const KINDS: &[(Kind, u8)] = &[(Kind::Header, b'H'), (Kind::Rows, b'R'), (Kind::Digests, b'D'), (Kind::End, b'E')];
+const KINDS: &[(Kind, u8)] = &[
+    (Kind::Header, b'H'),
+    (Kind::Rows, b'R'),
+    (Kind::Digests, b'D'),
+    (Kind::File, b'F'),
+    (Kind::Bytes, b'B'),
+    (Kind::End, b'E'),
+];
 
 /// A part of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]

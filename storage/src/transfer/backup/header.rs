@@ -37,6 +37,9 @@ pub struct Header {
     pub rows: u64,
     /// How many of those rows are messages or other events.
     pub events: u64,
+    /// How many of them are uploaded files.
+    #[serde(default)]
+    pub files: u64,
     /// The node's `store.shard_bits`; a store keeps the value it was created with.
     pub shard_bits: u8,
     /// The node's settings, as a configuration file without passwords.

@@ -20,7 +20,13 @@ use crate::{
 };
 
 fn about() -> BackupInfo {
-    BackupInfo { hubbub: "1.2.3".to_owned(), now: Timestamp(5), shard_bits: 6, settings: "a = 1".to_owned() }
+    BackupInfo {
+        hubbub: "1.2.3".to_owned(),
+        now: Timestamp(5),
+        shard_bits: 6,
+        settings: "a = 1".to_owned(),
+        content: None,
+    }
 }
 
 async fn written(snapshot: Snapshot) -> Vec<u8> {
@@ -152,7 +158,7 @@ fn changed(backup: &[u8], without: &[usize], change: impl Fn(&mut serde_json::Va
                 }
                 content[0] -= without.iter().map(|removed| u8::from(*removed < table)).sum::<u8>();
             }
-            Kind::End => {}
+            Kind::File | Kind::Bytes | Kind::End => {}
         }
         bytes.extend(Frame::bytes(kind, &content));
     }
@@ -258,6 +264,7 @@ fn a_header_is_found_in_pieces_of_any_size() {
         store: "sqlite".to_owned(),
         rows: 0,
         events: 0,
+        files: 0,
         shard_bits: 6,
         settings: String::new(),
         schema: Schemas::KNOWN,

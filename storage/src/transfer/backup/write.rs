@@ -1,6 +1,6 @@
 //! Reads a snapshot of a store and streams the bytes of its backup.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use futures_util::{TryStreamExt as _, future::BoxFuture};
@@ -8,6 +8,7 @@ use hubbub_protocol::time::Timestamp;
 use tokio::sync::mpsc;
 
 use super::{
+    content::{self, ContentSource, NamedContent},
     frame::{Frame, Kind, MARK},
     header::{Header, Schemas},
 };
@@ -39,6 +40,8 @@ pub struct BackupInfo {
     pub shard_bits: u8,
     /// The node's settings, as a configuration file without passwords.
     pub settings: String,
+    /// Where the bytes of uploaded files come from; without it they are only named.
+    pub content: Option<Arc<dyn ContentSource>>,
 }
 
 /// Why a backup stopped early.
@@ -47,6 +50,9 @@ pub enum UnfinishedBackup {
     /// The store cannot be read.
     #[error("cannot read the store: {}", ErrorChain(&**.0))]
     Store(#[source] Cause),
+    /// An uploaded file cannot be read.
+    #[error("cannot read an uploaded file: {0}")]
+    Content(#[from] std::io::Error),
     /// The receiver is gone or too slow.
     #[error("nobody takes the backup any more")]
     NotTaken,
@@ -95,26 +101,31 @@ impl Snapshot {
         // Boxed so that it is compiled, and optimised, in this crate.
         Box::pin(async move {
             let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
-            let (mut rows, mut events) = (0, 0);
+            let (mut rows, mut events, mut files, mut named) = (0, 0, 0, BTreeMap::new());
             for shape in &tables {
                 let count = self.connection.count(shape).await?;
                 rows += count;
+                files += if shape.name == content::TABLE { count } else { 0 };
                 events += if shape.by_room { count } else { 0 };
             }
-            let BackupInfo { hubbub, now, shard_bits, settings } = about;
+            let BackupInfo { hubbub, now, shard_bits, settings, content } = about;
             let store = if matches!(self.connection, StoreConnection::Sqlite(_)) { "sqlite" } else { "postgres" }
                 .to_owned();
-            let header = Header { hubbub, cut: now, store, rows, events, shard_bits, settings, schema, tables };
+            let header =
+                Header { hubbub, cut: now, store, rows, events, files, shard_bits, settings, schema, tables };
             give(to, MARK.to_vec()).await?;
             let text = serde_json::to_vec(&header).map_err(|error| UnfinishedBackup::Store(error.into()))?;
             give(to, Frame::bytes(Kind::Header, &text)).await?;
             for (number, shape) in header.tables.iter().enumerate() {
-                let digests = self.table(number, shape, to).await?;
+                let digests = self.table(number, shape, &mut named, to).await?;
                 give_digests(number, &digests, to).await?;
             }
-            give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
             // Nothing was written, so an error while closing is harmless.
             let _ = self.connection.close().await;
+            for (sha256, (size, media_type)) in named {
+                give_content(&NamedContent { sha256, size, media_type }, content.as_deref(), to).await?;
+            }
+            give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
             Ok(header)
         })
     }
@@ -123,6 +134,7 @@ impl Snapshot {
         &mut self,
         number: usize,
         shape: &Shape,
+        named: &mut BTreeMap<String, (u64, String)>,
         to: &mpsc::Sender<Bytes>,
     ) -> Result<Digests, UnfinishedBackup> {
         let shared = Arc::new(shape.clone());
@@ -134,6 +146,9 @@ impl Snapshot {
             let last = row.is_none();
             if let Some(row) = row {
                 bytes += row.iter().map(Cell::bytes).sum::<usize>();
+                if shape.name == content::TABLE {
+                    content::note(&row, named);
+                }
                 batch.push(row);
             }
             if batch.len() >= BATCH_ROWS || bytes >= BATCH_BYTES || (last && !batch.is_empty()) {
@@ -153,6 +168,22 @@ impl Snapshot {
             }
         }
     }
+}
+
+async fn give_content(
+    named: &NamedContent,
+    source: Option<&dyn ContentSource>,
+    to: &mpsc::Sender<Bytes>,
+) -> Result<(), UnfinishedBackup> {
+    give(to, Frame::bytes(Kind::File, serde_json::json!(named).to_string().as_bytes())).await?;
+    if let Some(source) = source
+        && let Some(mut bytes) = source.read(&named.sha256).await?
+    {
+        while let Some(chunk) = bytes.try_next().await? {
+            give(to, Frame::bytes(Kind::Bytes, &chunk)).await?;
+        }
+    }
+    Ok(())
 }
 
 async fn give_digests(number: usize, digests: &Digests, to: &mpsc::Sender<Bytes>) -> Result<(), UnfinishedBackup> {

@@ -42,7 +42,7 @@ export interface CallOptions {
 }
 
 export class Api {
-    private readonly url: string;
+    readonly url: string;
     private readonly fetch: typeof fetch;
     private cookies: boolean;
     readonly locks: LockManager | undefined;

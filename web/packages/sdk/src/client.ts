@@ -21,7 +21,7 @@ import { State } from "./state.ts";
 import type { TimelineAction } from "./timeline.ts";
 import { Timelines } from "./timelines.ts";
 import { plainTimers } from "./timers.ts";
-import type {
+import type { Attachment,
     AnswerOf,
     FieldsOf,
     Hello,
@@ -333,8 +333,8 @@ export class Client extends Emitter<ClientEvents> {
     }
 
     /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
-    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean): string {
-        return this.outbox.send(room, text, replyTo, alsoToRoom);
+    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean, files?: readonly Attachment[]): string {
+        return this.outbox.send(room, text, replyTo, alsoToRoom, files);
     }
 
     /** Sends a refused message once more, under the same key. */

@@ -3,6 +3,8 @@ export * from "./api/admin.ts";
 export * from "./api/admin-cluster.ts";
 export * from "./api/admin-users.ts";
 export * from "./api/communities.ts";
+export * from "./api/files.ts";
+export * from "./api/upload.ts";
 export * from "./api/messages.ts";
 export * from "./api/moderation.ts";
 export * from "./api/notifications.ts";

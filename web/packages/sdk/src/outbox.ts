@@ -16,7 +16,7 @@ import { withRead } from "./rooms.ts";
 import type { State } from "./state.ts";
 import type { Outgoing, TimelineAction } from "./timeline.ts";
 import type { Timer, Timers } from "./timers.ts";
-import type { RoomId, Seq } from "./types.ts";
+import type { Attachment, RoomId, Seq } from "./types.ts";
 
 /** A message that was in flight for this many disconnects is probably causing them, through a filter for instance. */
 const LOSSES_MAX = 5;
@@ -43,7 +43,7 @@ export class Outbox {
     constructor(private readonly options: OutboxOptions) {}
 
     /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
-    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean): string {
+    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean, files?: readonly Attachment[]): string {
         const { clock, state } = this.options;
         const key = newKey(clock.now());
         this.apply(room, key, {
@@ -51,8 +51,7 @@ export class Outbox {
             key,
             text,
             replyTo,
-            alsoToRoom,
-            at: new Date(clock.now()).toISOString(),
+            alsoToRoom, files, at: new Date(clock.now()).toISOString(),
         });
         state.notifications.flush();
         void this.run(room);
@@ -150,7 +149,7 @@ export class Outbox {
     private async deliver(room: RoomId, row: Outgoing): Promise<Refusal | null> {
         const { key, text } = row;
         const reply = row.replyTo ? { reply_to: row.replyTo } : {};
-        const flags = { ...(row.retry && { retry: true }), ...(row.alsoToRoom && { also_to_room: true }) };
+        const flags = { ...(row.retry && { retry: true }), ...(row.alsoToRoom && { also_to_room: true }), ...(row.files && { files: row.files.map(({ id }) => id) }) };
         try {
             const connection = this.options.connection();
             if (!connection) return Refusal.disconnected();

@@ -14,7 +14,7 @@
 
 import { applyEvent, messageOf, PLAIN, withOwnReaction } from "./message.ts";
 import type { Refusal } from "./refusal.ts";
-import type { History, Message, RoomEvent, Seq, ThreadSummary, Timestamp, UserId } from "./types.ts";
+import type { Attachment, History, Message, RoomEvent, Seq, ThreadSummary, Timestamp, UserId } from "./types.ts";
 
 /** Messages kept of one room; what is furthest from the reader is left out beyond it. */
 export const WINDOW_MAX = 1_200;
@@ -36,6 +36,7 @@ export interface Outgoing {
     readonly replyTo: Seq | null;
     /** In a thread: whether a copy goes to its room. */
     readonly alsoToRoom?: boolean | undefined;
+    readonly files?: readonly Attachment[] | undefined;
     readonly at: Timestamp;
     /** `waiting` for a connection, `sent` once the server has it and its event is on the way. */
     readonly state: "sending" | "waiting" | "sent" | "refused";
@@ -90,6 +91,7 @@ export type TimelineAction =
           text: string;
           replyTo?: Seq | null;
           alsoToRoom?: boolean | undefined;
+files?: readonly Attachment[] | undefined;
           at: Timestamp;
       }
     | { type: "sent"; key: string; seq: Seq }
@@ -328,12 +330,12 @@ function cut(line: Timeline): Timeline {
 
 /** A second `sending` of a key is a retry: the row stays where it is. */
 function sending(line: Timeline, action: Extract<TimelineAction, { type: "sending" }>): Timeline {
-    const { key, text, replyTo = null, alsoToRoom, at } = action;
+    const { key, text, replyTo = null, alsoToRoom, files, at } = action;
     if (line.outgoing.some((row) => row.key === key)) {
         return marked(line, key, { state: "sending", refusal: null, retryAt: null, retry: true });
     }
     const fresh = { state: "sending", refusal: null, retryAt: null, retry: false, seq: null } as const;
-    return { ...line, outgoing: [...line.outgoing, { key, text, replyTo, alsoToRoom, at, ...fresh }] };
+    return { ...line, outgoing: [...line.outgoing, { key, text, replyTo, alsoToRoom, files, at, ...fresh }] };
 }
 
 /** Answered before its event came: it stays as a sent row until the event or a page brings it. */

@@ -6,6 +6,7 @@ import type { Community, Me, Room, RoomId, RoomState, Seq, Timestamp, UserId } f
 
 export type {
     Account,
+    Attachment,
     BackupFile,
     BackupFiles,
     BackupStanding,
@@ -24,6 +25,11 @@ export type {
     Edit,
     ErrorCode,
     Explained,
+    File as StoredFile,
+    FileLink,
+    FileRules,
+    FileState,
+    FileUsage,
     Finding,
     Forwarded,
     History,
@@ -97,6 +103,8 @@ export type {
     UpdateCommunity,
     UpdateMe,
     UpdateRoom,
+    UploadPart,
+    UploadSlot,
     User,
     UserId,
     Welcome,

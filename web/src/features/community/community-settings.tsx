@@ -1,5 +1,6 @@
+import { FileSettings } from "./file-settings.tsx";
 import type { CommunityId, RoomEntry } from "@hubbub/sdk";
-import {
+import { Paperclip,
     BookOpen,
     Bot,
     CircleHelp,
@@ -55,7 +56,8 @@ const SECTIONS = {
     invites: { view: Invites, icon: <Link2 />, isFor: ({ may }) => may("invite") || may("manageInvites") },
     welcome: { view: WelcomeSettings, icon: <BookOpen />, isFor: ({ may }) => may("manageCommunity") },
     emoji: { view: EmojiSettings, icon: <Smile />, isFor: ({ may }) => may("manageEmoji") },
-    ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
+    files: { view: FileSettings, icon: <Paperclip />, isFor: ({ may }) => may("manageCommunity") },
+ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
     roles: { view: Roles, icon: <Shield />, isFor: ({ may }) => may("manageRoles") },
     permissions: {
         view: Permissions,
@@ -71,7 +73,7 @@ const SECTIONS = {
 } satisfies Record<string, Section>;
 
 const GROUPS = [
-    { title: null, names: ["overview", "rooms", "members", "invites", "welcome", "emoji", "ownership"] },
+    { title: null, names: ["overview", "rooms", "members", "invites", "welcome", "emoji", "files", "ownership"] },
     { title: "community.access", names: ["roles", "permissions", "explain"] },
     { title: "community.moderation", names: ["reports", "sanctions", "automod", "raid", "audit"] },
 ] as const;

@@ -1,3 +1,6 @@
+import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
+import { PICTURE_TYPES } from "@/parts/files/picture-chooser.tsx";
+import { uploadFile } from "@/parts/files/transport.ts";
 import { createEmoji, deleteEmoji, listEmoji } from "@hubbub/sdk";
 import { Trash2 } from "lucide-react";
 import { client } from "@/lib/client.ts";
@@ -14,12 +17,14 @@ import { Failed, Loading } from "@/ui/states.tsx";
 import css from "./community.module.css";
 import type { SectionProps } from "./section-props.ts";
 
-/** The names of the community's own emoji. */
+/** The community's own emoji. */
 export function EmojiSettings({ id }: SectionProps) {
     const { value, refusal, reload } = useLoaded(id, () => listEmoji(client.api, id));
     const form = useForm({
         run: async ({ name = "" }) => {
-            await createEmoji(client.api, id, name.trim().replaceAll(":", "").toLowerCase());
+            const file = form.props.ref.current?.querySelector<HTMLInputElement>("[type=file]")?.files?.[0];
+const image = file && (await uploadFile(file)).id;
+await createEmoji(client.api, id, name.trim().replaceAll(":", "").toLowerCase(), image);
             form.reset();
             await reload();
         },
@@ -37,7 +42,8 @@ export function EmojiSettings({ id }: SectionProps) {
                         autoComplete="off"
                         required
                     />
-                    <FormNote form={form} />
+                    <Field name="image" type="file" accept={PICTURE_TYPES} label={text("avatar.title")} hint={text("customEmoji.pictureHint")} error={form.mistakes.image} />
+<FormNote form={form} />
                     <div>
                         <Button kind="primary" type="submit" busy={form.isBusy}>
                             {text("customEmoji.add")}
@@ -48,8 +54,7 @@ export function EmojiSettings({ id }: SectionProps) {
             <Panel>
                 {!value && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
                 {value?.length === 0 && <Row title="" hint={text("customEmoji.none")} />}
-                {value?.map(({ name, by }) => (
-                    <Row key={name} title={`:${name}:`} hint={<PersonName id={by} />}>
+                {value?.map(({ name, by, image }) => ( <Row key={name} icon={image && <EmojiPicture name={name} image={image} />} title={`:${name}:`} hint={<PersonName id={by} />}>
                         <IconButton
                             label={text("customEmoji.delete", { name })}
                             icon={<Trash2 size={16} />}

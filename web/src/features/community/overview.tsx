@@ -1,3 +1,4 @@
+import { PictureChooser } from "@/parts/files/picture-chooser.tsx";
 import { type Community, updateCommunity } from "@hubbub/sdk";
 import { client, useCommunities } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
@@ -26,7 +27,8 @@ export function Overview({ id, rights }: SectionProps) {
     return (
         <>
             {rights.may("manageCommunity") ? <Facts community={community} /> : <Card community={community} />}
-            {community.public && (
+            {rights.may("manageCommunity") && (<PictureChooser avatar={<Avatar id={id} name={community.name} size={36} />} hasPicture={!!community.avatar} save={(avatar) => updateCommunity(client.api, id, { avatar }).then(() => client.directory.read(id))} />)}
+{community.public && (
                 <Panel title={text("community.address")} hint={text("community.addressHint")} isForm>
                     <CopyField label={text("community.address")} value={location.origin + routes.community(id)} />
                 </Panel>

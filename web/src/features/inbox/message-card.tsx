@@ -1,3 +1,4 @@
+import { wordsOf } from "@/parts/files/kind.ts";
 import type { Message, RoomId } from "@hubbub/sdk";
 import { type ReactNode, useEffect } from "react";
 import { Link } from "wouter";
@@ -49,7 +50,7 @@ export function MessageCard({ room, message, place = "", note, isUnread = false,
                                     text={
                                         message.text.length > EXCERPT_MAX
                                             ? excerptOf(message.text, EXCERPT_MAX)
-                                            : message.text
+                                            : wordsOf(message)
                                     }
                                     inline
                                 />

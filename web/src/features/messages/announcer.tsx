@@ -1,3 +1,4 @@
+import { wordsOf } from "@/parts/files/kind.ts";
 import type { RoomEvent, RoomId } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
@@ -48,5 +49,5 @@ export function Announcer({ room }: { room: RoomId }) {
 
 function line({ by, data }: Created): string {
     const name = client.state.users.get(by)?.display ?? text("common.someone");
-    return text("messages.came", { name, words: excerptOf(data.text) });
+    return text("messages.came", { name, words: excerptOf(wordsOf(data)) });
 }

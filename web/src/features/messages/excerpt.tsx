@@ -1,3 +1,4 @@
+import { FileNames } from "@/parts/files/file-names.tsx";
 import type { Message } from "@hubbub/sdk";
 import { useUser } from "@/lib/client.ts";
 import { momentOf, shortDateOf, timeOf } from "@/lib/format.ts";
@@ -26,6 +27,7 @@ export function Excerpt({ message, isWhole = false }: { message: Message; isWhol
                 </p>
                 <div className={css.words}>
                     <Markdown text={text} />
+<FileNames files={message.files} />
                 </div>
             </div>
         </div>

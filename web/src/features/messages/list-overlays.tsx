@@ -1,3 +1,4 @@
+import { useKeys } from "./use-keys.ts";
 import type { Seq } from "@hubbub/sdk";
 import { jumpTo } from "@/lib/jump.ts";
 import { countAfter } from "./entries.ts";
@@ -10,13 +11,16 @@ interface ListOverlaysProps extends ListState {
     seen: Seq;
     /** The message that the address names is still loading. */
     isWaiting: boolean;
-    onPresent: () => void;
+    focused: string | null;
+setFocused: (key: string | null) => void;
+onPresent: () => void;
     onNotices: (change: () => NoticesBetween | null) => void;
 }
 
-/** The pills that float over a list, its announcer and its notices. Loaded after the messages are on screen. */
+/** The pills that float over a list, its keys, its announcer and its notices. Loaded after the messages are on screen. */
 export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ...list }: ListOverlaysProps) {
     const { room, line, entries, me, scroller, rows, latch, unread } = list;
+useKeys(list);
     return (
         <>
             {!isWaiting && <DayPill room={room} entries={entries} rows={rows} scroller={scroller} />}

@@ -1,7 +1,7 @@
 /** The messages of a room or a thread: a virtual list that follows its end and holds its position while rows change. */
 
 import type { RoomId, Seq, Timeline } from "@hubbub/sdk";
-import { lazy, type ReactNode, useEffect, useRef } from "react";
+import { lazy, type ReactNode, useEffect, useRef, useState } from "react";
 import { useMe } from "@/lib/client.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { roomIsReadable, soon } from "@/lib/soon.ts";
@@ -10,7 +10,7 @@ import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Part } from "@/ui/part.tsx";
 import { openedTool } from "./actions.ts";
 import { DrawnRows } from "./drawn-rows.tsx";
-import type { Entry } from "./entries.ts";
+import { type Entry, keyOf } from "./entries.ts";
 import type { ListState } from "./list-state.ts";
 import css from "./message-list.module.css";
 import { RoomStart } from "./room-start.tsx";
@@ -19,7 +19,6 @@ import { useDrawRow } from "./use-draw-row.tsx";
 import { useEntries, usePacedTimeline } from "./use-entries.ts";
 import { useFollowing } from "./use-following.ts";
 import { useJumps } from "./use-jumps.ts";
-import { useKeys } from "./use-keys.ts";
 import { useLatch } from "./use-latch.ts";
 import { forgetMessages } from "./use-message.ts";
 import { useNotices } from "./use-notices.ts";
@@ -74,7 +73,7 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
     const list: ListState = { room, target, line, entries, me, scroller, rows, latch, unread };
     const { look, failure, retry } = usePages(room, line, scroller);
     const { flashed, isWaiting } = useJumps(list);
-    const keys = useKeys(list);
+    const [focused, setFocused] = useState<string | null>(null);
     const { active, isUsed, use, props: pointer } = usePointer();
     const [noticesAt, setNotices] = useNotices(list);
     const toPresent = useToPresent(list, hasPane);
@@ -105,11 +104,7 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                     if (unread.isFar && rows.inView[0] <= unread.index) unread.onDismiss();
                     look();
                 }}
-                onKeyDown={keys.onKeyDown}
-                onFocus={(event) => {
-                    keys.onFocus(event);
-                    pointer.onFocus(event);
-                }}
+                
             >
                 <div className={css.above}>
                     {start ?? (
@@ -122,7 +117,7 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                         />
                     )}
                 </div>
-                <DrawnRows rows={rows} entries={entries} me={me} focused={keys.focused} draw={draw} />
+                <DrawnRows rows={rows} entries={entries} me={me} focused={focused === null ? -1 : entries.findIndex((entry) => keyOf(entry, me) === focused)} draw={draw} />
                 <div>{!line.moreAfter && noticesAt(entries.length)?.node}</div>
             </div>
             {isWaiting && (
@@ -133,7 +128,7 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
             <Part instead={null}>
                 <ListOverlays
                     {...list}
-                    seen={seen}
+                    seen={seen} focused={focused} setFocused={setFocused}
                     isWaiting={isWaiting}
                     onPresent={toPresent}
                     onNotices={setNotices}

@@ -1,3 +1,4 @@
+import { Attachments } from "@/parts/files/attachments.tsx";
 import type { Outgoing, RoomId, TimelineMessage, UserId } from "@hubbub/sdk";
 import { Pin } from "lucide-react";
 import { lazy, memo, type ReactNode, useState } from "react";
@@ -145,7 +146,7 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
             {deleted && <p className={css.deleted}>{text("messages.deleted")}</p>}
             {!deleted && isEditing && (
                 <Part instead={<Markdown text={message.text} />} onFail={close}>
-                    <MessageEditor room={room} seq={seq} text={message.text} onDone={close} />
+                    <MessageEditor room={room} seq={seq} text={message.text} mayBeEmpty={message.files.length > 0} onDone={close} />
                 </Part>
             )}
             {!deleted && message.forwarded && (
@@ -154,7 +155,9 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
                 </Part>
             )}
             {!deleted && !isEditing && <Words text={message.text} end={edited_at && <Edited message={message} />} />}
-            {!deleted && message.poll && (
+            {message.files.length > 0 && <Attachments room={room} files={message.files} />}
+{!deleted && !!message.files_removed && <p className={css.deleted}>{text("messages.fileRemoved")}</p>}
+{!deleted && message.poll && (
                 <Part>
                     <Poll message={message} poll={message.poll} />
                 </Part>
@@ -204,6 +207,7 @@ function Draft({ room, outgoing }: { room: RoomId; outgoing: Outgoing }) {
     return (
         <>
             <Words text={outgoing.text} />
+{outgoing.files && <Attachments room={room} files={outgoing.files} />}
             <Part instead={null}>
                 <OutgoingNote room={room} outgoing={outgoing} />
             </Part>

@@ -1,3 +1,4 @@
+import { wordsOf } from "@/parts/files/kind.ts";
 import type { Message, RoomId, Seq } from "@hubbub/sdk";
 import { blockedPeople } from "@/lib/blocked.ts";
 import { useUser, useValue } from "@/lib/client.ts";
@@ -28,7 +29,7 @@ function Quoted({ message }: { message: Message }) {
             <b>
                 <Name name={name} />
             </b>{" "}
-            <span className={css.words}>{isBlocked ? "…" : <Markdown text={message.text} inline />}</span>
+            <span className={css.words}>{isBlocked ? "…" : <Markdown text={wordsOf(message)} inline />}</span>
         </button>
     );
 }

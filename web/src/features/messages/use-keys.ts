@@ -1,5 +1,5 @@
 import type { RoomId, UserId } from "@hubbub/sdk";
-import { type KeyboardEvent, type RefObject, useLayoutEffect, useRef, useState } from "react";
+import { type RefObject, useLayoutEffect, useRef } from "react";
 import { startEditing } from "@/lib/editing.ts";
 import { focusComposer } from "@/lib/focus-writing.ts";
 import { allowedOn, answer, openThread } from "./actions.ts";
@@ -16,12 +16,12 @@ interface KeysProps {
     scroller: RefObject<HTMLElement | null>;
     rows: RowWindow;
     latch: Latch;
-}
+/** Gets the key of the row that has the focus, which stays drawn wherever one scrolls. */
+setFocused: (key: string | null) => void;
+focused: string | null; }
 
 /** Moves between messages by the arrows, and acts on the one that has the focus. */
-export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps) {
-    /** The row that has the focus, which stays drawn wherever one scrolls. */
-    const [focused, setFocused] = useState<string | null>(null);
+export function useKeys({ room, me, entries, scroller, rows, latch, focused, setFocused }: KeysProps): void {
     const isDue = useRef(false);
     /** Letters are shortcuts only on a row that was reached by keyboard; after a click they are meant for the field. */
     const isByKeyboard = useRef(false);
@@ -81,11 +81,11 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
         return true;
     };
 
-    const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    const onKeyDown = (event: KeyboardEvent) => {
         const target = event.target as HTMLElement;
         const { key } = event;
         const isChord = event.ctrlKey || event.metaKey || event.altKey;
-        if (event.defaultPrevented || isChord || target.closest("textarea, input, [contenteditable], [popover]"))
+        if (event.defaultPrevented || isChord || target.closest("textarea, input, video, audio, [contenteditable], [popover]"))
             return;
         const isRow = target.matches("article[data-key]");
         if (key === "ArrowUp") go(at < 0 ? rows.inView[1] : at - 1);
@@ -101,7 +101,7 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
         event.preventDefault();
     };
 
-    const onFocus = (event: { target: EventTarget; relatedTarget: EventTarget | null }) => {
+    const onFocus = (event: Pick<FocusEvent, "target" | "relatedTarget">) => {
         const row = event.target instanceof Element ? event.target.closest<HTMLElement>("article[data-key]") : null;
         if (row && !isDue.current) {
             // Escape from a menu that the mouse opened returns here, and looks like the keyboard to the browser.
@@ -111,5 +111,15 @@ export function useKeys({ room, me, entries, scroller, rows, latch }: KeysProps)
             setFocused(row.dataset.key ?? null);
         }
     };
-    return { onKeyDown, onFocus, focused: at };
+    useLayoutEffect(() => {
+const list = scroller.current;
+list?.addEventListener("keydown", onKeyDown);
+list?.addEventListener("focusin", onFocus);
+return () => { list?.removeEventListener("keydown", onKeyDown); list?.removeEventListener("focusin", onFocus); };
+});
+
+// A row may have taken the focus before this code was loaded.
+useLayoutEffect(() => {
+if (scroller.current?.contains(document.activeElement)) onFocus({ target: document.activeElement, relatedTarget: null });
+}, []);
 }

@@ -135,7 +135,7 @@ function Member({ user, community, hasNamesake }: MemberProps) {
             data-away={status === "offline" || undefined}
             onClick={(event) => showPerson(user.id, event.currentTarget)}
         >
-            <Avatar id={user.id} name={user.display} size={32} status={status} />
+            <Avatar id={user.id} image={user.avatar} name={user.display} size={32} status={status} />
             <span className={css.words}>
                 <b>
                     <bdi>{user.display}</bdi>

@@ -8,7 +8,7 @@ import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
-import { hueOf, initialsOf } from "@/ui/avatar.tsx";
+import { AvatarPicture, hueOf, initialsOf } from "@/ui/avatar.tsx";
 import { Part } from "@/ui/part.tsx";
 import { DIRECT, useChosen } from "./chosen-community.ts";
 import css from "./community-rail.module.css";
@@ -46,10 +46,10 @@ export function CommunityRail() {
                     </span>
                 </Tile>
                 <li className={css.line} aria-hidden="true" />
-                {[...communities.values()].map(({ id, name }) => (
-                    <Tile key={id} href={routes.community(id)} name={name} isChosen={chosen === id} news={news.get(id)}>
+                {[...communities.values()].map(({ id, name, avatar }) => ( <Tile key={id} href={routes.community(id)} name={name} isChosen={chosen === id} news={news.get(id)}>
                         <span className={css.initials} style={{ "--hue": hueOf(id) } as object} aria-hidden="true">
                             {initialsOf(name)}
+<AvatarPicture file={avatar} />
                         </span>
                     </Tile>
                 ))}

@@ -1,3 +1,4 @@
+import { FileNames } from "@/parts/files/file-names.tsx";
 import type { SearchHit } from "@hubbub/sdk";
 import { UnfoldVertical } from "lucide-react";
 import { memo, useState } from "react";
@@ -48,6 +49,7 @@ export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: H
                     </time>
                 </span>{" "}
                 <Snippet text={hit.text} found={hit.highlights} />
+<FileNames files={hit.files} />
             </span>
         </Link>
     );

@@ -1,3 +1,4 @@
+import { PictureChooser } from "@/parts/files/picture-chooser.tsx";
 import { type Me, type User, updateMe } from "@hubbub/sdk";
 import { client, useMe } from "@/lib/client.ts";
 import { timeOf } from "@/lib/format.ts";
@@ -19,10 +20,16 @@ export function Profile() {
     if (!me) return <Loading />;
     return (
         <>
-            <ProfileForm me={me} />
+            <PictureChooser avatar={<Avatar id={me.id} name={me.display} size={36} />} hasPicture={!!me.avatar} save={async (avatar) => learnMe(await updateMe(client.api, { avatar }))} />
+<ProfileForm me={me} />
             <WebName me={me} />
         </>
     );
+}
+
+function learnMe(me: Me): void {
+client.state.me.set(me);
+client.people.learn([me]);
 }
 
 function ProfileForm({ me }: { me: User | Me }) {
@@ -30,9 +37,7 @@ function ProfileForm({ me }: { me: User | Me }) {
     const draft = useFormDraft("profile", { display: me.display, email });
     const form = useForm({
         run: async ({ display = "", email = "" }) => {
-            const now = await updateMe(client.api, { display: display.trim(), email: email.trim() });
-            client.state.me.set(now);
-            client.people.learn([now]);
+            learnMe(await updateMe(client.api, { display: display.trim(), email: email.trim() }));
             draft.discard();
             toast(text("forms.saved"));
         },

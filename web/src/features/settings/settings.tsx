@@ -1,4 +1,5 @@
-import {
+import { Files } from "./files.tsx";
+import { Paperclip,
     Ban,
     Bell,
     Keyboard,
@@ -34,6 +35,7 @@ const SECTIONS = {
     devices: Devices,
     tokens: Tokens,
     blocks: Blocks,
+files: Files,
     appearance: Appearance,
     notifications: Notifications,
     shortcuts: Shortcuts,
@@ -65,6 +67,7 @@ export default function Settings({ section: asked }: { section: string }) {
                         item("devices", <MonitorSmartphone />),
                         item("tokens", <Terminal />),
                         item("blocks", <Ban />),
+item("files", <Paperclip />),
                     ],
                 },
                 {

@@ -1,6 +1,8 @@
 /** The dialogs that start a forum's post and change its tags. */
 
-import { createPost, newKey, type Room, type RoomId, readRoom, updateRoom } from "@hubbub/sdk";
+import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
+import { draftFiles, finishedFiles, forget } from "@/parts/files/uploads.ts";
+import { Refusal, createPost, newKey, type Room, type RoomId, readRoom, updateRoom } from "@hubbub/sdk";
 import { useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
@@ -18,13 +20,15 @@ export function NewPostDialog({ forum, onClose }: { forum: Room; onClose: () => 
     const [key] = useState(() => newKey(client.serverNow()));
     const [tags, setTags] = useState<string[]>([]);
     const post = async ({ title = "", text: written = "" }: Values) => {
-        await lookUpNames(written, forum.id);
+        const files = await finishedFiles(forum.id);
+if (!files) throw new Refusal({ code: "file_not_ready", message: text("files.unfinished") });
+await lookUpNames(written, forum.id);
         const made = await createPost(client.api, forum.id, key, {
             title: title.trim(),
             text: withMentions(written, forum.id),
-            tags,
-        });
-        client.drafts.set(forum.id, "");
+            tags, files: files.map(({ id }) => id) });
+forget(draftFiles(forum.id));
+client.drafts.set(forum.id, "");
         navigate(routes.thread(forum.id, made.room));
     };
     return (
@@ -48,7 +52,8 @@ export function NewPostDialog({ forum, onClose }: { forum: Room; onClose: () => 
                         rows={8}
                         required
                     />
-                    <TagChoices label={text("forum.tags")} tags={forum.tags ?? []} chosen={tags} onChange={setTags} />
+                    <div><Uploads room={forum.id} /><AddFiles room={forum.id} /></div>
+<TagChoices label={text("forum.tags")} tags={forum.tags ?? []} chosen={tags} onChange={setTags} />
                 </>
             )}
         </Confirm>

@@ -27,6 +27,7 @@ export const coreEnglish = {
     "messages.goToDate": "Go to a date",
     "messages.edited": "(edited)",
     "messages.deleted": "This message was deleted.",
+    "messages.fileRemoved": "A file was removed.",
     "messages.pinned": "Pinned",
     "messages.answerTo": "Answer to",
     "messages.quoteGone": "The message it answers is gone.",

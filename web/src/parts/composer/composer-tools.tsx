@@ -1,5 +1,8 @@
 /** Everything around the composer's textarea: formats, preview, suggestions, emoji, the reply bar and rich text. */
 
+import type { Attachment } from "@hubbub/sdk";
+import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
+import { draftFiles, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
 import type { RoomId } from "@hubbub/sdk";
 import { SendHorizontal, Type } from "lucide-react";
 import { type ReactNode, useLayoutEffect, useMemo, useState } from "react";
@@ -64,6 +67,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const [isUnfolded, setUnfolded] = useState(false);
     const [alsoToRoom, setAlsoToRoom] = useState(false);
     const { limits } = useConnection();
+const hasFiles = draftFiles(room, useValue(uploads)).length > 0;
     const named = useMemo(() => namesIn(writing.text, knownNames(room)), [room, writing.text]);
     const source = useMemo(() => withSources(writing.text, named), [writing.text, named]);
     const left = limits.text_chars - (source.length > limits.text_chars - COUNTER_FROM ? lengthOf(source) : 0);
@@ -73,9 +77,13 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
 
     const send = () => {
         const written = writing.current();
-        if (!written.trim() || lengthOf(withMentions(written, room)) > limits.text_chars || wait) return;
+        const withFiles = draftFiles(room).length > 0;
+if ((!written.trim() && !withFiles) || lengthOf(withMentions(written, room)) > limits.text_chars || wait) return;
         writing.put("");
-        sendText(room, written, takeReply(room), alsoToRoom || undefined);
+        const replyTo = takeReply(room);
+const sendNow = (files?: readonly Attachment[]) => sendText(room, written, replyTo, alsoToRoom || undefined, files);
+if (withFiles) sendWithFiles({ room, text: written, send: sendNow });
+else sendNow();
         setAlsoToRoom(false);
         writing.field.current?.focus();
     };
@@ -92,7 +100,8 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     return (
         <>
             <AlsoToRoom thread={room} checked={alsoToRoom} onChange={setAlsoToRoom} />
-            {reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
+            <Uploads room={room} />
+{reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
             {fill(above, <Formatting writing={writing} source={source} isUnfolded={isUnfolded} />)}
             {fill(
                 before,
@@ -107,9 +116,10 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
             {fill(
                 after,
                 <>
-                    <MoreMenu room={room} written={writing.current} />
+                    <AddFiles room={room} />
+<MoreMenu room={room} written={writing.current} />
                     <EmojiButton field={writing.field} />
-                    <SendButton disabled={!source.trim() || left < 0 || wait > 0} onClick={send} />
+                    <SendButton disabled={(!source.trim() && !hasFiles) || left < 0 || wait > 0} onClick={send} />
                 </>,
             )}
             <p className={css.note} role="status" data-alert={left < 0 || undefined}>

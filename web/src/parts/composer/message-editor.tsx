@@ -28,6 +28,8 @@ interface MessageEditorProps {
     room: RoomId;
     seq: Seq;
     text: string;
+/** Whether the message stays without its text, as one with files does. */
+mayBeEmpty?: boolean;
     /** Called without a value on cancel, with "saved", or with "delete" if the text was emptied. */
     onDone: (end?: "delete" | "saved") => void;
 }
@@ -40,7 +42,7 @@ function sendOrType(room: RoomId, parts: readonly string[]): void {
     document.execCommand("insertText", false, rest);
 }
 
-export default function MessageEditor({ room, seq, text, onDone }: MessageEditorProps) {
+export default function MessageEditor({ room, seq, text, mayBeEmpty, onDone }: MessageEditorProps) {
     const [shown] = useState(() => toShown(text, knownNames(room)));
     const writing = useWriting(shown);
     const [isBusy, setBusy] = useState(false);
@@ -52,7 +54,7 @@ export default function MessageEditor({ room, seq, text, onDone }: MessageEditor
         const sourceNow = () => withMentions(written, room).trimEnd();
         const excess = lengthOf(sourceNow()) - limits.text_chars;
         if (excess > 0) return setProblem(say("composer.tooLong", { count: excess }));
-        if (!written.trim()) return onDone("delete");
+        if (!written.trim() && !mayBeEmpty) return onDone("delete");
         if (sourceNow() === text) return onDone();
         setBusy(true);
         // Text typed while saving belongs to the next message, and would vanish with the editor.

@@ -1,3 +1,4 @@
+import { wordsOf } from "@/parts/files/kind.ts";
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { Reply, X } from "lucide-react";
 import { useTimeline, useUser } from "@/lib/client.ts";
@@ -14,7 +15,7 @@ export function ReplyBar({ room, seq, onCancel }: { room: RoomId; seq: Seq; onCa
         <div className={css.reply}>
             <Reply size={15} className="pointing" />
             <p>
-                <b>{text("composer.replyTo", { name })}</b> {message && <Markdown text={message.text} inline />}
+                <b>{text("composer.replyTo", { name })}</b> {message && <Markdown text={wordsOf(message)} inline />}
             </p>
             <IconButton label={text("composer.noReply")} icon={<X size={16} />} onClick={onCancel} />
         </div>

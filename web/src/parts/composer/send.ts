@@ -1,6 +1,6 @@
 /** Sends typed messages in the order they were written, with names turned into mentions. */
 
-import type { RoomId, Seq } from "@hubbub/sdk";
+import type { Attachment, RoomId, Seq } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 
 /** After this time a message is sent even if the code that resolves its names has not loaded. */
@@ -10,6 +10,7 @@ interface Waiting {
     readonly room: RoomId;
     readonly replyTo: Seq | null;
     readonly alsoToRoom: boolean | undefined;
+readonly files: readonly Attachment[] | undefined;
     /** The text to send, with the names that are known so far resolved. */
     source: () => string;
     isReady: boolean;
@@ -20,9 +21,7 @@ const waiting: Waiting[] = [];
 
 export const isWaitingToSend = (room: RoomId): boolean => waiting.some((message) => message.room === room);
 
-export function sendText(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean): void {
-    if (!text.trim()) return;
-    const message = { room, replyTo, alsoToRoom, source: () => text, isReady: !/[@#]/.test(text) };
+export function sendText(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean, files?: readonly Attachment[]): void { if (!text.trim() && !files) return; const message = { room, replyTo, alsoToRoom, files, source: () => text, isReady: !/[@#]/.test(text) };
     waiting.push(message);
     sendReady();
     if (message.isReady) return;
@@ -43,7 +42,7 @@ function sendReady(): void {
     for (const message of waiting.splice(0)) {
         const { room, source, replyTo, isReady } = message;
         if (!isReady || isWaitingToSend(room)) waiting.push(message);
-        else client.send(room, source().replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo, message.alsoToRoom);
+        else client.send(room, source().replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo, message.alsoToRoom, message.files);
     }
 }
 

@@ -1,11 +1,12 @@
 /** What fits a word that was begun with `@`, `#` or `:`. */
 
+import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
 import { can, type RoomId, type User } from "@hubbub/sdk";
 import { AtSign, Shield, Smile } from "lucide-react";
 import type { ReactNode } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
-import { customEmojiOf } from "@/parts/emoji/custom.ts";
+import { customEmojiIn } from "@/parts/emoji/custom.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { knownNames, roomsBeside } from "./known-names.ts";
@@ -133,10 +134,8 @@ function suggestRooms(query: string, room: RoomId): Suggestion[] {
 }
 
 function suggestCustom(query: string, room: RoomId): Suggestion[] {
-    const names = customEmojiOf(client.state.rooms.get().get(room)?.community).filter((name) =>
-        name.includes(query.toLowerCase()),
-    );
-    return names.map((name) => ({ key: name, words: `:${name}: `, icon: <Smile size={18} />, label: `:${name}:` }));
+const found = customEmojiIn(room).filter(({ name }) => name.includes(query.toLowerCase()));
+return found.map(({ name, image }) => ({ key: name, words: `:${name}: `, icon: image ? <EmojiPicture name={name} image={image} /> : <Smile size={18} />, label: `:${name}:` }));
 }
 
 /** Set once the list of emoji is loaded. */

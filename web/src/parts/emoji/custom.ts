@@ -1,25 +1,38 @@
-/** The names of each community's own emoji. */
+/** Each community's own emoji. */
 
-import { type CommunityId, listEmoji } from "@hubbub/sdk";
-import { client } from "@/lib/client.ts";
+import { type CommunityId, type CustomEmoji, listEmoji, type RoomId } from "@hubbub/sdk";
+import { client, useValue } from "@/lib/client.ts";
+import { createStore } from "@/lib/store.ts";
 
-const known = new Map<CommunityId, readonly string[]>();
+const NONE: readonly CustomEmoji[] = [];
+const known = createStore<Readonly<Record<CommunityId, readonly CustomEmoji[]>>>({});
+const asked = new Set<CommunityId>();
 
-client.on("push", (push) => void (push.ev === "community" && push.emoji_changed && known.delete(push.community)));
+function read(community: CommunityId): void {
+    asked.add(community);
+    listEmoji(client.api, community).then(
+        (all) => known.set({ ...known.get(), [community]: all }),
+        () => asked.delete(community),
+    );
+}
 
-/** Those that are known; the first call for a community asks the server. */
-export function customEmojiOf(community: CommunityId | null | undefined): readonly string[] {
-    if (!community) return [];
-    if (!known.has(community)) {
-        known.set(community, []);
-        listEmoji(client.api, community).then(
-            (all) =>
-                known.set(
-                    community,
-                    all.map(({ name }) => name),
-                ),
-            () => known.delete(community),
-        );
-    }
-    return known.get(community) ?? [];
+client.on("push", (push) => {
+    if (push.ev === "community" && push.emoji_changed && asked.has(push.community)) read(push.community);
+});
+
+/**
+ * Those that are known for a room; the first call for a community asks the server. Most threads are not in the room
+ * list, so the open room stands in for them.
+ */
+export function customEmojiIn(room?: RoomId | null): readonly CustomEmoji[] {
+    const rooms = client.state.rooms.get();
+    const community = (rooms.get(room ?? "") ?? rooms.get(location.pathname.split("/")[2] ?? ""))?.community;
+    if (!community) return NONE;
+    if (!asked.has(community)) read(community);
+    return known.get()[community] ?? NONE;
+}
+
+export function useCustomEmoji(room?: RoomId | null): readonly CustomEmoji[] {
+    useValue(known);
+    return customEmojiIn(room);
 }

@@ -1,5 +1,8 @@
 /** The emoji picker, with search and arrow-key navigation. */
 
+import type { CustomEmoji as OwnEmoji } from "@hubbub/sdk";
+import { useCustomEmoji } from "./custom.ts";
+import CustomEmoji from "./custom-emoji.tsx";
 import {
     Apple,
     Clock,
@@ -59,7 +62,8 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
     const list = useRef<VListHandle>(null);
     const id = useId();
 
-    const rows = useMemo(() => rowsOf(sectionsOf(query, columns * RECENT_ROWS), columns), [query, columns]);
+    const own = useCustomEmoji();
+const rows = useMemo(() => rowsOf(sectionsOf(query, columns * RECENT_ROWS, own), columns), [query, columns, own]);
     const shown = useMemo(() => rows.flatMap((row) => ("first" in row ? row.emoji : [])), [rows]);
     const chosen = shown[place] ?? (query ? shown[0] : undefined);
 
@@ -70,7 +74,8 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
 
     const pick = (emoji: Emoji) => {
         const toned = withTone(emoji, tone);
-        rememberEmoji(toned);
+        // The recent ones are offered in every community.
+if (!toned.startsWith(":")) rememberEmoji(toned);
         onPick(toned);
     };
     const onKeyDown = (event: KeyboardEvent) => {
@@ -150,9 +155,7 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
                                         }
                                         onPointerMove={() => setPlace(row.first + at)}
                                         onClick={() => pick(emoji)}
-                                    >
-                                        {withTone(emoji, tone)}
-                                    </button>
+                                    ><Drawn emoji={withTone(emoji, tone)} /></button>
                                 ))}
                             </div>
                         ),
@@ -165,7 +168,7 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
                 {chosen && (
                     <>
                         <span className={css.large} aria-hidden="true">
-                            {withTone(chosen, tone)}
+                            <Drawn emoji={withTone(chosen, tone)} />
                         </span>
                         <span className={css.name}>:{chosen.names[0]}:</span>
                     </>
@@ -176,11 +179,16 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
     );
 }
 
-function sectionsOf(query: string, recent: number) {
+function Drawn({ emoji }: { emoji: string }) {
+return emoji.startsWith(":") ? <CustomEmoji name={emoji.slice(1, -1)}>{emoji}</CustomEmoji> : emoji;
+}
+
+function sectionsOf(query: string, recent: number, custom: readonly OwnEmoji[]) {
+const own = custom.filter(({ name, image }) => image && name.includes(query.trim().toLowerCase())).map(({ name }): Emoji => ({ emoji: `:${name}:`, label: name, names: [name], hasTones: false, since: 0, group: 0 }));
     const drawable = drawableEmoji();
     if (query.trim()) {
         const known = new Set(drawable);
-        const emoji = findEmoji(query).filter((one) => known.has(one));
+        const emoji = [...own, ...findEmoji(query).filter((one) => known.has(one))];
         return [{ title: text("emoji.found", { count: emoji.length }), emoji }];
     }
     const used = recentEmoji(recent).map((used): Emoji => {
@@ -188,10 +196,8 @@ function sectionsOf(query: string, recent: number) {
         // An emoji that already has a tone keeps it.
         return known ?? { emoji: used, label: used, names: ["…"], hasTones: false, since: 0, group: 0 };
     });
-    return GROUPS.map(([title], at) => ({
-        title: text(title),
-        emoji: at ? drawable.filter(({ group }) => group === at - 1) : used,
-    }));
+    const sections = GROUPS.map(([title], at) => ({ title: text(title), emoji: at ? drawable.filter(({ group }) => group === at - 1) : used }));
+return [...sections.slice(0, 1), { title: text("emoji.own"), emoji: own }, ...sections.slice(1)];
 }
 
 function Groups({ rows, onChoose }: { rows: readonly Row[]; onChoose: (row: number) => void }) {

@@ -1,3 +1,4 @@
+import { wordsOf } from "@/parts/files/kind.ts";
 import { isUnread, type ListedThread } from "@hubbub/sdk";
 import { CircleCheck, Lock } from "lucide-react";
 import { Link } from "wouter";
@@ -21,7 +22,7 @@ export function ThreadCard({ thread, showsRoom = false }: { thread: ListedThread
     // The thread may have been read beside this list since the list was loaded.
     const known = useRoom(room.id);
     const isNew = following && (known ? isUnread(known) : thread.unread);
-    const excerpt = excerptOf(message?.text ?? "", EXCERPT_MAX);
+    const excerpt = excerptOf(wordsOf(message), EXCERPT_MAX);
     return (
         <li className={css.card} data-unread={isNew || undefined}>
             <div>

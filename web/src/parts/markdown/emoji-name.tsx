@@ -1,11 +1,16 @@
+import { soon } from "@/lib/soon.ts";
+import { Part } from "@/ui/part.tsx";
 import { useEffect } from "react";
 import { useValue } from "@/lib/client.ts";
 import { emojiNames, loadEmojiNames } from "@/parts/emoji/names.ts";
 import css from "./markdown.module.css";
 
-/** `:wave:` as 👋, once the list of names has loaded. An unknown name is shown as words. */
+const CustomEmoji = soon(() => import("@/parts/emoji/custom-emoji.tsx"));
+
+/** `:wave:` as 👋 once the list of names has loaded, or as the community's own picture. An unknown name is shown as words. */
 export function EmojiName({ name }: { name: string }) {
     const names = useValue(emojiNames);
     useEffect(loadEmojiNames, []);
-    return names?.get(name.toLowerCase()) ?? <span className={css.unknown}>{`:${name}:`}</span>;
+    const words = <span className={css.unknown}>{`:${name}:`}</span>;
+return names?.get(name.toLowerCase()) ?? <Part instead={words}><CustomEmoji name={name}>{words}</CustomEmoji></Part>;
 }

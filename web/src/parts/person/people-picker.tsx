@@ -101,7 +101,7 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
                 {found?.length === 0 && <p>{text("people.pickerEmpty")}</p>}
                 {found?.slice(0, SHOWN_MAX).map((user) => (
                     <label key={user.id}>
-                        <Avatar id={user.id} name={user.display} size={32} />
+                        <Avatar id={user.id} image={user.avatar} name={user.display} size={32} />
                         <span>
                             <b>{user.display}</b>
                             <small>

@@ -32,7 +32,7 @@ function SanctionList({ community, kind }: { community: CommunityId; kind: Sanct
         return (
             <Row
                 key={user.id}
-                icon={<Avatar id={user.id} name={user.display} size={36} />}
+                icon={<Avatar id={user.id} image={user.avatar} name={user.display} size={36} />}
                 title={<bdi>{user.display}</bdi>}
                 hint={
                     <>

@@ -1,0 +1,11 @@
+#![doc = include_str!("../README.md")]
+
+mod archives;
+pub mod cloudfront;
+pub mod decoder;
+pub mod job;
+pub mod media_type;
+mod pictures;
+pub mod scanner;
+pub mod storage;
+pub mod worker;

@@ -1,0 +1,91 @@
+//! Failures of the file storage, each with a sentence that an uploader can be shown.
+
+use std::{error::Error, io};
+
+const MISSING: &str = "the file storage does not have this file: ask the operator to check `files.url`";
+const FULL: &str = "the file storage is full: ask the operator to make room";
+const KEYS: &str = "the file storage refuses the server's keys: ask the operator to check `files.access_key`, \
+                    `files.secret_key` and `files.region`";
+const CLOCK: &str = "the clocks of the server and the file storage differ: ask the operator to set them right";
+const NO_BUCKET: &str =
+    "the file storage has no such bucket: ask the operator to create it, or to correct `files.url`";
+const READ_ONLY: &str = "the server may not write to the folder for files: ask the operator to allow it";
+const AWAY: &str = "the file storage does not answer: try again, or ask the operator to run `hubbub doctor`";
+
+/// What S3 servers say, by the sentence for it. A wrong clock comes first, because it is also a refusal.
+const CAUSES: [(&str, &[&str]); 4] = [
+    (CLOCK, &["RequestTimeTooSkewed", "RequestExpired", "Request has expired", "not yet valid", "not valid yet"]),
+    (FULL, &["507 Insufficient", "QuotaExceeded", "StorageFull", "cap exceeded", "no space left"]),
+    (NO_BUCKET, &["NoSuchBucket"]),
+    (
+        KEYS,
+        &[
+            "InvalidAccessKeyId",
+            "SignatureDoesNotMatch",
+            "AuthorizationHeader",
+            "403 Forbidden",
+            "401 Unauthorized",
+        ],
+    ),
+];
+
+/// A failure of the file storage.
+#[derive(Debug, thiserror::Error)]
+#[error("{sentence}")]
+pub struct StorageError {
+    sentence: &'static str,
+    source: Box<dyn Error + Send + Sync>,
+}
+
+impl StorageError {
+    /// The failure for a disk that has less room than is needed.
+    #[must_use]
+    pub fn full() -> Self {
+        io::Error::from(io::ErrorKind::StorageFull).into()
+    }
+
+    /// What is wrong, with the beginning of the cause and without asking for an operator.
+    #[must_use]
+    pub fn for_operators(&self) -> String {
+        let what = self.sentence.split(':').next().unwrap_or_default();
+        format!("{what} ({:.300})", self.source.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
+    }
+
+    /// Whether the object is not there.
+    #[must_use]
+    pub fn is_missing(&self) -> bool {
+        self.sentence == MISSING
+    }
+}
+
+impl From<object_store::Error> for StorageError {
+    fn from(error: object_store::Error) -> Self {
+        let text = error.to_string();
+        let cause = CAUSES.iter().find(|(_, signs)| signs.iter().any(|sign| text.contains(sign)));
+        let otherwise = if matches!(error, object_store::Error::NotFound { .. }) { MISSING } else { AWAY };
+        Self { sentence: cause.map_or(otherwise, |(sentence, _)| sentence), source: error.into() }
+    }
+}
+
+impl From<io::Error> for StorageError {
+    fn from(error: io::Error) -> Self {
+        use io::ErrorKind::{
+            FileTooLarge, NotFound, PermissionDenied, QuotaExceeded, ReadOnlyFilesystem, StorageFull,
+        };
+        let error = match error.downcast::<Self>() {
+            Ok(own) => return own,
+            Err(error) => error,
+        };
+        let error = match error.downcast::<object_store::Error>() {
+            Ok(inner) => return inner.into(),
+            Err(error) => error,
+        };
+        let sentence = match error.kind() {
+            NotFound => MISSING,
+            StorageFull | QuotaExceeded | FileTooLarge => FULL,
+            PermissionDenied | ReadOnlyFilesystem => READ_ONLY,
+            _ => AWAY,
+        };
+        Self { sentence, source: error.into() }
+    }
+}

@@ -1,0 +1,72 @@
+//! Files on their way into and out of archives.
+
+use std::{path::Path, sync::Arc};
+
+use async_trait::async_trait;
+use hubbub_archive::{files::ArchiveFiles, line::LineFile};
+use hubbub_files::{
+    media_type,
+    storage::{ByteStream, key, sha256_of},
+};
+use hubbub_protocol::{
+    attachment::{Attachment, FileState},
+    error::Refusal,
+    file_name,
+    ids::{FileId, UserId},
+};
+use hubbub_storage::files::File;
+use tempfile::TempDir;
+
+use super::{Files, stored, unavailable, uploads::description};
+
+impl Files {
+    /// These files, as imports and exports see them.
+    #[must_use]
+    pub fn for_archives(self: &Arc<Self>) -> Arc<dyn ArchiveFiles> {
+        self.clone()
+    }
+}
+
+#[async_trait]
+impl ArchiveFiles for Files {
+    async fn read(&self, sha256: &str) -> Result<Option<ByteStream>, Refusal> {
+        match self.storage.read(&key::content(sha256), None).await {
+            Err(error) if error.is_missing() => {
+                tracing::warn!(sha256, "an export lacks a file that the file storage does not have");
+                Ok(None)
+            }
+            found => Ok(Some(found.map_err(unavailable)?.1)),
+        }
+    }
+
+    fn temp_folder(&self) -> Result<TempDir, Refusal> {
+        // This creates the folder that holds it.
+        self.storage.temp_file().map_err(unavailable)?;
+        tempfile::tempdir_in(self.storage.temp_folder()).map_err(unavailable)
+    }
+
+    /// An imported file takes the same steps as an uploaded one. Quotas and a community's rules do not apply to it.
+    async fn add(&self, owner: UserId, named: &LineFile, content: &Path) -> Result<Option<Attachment>, Refusal> {
+        self.check_shared()?;
+        let (sha256, size) = sha256_of(content).await.map_err(unavailable)?;
+        if sha256 != named.sha256 || size == 0 {
+            return Ok(None);
+        }
+        let id = FileId::from_raw(self.hub.next_id());
+        let attachment = Attachment {
+            description: named.description.clone().and_then(|text| description(text).ok().flatten()),
+            state: FileState::Checking,
+            ..Attachment::new(id, file_name::shown(&named.name), media_type::UNKNOWN, size)
+        };
+        self.storage.put(&key::part(id, 0), content, media_type::UNKNOWN).await.map_err(unavailable)?;
+        let file = File { due_at: Some(self.lease_end()), ..File::new(attachment, owner, self.hub.now()) };
+        stored(self.store().add_file(&file).await)?;
+        self.work(file).await;
+        let file = self.find(id).await?;
+        match file.state() {
+            FileState::Rejected => Ok(None),
+            FileState::Checking => Err(hubbub_actors::room::files::not_ready(&file)),
+            _ => Ok(Some(file.attachment)),
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! The uploaded files that a backup names, and where their bytes come from.
+
+use std::{collections::BTreeMap, fmt::Debug, io};
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use futures_util::stream::BoxStream;
+use serde::{Deserialize, Serialize};
+
+use crate::transfer::{cell::Cell, tables::TABLES};
+
+/// The table that names content.
+pub(super) const TABLE: &str = "file";
+
+/// The content of one or more ready files.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NamedContent {
+    /// Its SHA-256 in hexadecimal.
+    pub sha256: String,
+    /// Its size in bytes.
+    pub size: u64,
+    /// Its media type.
+    #[serde(rename = "type")]
+    pub media_type: String,
+}
+
+/// Where a backup gets the bytes of files.
+#[async_trait]
+pub trait ContentSource: Send + Sync + Debug {
+    /// The content with this hash in chunks of at most a few MiB; `None` if it is not there.
+    ///
+    /// # Errors
+    /// It cannot be read.
+    async fn read(&self, sha256: &str) -> io::Result<Option<BoxStream<'static, io::Result<Bytes>>>>;
+}
+
+/// Adds the content of a row of [`TABLE`] to `all`, if its file is ready.
+pub(super) fn note(row: &[Cell], all: &mut BTreeMap<String, (u64, String)>) {
+    let columns = TABLES.iter().find(|table| table.name == TABLE).map_or(&[][..], |table| table.columns);
+    let cell = |name: &str| row.get(columns.iter().position(|(column, _)| *column == name)?);
+    if let [
+        Some(Cell::Text(Some(state))),
+        Some(Cell::Text(Some(sha256))),
+        Some(Cell::Number(Some(size))),
+        Some(Cell::Text(Some(media_type))),
+    ] = ["state", "sha256", "size", "media_type"].map(cell)
+        && state == "ready"
+    {
+        all.insert(sha256.clone(), (size.cast_unsigned(), media_type.clone()));
+    }
+}

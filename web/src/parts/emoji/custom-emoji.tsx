@@ -1,0 +1,14 @@
+import { type ReactNode, useContext } from "react";
+import { TextRoom } from "@/parts/roles/text-room.ts";
+import { useCustomEmoji } from "./custom.ts";
+import css from "./custom-emoji.module.css";
+
+export function EmojiPicture({ name, image }: { name: string; image: string }) {
+    return <img className={css.emoji} src={`/v1/files/${image}/small`} alt={`:${name}:`} title={`:${name}:`} />;
+}
+
+/** The picture of the community's emoji with this name, or else `children`. */
+export default function CustomEmoji({ name, children }: { name: string; children: ReactNode }) {
+    const image = useCustomEmoji(useContext(TextRoom)).find((emoji) => emoji.name === name)?.image;
+    return image ? <EmojiPicture name={name} image={image} /> : children;
+}

@@ -1,0 +1,22 @@
+import type { Attachment, RoomId } from "@hubbub/sdk";
+import { lazy } from "react";
+import { Part } from "@/ui/part.tsx";
+import css from "./attachments.module.css";
+import { kindOf } from "./kind.ts";
+
+const FileView = lazy(() => import("./file-view.tsx"));
+
+/** The files of a message. Each box has its final size before anything in it has loaded, so nothing jumps. */
+export function Attachments({ room, files }: { room: RoomId; files: readonly Attachment[] }) {
+    return (
+        <ul className={css.files}>
+            {files.map((file) => (
+                <li key={file.id} data-kind={kindOf(file)} style={{ "--w": file.width, "--h": file.height } as object}>
+                    <Part instead={file.name}>
+                        <FileView room={room} file={file} />
+                    </Part>
+                </li>
+            ))}
+        </ul>
+    );
+}

@@ -1,0 +1,174 @@
+/**
+ * The files that are being added to messages. They upload from the moment they are chosen, and go on in other rooms.
+ *
+ * A message that is sent before its files are there waits here with its text. Nothing here survives a reload, so that
+ * text then returns to the room's draft.
+ */
+
+import { type Attachment, attachmentOf, deleteFile, describeFile, type RoomId, type StoredFile } from "@hubbub/sdk";
+import { client } from "@/lib/client.ts";
+import { createStore } from "@/lib/store.ts";
+import { text } from "@/lib/text/text.ts";
+import { asSentence } from "@/lib/why.ts";
+import { toast } from "@/ui/toasts.tsx";
+import { uploadFile, whyNotUploaded } from "./transport.ts";
+
+const FILES_MAX = 10;
+const AT_ONCE = 3;
+
+export interface Upload {
+    readonly key: number;
+    readonly room: RoomId;
+    readonly file: File;
+    /** A local address of the file, if it is a picture. */
+    readonly preview: string | undefined;
+    readonly state: "queued" | "sending" | "offline" | "done" | "failed";
+    readonly sent: number;
+    readonly description: string;
+    readonly cancel: AbortController;
+    readonly id?: string | undefined;
+    readonly stored?: StoredFile;
+    readonly problem?: string;
+    /** The message that waits for it; none while that is still being written. */
+    readonly message?: WaitingMessage | undefined;
+}
+
+export interface WaitingMessage {
+    readonly room: RoomId;
+    readonly text: string;
+    readonly send: (files: readonly Attachment[]) => void;
+}
+
+export const uploads = createStore<readonly Upload[]>([]);
+let lastKey = 0;
+
+const find = (key: number) => uploads.get().find((upload) => upload.key === key);
+const isRunning = ({ state }: Upload) => state === "sending" || state === "offline";
+
+/** The files of the message that is being written to a room. */
+export const draftFiles = (room: RoomId, all = uploads.get()) => all.filter((upload) => upload.room === room && !upload.message);
+
+function change(key: number, changes: Partial<Upload>): void {
+    uploads.set(uploads.get().map((upload) => (upload.key === key ? { ...upload, ...changes } : upload)));
+}
+
+export function addFiles(room: RoomId, files: Iterable<File>): void {
+    for (const file of files) {
+        if (draftFiles(room).length >= FILES_MAX) {
+            toast(text("files.tooMany", { count: FILES_MAX }));
+            break;
+        }
+        const preview = /^image\/(png|jpeg|gif|webp)$/.test(file.type) ? URL.createObjectURL(file) : undefined;
+        const fresh = { state: "queued", sent: 0, description: "", cancel: new AbortController() } as const;
+        uploads.set([...uploads.get(), { key: ++lastKey, room, file, preview, ...fresh }]);
+    }
+    advance();
+}
+
+export function retry(key: number): void {
+    change(key, { state: "queued" });
+    advance();
+}
+
+export function describe(key: number, description: string): void {
+    change(key, { description });
+}
+
+export function remove(key: number): void {
+    const upload = find(key);
+    if (!upload) return;
+    upload.cancel.abort();
+    // Otherwise the server removes it within a day.
+    if (upload.id) deleteFile(client.api, upload.id).catch(() => {});
+    forget([upload]);
+    const { message } = upload;
+    if (message && !uploads.get().some((other) => other.message === message)) returnToDraft(message);
+    advance();
+}
+
+/** Sends a message with the room's draft files, as soon as all of them are uploaded. */
+export function sendWithFiles(message: WaitingMessage): void {
+    for (const { key } of draftFiles(message.room)) change(key, { message });
+    advance();
+}
+
+/** The draft files of a room with their descriptions, for a form that sends by itself; null until all are uploaded. */
+export async function finishedFiles(room: RoomId): Promise<Attachment[] | null> {
+    const files = draftFiles(room);
+    return files.every(({ state }) => state === "done") ? Promise.all(files.map(described)) : null;
+}
+
+export function forget(files: readonly Upload[]): void {
+    uploads.set(uploads.get().filter(({ key }) => !files.some((gone) => gone.key === key)));
+    for (const { preview } of files) if (preview) URL.revokeObjectURL(preview);
+}
+
+function returnToDraft({ room, text: written }: WaitingMessage): void {
+    client.drafts.set(room, [written, client.drafts.of(room).get()].filter(Boolean).join("\n"));
+}
+
+async function described({ stored, description }: Upload): Promise<Attachment> {
+    if (!stored) throw new Error("the file is not uploaded");
+    return attachmentOf(description.trim() ? await describeFile(client.api, stored.id, description.trim()) : stored);
+}
+
+const beingSent = new Set<WaitingMessage>();
+
+/** Starts the uploads that have a place, and sends the messages whose files are there. */
+function advance(): void {
+    const free = AT_ONCE - uploads.get().filter(isRunning).length;
+    for (const upload of uploads.get().filter(({ state }) => state === "queued").slice(0, free)) void run(upload);
+    for (const message of new Set(uploads.get().map((upload) => upload.message))) {
+        const files = uploads.get().filter((upload) => upload.message === message);
+        if (message && !beingSent.has(message) && files.every(({ state }) => state === "done")) void send(message, files);
+    }
+}
+
+async function send(message: WaitingMessage, files: readonly Upload[]): Promise<void> {
+    beingSent.add(message);
+    try {
+        const attachments = await Promise.all(files.map(described));
+        const left = attachments.filter((_, at) => find(files[at]?.key ?? 0));
+        if (left.length) message.send(left);
+        forget(files);
+    } catch (error) {
+        for (const { key } of files) change(key, { state: "failed", problem: whyNotUploaded(error) });
+    }
+    beingSent.delete(message);
+}
+
+async function run({ key, room, file, id, cancel }: Upload): Promise<void> {
+    change(key, { state: "sending" });
+    try {
+        const stored = await uploadFile(file, {
+            room,
+            id,
+            signal: cancel.signal,
+            onSlot: (given) => change(key, { id: given }),
+            onProgress: (sent, isWaiting) => change(key, { sent, state: isWaiting ? "offline" : "sending" }),
+        });
+        change(key, { state: "done", stored });
+    } catch (error) {
+        // A file that the server has rejected or forgotten can only begin again.
+        const isGone = ["file_rejected", "not_found"].includes((error as { code?: string }).code ?? "");
+        change(key, { state: "failed", problem: whyNotUploaded(error), ...(isGone && { id: undefined }) });
+    }
+    advance();
+}
+
+client.on("push", (push) => {
+    const upload = push.ev === "file" ? uploads.get().find(({ id }) => id === push.file.id) : undefined;
+    if (push.ev !== "file" || !upload) return;
+    const { state, reason } = push.file;
+    const failure = { state: "failed", problem: asSentence(reason ?? ""), id: undefined } as const;
+    change(upload.key, state === "rejected" && upload.state === "done" ? failure : { stored: push.file });
+});
+
+addEventListener("beforeunload", (event) => {
+    if (uploads.get().length) event.preventDefault();
+});
+
+addEventListener("pagehide", () => {
+    for (const message of new Set(uploads.get().map((upload) => upload.message))) if (message) returnToDraft(message);
+    for (const { key } of uploads.get()) change(key, { message: undefined });
+});
