@@ -5,8 +5,8 @@ FROM ${BASE}
 
 COPY hubbub /usr/bin/hubbub
 COPY doc/ /usr/share/doc/hubbub/
-# `hubbub` for the node's data, `hubbub-cluster` for the token that nodes of one cluster pass on. A volume that is new
-# takes over the owner of what it covers.
+# `hubbub` for the node's data, `hubbub-cluster` for the token that nodes of one cluster pass on, `hubbub-files` for
+# the uploads that they share. A volume that is new takes over the owner of what it covers.
 COPY --chown=10001:10001 state/ /var/lib/
 
 ENV HUBBUB_DATA_DIR=/var/lib/hubbub \

@@ -31,6 +31,7 @@ x-node: &node
 
 x-environment: &environment
   HUBBUB__STORE__URL: postgres://hubbub:${HUBBUB_DB_PASSWORD:?choose a password for the database}@database:5432/hubbub
+  HUBBUB__FILES__URL: /var/lib/hubbub-files
   HUBBUB_JOIN_TOKEN: ${HUBBUB_JOIN_TOKEN:-}
 
 services:
@@ -57,7 +58,7 @@ services:
       HUBBUB__CLUSTER__NAME: node-1
       HUBBUB__CLUSTER__ADVERTISE: node-1:7400
     ports: ["8080:8080"]
-    volumes: ["node-1:/var/lib/hubbub", "cluster:/var/lib/hubbub-cluster"]
+    volumes: ["node-1:/var/lib/hubbub", "files:/var/lib/hubbub-files", "cluster:/var/lib/hubbub-cluster"]
     depends_on: {database: {condition: service_healthy}}
 
   node-2:
@@ -67,7 +68,7 @@ services:
       HUBBUB__CLUSTER__NAME: node-2
       HUBBUB__CLUSTER__ADVERTISE: node-2:7400
     ports: ["8081:8080"]
-    volumes: ["node-2:/var/lib/hubbub", "cluster:/var/lib/hubbub-cluster:ro"]
+    volumes: ["node-2:/var/lib/hubbub", "files:/var/lib/hubbub-files", "cluster:/var/lib/hubbub-cluster:ro"]
     depends_on: {node-1: {condition: service_healthy}}
 
   node-3:
@@ -77,12 +78,13 @@ services:
       HUBBUB__CLUSTER__NAME: node-3
       HUBBUB__CLUSTER__ADVERTISE: node-3:7400
     ports: ["8082:8080"]
-    volumes: ["node-3:/var/lib/hubbub", "cluster:/var/lib/hubbub-cluster:ro"]
+    volumes: ["node-3:/var/lib/hubbub", "files:/var/lib/hubbub-files", "cluster:/var/lib/hubbub-cluster:ro"]
     depends_on: {node-1: {condition: service_healthy}}
 
 volumes:
   cluster:
   database:
+  files:
   node-1:
   node-2:
   node-3:

@@ -127,6 +127,7 @@ channels:
       UnreadPush: {$ref: "#/components/messages/UnreadPush"}
       ReadPush: {$ref: "#/components/messages/ReadPush"}
       NotificationLevelPush: {$ref: "#/components/messages/NotificationLevelPush"}
+      FilePush: {$ref: "#/components/messages/FilePush"}
       ThreadPush: {$ref: "#/components/messages/ThreadPush"}
       ReminderPush: {$ref: "#/components/messages/ReminderPush"}
       UserPush: {$ref: "#/components/messages/UserPush"}
@@ -161,6 +162,8 @@ channels:
       AutomodUpdatedEvent: {$ref: "#/components/messages/AutomodUpdatedEvent"}
       PollVotedEvent: {$ref: "#/components/messages/PollVotedEvent"}
       PollClosedEvent: {$ref: "#/components/messages/PollClosedEvent"}
+      FileUpdatedEvent: {$ref: "#/components/messages/FileUpdatedEvent"}
+      FileRemovedEvent: {$ref: "#/components/messages/FileRemovedEvent"}
 operations:
   identify:
     action: receive
@@ -374,6 +377,7 @@ operations:
       - {$ref: "#/channels/socket/messages/UnreadPush"}
       - {$ref: "#/channels/socket/messages/ReadPush"}
       - {$ref: "#/channels/socket/messages/NotificationLevelPush"}
+      - {$ref: "#/channels/socket/messages/FilePush"}
       - {$ref: "#/channels/socket/messages/ThreadPush"}
       - {$ref: "#/channels/socket/messages/ReminderPush"}
       - {$ref: "#/channels/socket/messages/UserPush"}
@@ -413,6 +417,8 @@ operations:
       - {$ref: "#/channels/socket/messages/AutomodUpdatedEvent"}
       - {$ref: "#/channels/socket/messages/PollVotedEvent"}
       - {$ref: "#/channels/socket/messages/PollClosedEvent"}
+      - {$ref: "#/channels/socket/messages/FileUpdatedEvent"}
+      - {$ref: "#/channels/socket/messages/FileRemovedEvent"}
 components:
   messages:
     IdentifyRequest:
@@ -925,6 +931,15 @@ components:
           room: {"$ref": "#/components/schemas/RoomId"}
           level: {enum: [all, mentions, none, null]}
           until: {"$ref": "#/components/schemas/Time"}
+    FilePush:
+      name: FilePush
+      summary: "A file that the user has uploaded has reached another state; sent to their own devices."
+      payload:
+        type: object
+        required: [ev, file]
+        properties:
+          ev: {const: file}
+          file: {"$ref": "#/components/schemas/File"}
     ThreadPush:
       name: ThreadPush
       summary: "Somebody else has written in a thread that the user follows."
@@ -1367,6 +1382,34 @@ components:
           type: {const: poll.closed}
           by: {"$ref": "#/components/schemas/UserId"}
           data: {type: object, required: [target], properties: {target: {"$ref": "#/components/schemas/Seq"}}}
+    FileUpdatedEvent:
+      name: FileUpdatedEvent
+      summary: "A file of a message has reached another state."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: file.updated}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [target, file, state, size], properties: {target: {"$ref": "#/components/schemas/Seq"}, file: {type: string}, state: {"$ref": "#/components/schemas/FileState"}, size: {type: integer, minimum: 0}}}
+    FileRemovedEvent:
+      name: FileRemovedEvent
+      summary: "A file has left a message."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: file.removed}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [target, file, reason], properties: {target: {"$ref": "#/components/schemas/Seq"}, file: {type: string}, reason: {type: string}}}
   schemas:
     RoomId: {type: string, description: "A room, a thread or a conversation.", pattern: "^[0-9A-HJKMNP-TV-Z]{13}$"}
     UserId: {type: string, description: "A user.", pattern: "^[0-9A-HJKMNP-TV-Z]{13}$"}
@@ -1379,18 +1422,20 @@ components:
     Cursors: {type: object, description: "The last seq that was handled, by room.", additionalProperties: {"$ref": "#/components/schemas/Seq"}}
     Mentions: {type: object, required: [users, roles, everyone], properties: {users: {type: array, items: {"$ref": "#/components/schemas/UserId"}}, roles: {type: array, items: {type: string}}, everyone: {type: boolean}, here: {type: boolean}}}
     User: {type: object, required: [id, name, display, avatar, created_at], properties: {id: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, display: {type: string}, avatar: {type: [string, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}}}
-    Community: {type: object, required: [id, name, description, owner, public, created_at, permissions], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0, description: "Absent in the answer to `identify`."}, permissions: {type: string, description: "The user's own rights in the community, as the decimal sum of their bits."}}}
+    Community: {type: object, required: [id, name, description, owner, public, created_at, permissions], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, avatar: {type: string}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0, description: "Absent in the answer to `identify`."}, permissions: {type: string, description: "The user's own rights in the community, as the decimal sum of their bits."}}}
     RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}, parent: {"$ref": "#/components/schemas/Parent"}}}
     Parent: {type: object, required: [room, seq], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}}}
     ResumedRoom: {type: object, required: [head], properties: {head: {"$ref": "#/components/schemas/Seq"}, replay: {type: integer, minimum: 0}, gap: {type: boolean}}}
     Presence: {type: object, required: [user, status], properties: {user: {"$ref": "#/components/schemas/UserId"}, status: {enum: [online, idle, dnd, invisible, offline]}, text: {type: string}, emoji: {"$ref": "#/components/schemas/Emoji"}}}
-    Message: {type: object, required: [room, seq, ts, by, key, text, edited_at, deleted, reply_to, files, mentions, reactions, thread, pinned], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, key: {type: [string, "null"]}, text: {type: string}, edited_at: {type: [string, "null"]}, deleted: {type: boolean}, reply_to: {type: [integer, "null"]}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reactions: {type: array, items: {type: object, required: [emoji, count, me], properties: {emoji: {"$ref": "#/components/schemas/Emoji"}, count: {type: integer, minimum: 0}, me: {type: boolean}}}}, thread: {type: [object, "null"], required: [room, title, replies, last_ts], properties: {room: {"$ref": "#/components/schemas/RoomId"}, title: {type: string}, replies: {type: integer, minimum: 0}, last_ts: {type: [string, "null"]}}}, pinned: {type: boolean}, imported: {"$ref": "#/components/schemas/Imported"}, poll: {"$ref": "#/components/schemas/PollResults"}, forwarded: {"$ref": "#/components/schemas/Forwarded"}, also_to_room: {type: boolean}}}
+    Message: {type: object, required: [room, seq, ts, by, key, text, edited_at, deleted, reply_to, files, mentions, reactions, thread, pinned], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, key: {type: [string, "null"]}, text: {type: string}, edited_at: {type: [string, "null"]}, deleted: {type: boolean}, reply_to: {type: [integer, "null"]}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}, mentions: {"$ref": "#/components/schemas/Mentions"}, reactions: {type: array, items: {type: object, required: [emoji, count, me], properties: {emoji: {"$ref": "#/components/schemas/Emoji"}, count: {type: integer, minimum: 0}, me: {type: boolean}}}}, thread: {type: [object, "null"], required: [room, title, replies, last_ts], properties: {room: {"$ref": "#/components/schemas/RoomId"}, title: {type: string}, replies: {type: integer, minimum: 0}, last_ts: {type: [string, "null"]}}}, pinned: {type: boolean}, files_removed: {type: integer, minimum: 0}, imported: {"$ref": "#/components/schemas/Imported"}, poll: {"$ref": "#/components/schemas/PollResults"}, forwarded: {"$ref": "#/components/schemas/Forwarded"}, also_to_room: {type: boolean}}}
     Poll: {type: object, required: [answers, multiple, closes_at], properties: {answers: {type: array, items: {type: string}}, multiple: {type: boolean}, closes_at: {"$ref": "#/components/schemas/Time"}}}
     PollResults: {type: object, required: [answers, multiple, closes_at, counts, voters, mine], properties: {answers: {type: array, items: {type: string}}, multiple: {type: boolean}, closes_at: {"$ref": "#/components/schemas/Time"}, counts: {type: array, items: {type: integer, minimum: 0}}, voters: {type: integer, minimum: 0}, mine: {type: array, items: {type: integer, minimum: 0}}}}
     Forwarded: {type: object, description: "The message whose text is repeated.", required: [room, seq, by, ts], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, by: {"$ref": "#/components/schemas/UserId"}, ts: {"$ref": "#/components/schemas/Time"}, from_thread: {type: boolean}}}
-    Attachment: {type: object, required: [id, name, type, size], properties: {id: {type: string}, name: {type: string, description: "For display; never a path."}, type: {type: string, description: "The media type."}, size: {type: integer, minimum: 0, description: "In bytes."}, width: {type: integer, minimum: 0}, height: {type: integer, minimum: 0}}}
+    Attachment: {type: object, required: [id, name, type, size], properties: {id: {type: string}, name: {type: string, description: "For display; never a path."}, type: {type: string, description: "The media type."}, size: {type: integer, minimum: 0, description: "In bytes."}, width: {type: integer, minimum: 0}, height: {type: integer, minimum: 0}, description: {type: string}, placeholder: {type: string, description: "A ThumbHash in base64."}, animated: {type: boolean}, state: {"$ref": "#/components/schemas/FileState"}}}
+    FileState: {enum: [uploading, checking, scanning, quarantined, processing, ready, rejected]}
+    File: {type: object, required: [id, by, name, type, size, state, reason, description, width, height, created_at], properties: {id: {type: string}, by: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, type: {type: string}, size: {type: integer, minimum: 0}, state: {"$ref": "#/components/schemas/FileState"}, reason: {type: [string, "null"]}, description: {type: [string, "null"]}, width: {type: [integer, "null"]}, height: {type: [integer, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}}}
     Imported: {type: object, description: "Where a message of an archive came from.", required: [id, ts], properties: {id: {type: string}, ts: {type: string}, user: {type: string}, kind: {type: string}, reply_to: {type: string}, thread: {type: string}, bot: {type: boolean}, edited: {type: boolean}, emoji: {type: array, items: {type: string}}}}
-    Hit: {type: object, required: [room, seq, ts, by, text, highlights, score], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, text: {type: string}, highlights: {type: array, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}, score: {type: number, minimum: 0, maximum: 1}}}
+    Hit: {type: object, required: [room, seq, ts, by, text, highlights, score], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, text: {type: string}, highlights: {type: array, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}, score: {type: number, minimum: 0, maximum: 1}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}}}
     Error: {type: object, required: [code, message, retryable], properties: {code: {"$ref": "#/components/schemas/ErrorCode"}, message: {type: string, description: "For people; it may change."}, retryable: {type: boolean}, retry_after_ms: {type: integer, minimum: 0}, field: {type: string, description: "The field that was refused."}, at: {type: array, description: "The place in that field.", items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}}
     ErrorCode:
       type: string
@@ -1418,3 +1463,7 @@ components:
         - too_many_pins
         - password_change_required
         - registration_closed
+        - file_not_ready
+        - file_rejected
+        - file_storage_failed
+        - quota_exceeded

@@ -1,5 +1,6 @@
 #![doc = include_str!("../README.md")]
 
+mod content_folder;
 pub mod convert;
 pub mod export;
 pub mod export_names;

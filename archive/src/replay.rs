@@ -24,6 +24,7 @@
 //! unreachable for longer than a send is retried.
 
 pub mod author_clients;
+mod files;
 pub mod line_sender;
 pub mod node;
 pub mod pace;

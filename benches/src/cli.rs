@@ -7,6 +7,7 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use crate::{
     community::CommunityArgs,
+    files::FilesArgs,
     pages::PagesArgs,
     peer::{Spec, launch::NodeArgs},
     schedule::{Arrivals, CASES, Case, Timing},
@@ -68,6 +69,8 @@ pub(crate) enum Command {
     Pages(PagesArgs),
     /// Compare a small community with a large one: sending, suggestions for mentions, member lists and presence
     Community(CommunityArgs),
+    /// Move files beside nginx, send messages meanwhile, and resize a photo beside ImageMagick
+    Files(FilesArgs),
     /// Time what nodes speak by, beside plain TCP: round trips, and frames on one lane
     Transport(TransportArgs),
     /// Time a bulk import into a stopped node and watch its memory

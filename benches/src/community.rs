@@ -72,7 +72,7 @@ pub(crate) async fn measure(args: CommunityArgs) -> Result<()> {
 }
 
 /// The value below which this share of `values` lies.
-fn quantile(mut values: Vec<f64>, share: f64) -> f64 {
+pub(crate) fn quantile(mut values: Vec<f64>, share: f64) -> f64 {
     values.sort_by(f64::total_cmp);
     values[((values.len() - 1) as f64 * share).round() as usize]
 }

@@ -10,6 +10,7 @@ mod community;
 mod compare;
 mod day;
 mod failover;
+mod files;
 mod floor;
 mod idle;
 mod import;
@@ -87,6 +88,7 @@ fn main() -> Result<()> {
         Command::Store(args) => store::measure(&args),
         Command::Search(args) => run_on(&two_threads()?, search::measure(args)),
         Command::Community(args) => run_on(&two_threads()?, community::measure(args)),
+        Command::Files(args) => run(files::measure(args)),
         Command::Pages(args) => run(pages::measure(args)),
         Command::Transport(args) => transport::measure(&args),
         Command::Import { file, node, json } => {

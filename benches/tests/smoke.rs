@@ -160,3 +160,9 @@ fn two_communities_are_compared() {
     let arguments = ["community", "--members", "3000", "--viewers", "20", "--online", "200", "--messages", "10"];
     assert!(!measured_alone("community", &arguments).is_empty());
 }
+
+#[test]
+fn files_are_moved_beside_nginx() {
+    let figures = measured("files", &["files", "--size", "1", "--largest", "9", "--messages", "5"]);
+    assert!(figures.len() == 9 && figures.iter().all(|figure| number(figure, "measured") > 0.0), "{figures:?}");
+}

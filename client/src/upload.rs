@@ -56,11 +56,23 @@ impl Rest {
         description: Option<String>,
         progress: impl FnMut(u64, u64),
     ) -> Result<File, UploadError> {
+        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        self.upload_as(path, CreateFile { name, description, room, ..CreateFile::default() }, progress).await
+    }
+
+    /// The same under the name in `wanted`, whose size is ignored.
+    ///
+    /// # Errors
+    /// [`UploadError`].
+    pub async fn upload_as(
+        &self,
+        path: &Path,
+        wanted: CreateFile,
+        progress: impl FnMut(u64, u64),
+    ) -> Result<File, UploadError> {
         let mut content = tokio::fs::File::open(path).await?;
         let size = content.metadata().await?.len();
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        let wanted = CreateFile { name, media_type: String::new(), size, description, room };
-        let slot: UploadSlot = self.post("/v1/files", &wanted).await?;
+        let slot: UploadSlot = self.post("/v1/files", &CreateFile { size, ..wanted }).await?;
         let address = format!("/v1/files/{}", slot.id);
         if let Err(error) = self.send_parts(&mut content, size, slot, progress).await {
             // Otherwise the node removes it within a day.

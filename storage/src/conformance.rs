@@ -15,6 +15,7 @@ pub mod communities;
 pub mod deleted;
 pub mod feed;
 pub mod fence;
+pub mod files;
 mod fixtures;
 pub mod fold;
 pub mod history;
@@ -189,6 +190,11 @@ macro_rules! conformance_tests {
                 a_subscription_lasts_as_long_as_its_session_and_its_browser,
                 settings_are_found_by_user_and_by_time,
             ;
+            files:
+                a_file_advances_once_from_each_state_and_one_node_gets_its_lease,
+                a_file_stays_and_counts_while_a_message_has_it,
+                a_use_is_stale_until_its_room_has_told_the_state_of_its_file,
+            ;
             personal:
                 a_preference_is_listed_while_any_part_of_it_is_set,
                 changing_an_account_keeps_it_invisible,
@@ -251,6 +257,7 @@ mod tests {
         ("invites", include_str!("conformance/invites.rs")),
         ("inbox", include_str!("conformance/inbox.rs")),
         ("personal", include_str!("conformance/personal.rs")),
+        ("files", include_str!("conformance/files.rs")),
         ("member_search", include_str!("conformance/member_search.rs")),
         ("feed", include_str!("conformance/feed.rs")),
         ("moderation", include_str!("conformance/moderation.rs")),

@@ -67,6 +67,7 @@ class Node:
             "HUBBUB_DATA_DIR": self.data,
             "HUBBUB__LISTEN__PUBLIC": "0.0.0.0:8080",
             **environment(service, variables),
+            "HUBBUB__FILES__URL": os.path.join(folder, "files"),
         }
         self.log = os.path.join(folder, f"{name}.log")
         self.start()

@@ -7,6 +7,7 @@ pub mod archive;
 pub mod authority;
 pub mod chaos;
 pub mod cut;
+pub mod file_servers;
 pub mod history;
 pub mod mount;
 mod port;

@@ -16,6 +16,7 @@ import { startNode } from "./node.mjs";
 
 /** The journeys of `tests/run`: the most fragile features, in under a minute. */
 const SHORT = [
+    "files",
     "forum",
     "inbox",
     "polls",

@@ -51,6 +51,8 @@ struct Author {
 #[derive(Debug)]
 pub struct ClientLease {
     client: Client,
+    account: Arc<Account>,
+    rest: Rest,
     _slot: Arc<Slot>,
     _permit: OwnedSemaphorePermit,
 }
@@ -60,6 +62,14 @@ impl ClientLease {
     #[must_use]
     pub const fn client(&self) -> &Client {
         &self.client
+    }
+
+    /// REST as the author.
+    ///
+    /// # Errors
+    /// The author's token cannot be renewed.
+    pub async fn rest(&self) -> Result<Rest, ReplayError> {
+        Ok(self.rest.with_token(&self.account.token().await.map_err(|error| connection_failure(&error))?))
     }
 }
 
@@ -90,7 +100,13 @@ impl AuthorClients {
         }
         let author = slot.author.get_or_try_init(|| self.connect(user)).await;
         match author {
-            Ok(author) => Ok(ClientLease { client: author.client.clone(), _slot: slot, _permit: permit }),
+            Ok(author) => Ok(ClientLease {
+                client: author.client.clone(),
+                account: Arc::clone(&author.account),
+                rest: self.rest.clone(),
+                _slot: slot,
+                _permit: permit,
+            }),
             Err(failure) => {
                 self.slots.lock().remove(&user);
                 Err(failure)

@@ -13,6 +13,7 @@ use tokio::time::Instant;
 
 use super::{
     author_clients::AuthorClients,
+    files::ReplayedFiles,
     node::ReplayError,
     recent::{RECENT_MAX, Recent},
     requests,
@@ -38,6 +39,7 @@ pub struct LineSender {
     authors: Arc<AuthorClients>,
     /// Counts so far.
     pub tally: Mutex<Tally>,
+    pub(super) files: ReplayedFiles,
     recent: Mutex<Recent>,
     threads: Mutex<HashMap<String, RoomId>>,
     titles: Mutex<HashMap<String, String>>,
@@ -78,6 +80,7 @@ impl LineSender {
             community,
             authors,
             tally: Mutex::default(),
+            files: ReplayedFiles::default(),
             recent: Mutex::new(Recent::new(RECENT_MAX)),
             threads: Mutex::default(),
             titles: Mutex::default(),
@@ -127,7 +130,14 @@ impl LineSender {
     /// Sends a line's text; none when nothing was sent.
     async fn send(&self, part: &ReplayedLine, room: RoomId) -> Result<Option<Sent>, ReplayError> {
         let ReplayedLine { resolved, line } = part;
-        let parts = requests::parts(&line.text);
+        let (mut parts, mut files) = (requests::parts(&line.text), Vec::new());
+        if !line.files.is_empty() && !line.is_deleted() {
+            files = self.files.upload(&self.authors.lease(resolved.by).await?, &line.files).await?;
+            self.tally.lock().files_left_out += (line.files.len() - files.len()) as u64;
+        }
+        if parts.is_empty() && !files.is_empty() {
+            parts.push("");
+        }
         if parts.is_empty() {
             self.tally.lock().empty += 1;
             return Ok(None);
@@ -141,7 +151,12 @@ impl LineSender {
         let mut first = None;
         for (number, text) in parts.iter().enumerate() {
             let key = requests::key(self.community, &resolved.name, number);
-            let draft = Draft { key, reply_to: reply_to.filter(|_| number == 0), ..Draft::new(room, text) };
+            let draft = Draft {
+                key,
+                reply_to: reply_to.filter(|_| number == 0),
+                files: std::mem::take(&mut files),
+                ..Draft::new(room, text)
+            };
             match self.send_one(resolved.by, &draft).await? {
                 Answer::Done(sent) => _ = first.get_or_insert(sent),
                 Answer::Refused(refusal) => {

@@ -175,7 +175,6 @@ impl Replay {
         for ArchiveLine { number, id_seen, content } in batch.entries {
             match content {
                 Entry::Message(line) => {
-                    self.sender.tally.lock().files_left_out += line.files.len() as u64;
                     waits |= id_seen != SeenBefore::Not;
                     asked.push(ReplayLine::Message { number, id_seen, line: line.clone() });
                     lines.push((number, id_seen, line));
@@ -184,7 +183,7 @@ impl Replay {
                     waits |= self.sender.store_title(&title)?;
                     asked.push(ReplayLine::Title(title));
                 }
-                Entry::Content(_) => {}
+                Entry::Content(piece) => self.sender.files.add_content(&piece).await?,
                 Entry::Room(room) => {
                     self.rooms.push((number, room.clone()));
                     asked.push(ReplayLine::Room(number, room));

@@ -29,7 +29,7 @@ pub struct Tally {
     pub reactions_left_out: u64,
     /// Replies sent without their reference, because the original is in another room or was left out.
     pub answers_left_out: u64,
-    /// Files, which only a direct import stores.
+    /// Files that are missing, damaged or refused.
     pub files_left_out: u64,
     /// Titles left out; now always zero.
     pub titles_left_out: u64,
@@ -66,7 +66,7 @@ impl Tally {
             (self.split, "long texts sent in parts"),
             (self.empty, "messages without text left out"),
             (self.refused, "messages refused"),
-            (self.files_left_out, "files left out: only an import with --direct stores them"),
+            (self.files_left_out, "files left out: missing, damaged or refused"),
             (self.reactions_left_out, "reactions left out"),
             (self.answers_left_out, "messages sent without what they answer"),
         ];

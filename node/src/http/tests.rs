@@ -6,6 +6,7 @@ mod backups;
 mod clocks;
 mod communities;
 mod directory;
+mod files;
 mod inbox;
 mod invites;
 mod member_lists;

@@ -12,6 +12,7 @@ mod edge_frames;
 mod edge_handshake;
 mod edge_session;
 mod edge_slow;
+mod files;
 mod full_disk;
 mod imports;
 mod kill_import;

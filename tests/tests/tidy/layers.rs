@@ -17,10 +17,11 @@ enum Reach {
 }
 
 /// `(crate, reach, what it may not know)`.
-const RULES: [(&str, Reach, &[&str]); 9] = [
+const RULES: [(&str, Reach, &[&str]); 10] = [
     ("hubbub-protocol", Reach::Anywhere, &["tokio", "sqlx", "quinn", "openraft", "ractor", "axum", "hyper"]),
     ("hubbub-storage", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
     ("hubbub-search", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
+    ("hubbub-files", Reach::Anywhere, &["ractor", "axum", "sqlx", "openraft"]),
     ("hubbub-cluster", Reach::Anywhere, &["ractor", "axum", "sqlx"]),
     ("hubbub-actors", Reach::Direct, &["sqlx"]),
     ("hubbub-actors", Reach::Anywhere, &["axum", "hyper", "quinn", "openraft"]),
@@ -30,10 +31,11 @@ const RULES: [(&str, Reach, &[&str]); 9] = [
 ];
 
 /// `(crate, the crates of ours that it may name)`. Those of tests and benches are free.
-const OURS: [(&str, &[&str]); 7] = [
+const OURS: [(&str, &[&str]); 8] = [
     ("hubbub-protocol", &[]),
     ("hubbub-storage", &["hubbub-protocol"]),
     ("hubbub-search", &["hubbub-protocol", "hubbub-storage"]),
+    ("hubbub-files", &["hubbub-protocol"]),
     ("hubbub-cluster", &["hubbub-protocol"]),
     ("hubbub-actors", &["hubbub-protocol", "hubbub-storage"]),
     ("hubbub-client", &["hubbub-protocol"]),

@@ -22,7 +22,7 @@ const NODE: [&[&str]; 7] = [
         "store",
         "store_cluster",
     ],
-    &["auth", "backup", "member", "push", "search", "startup", "store_upgrade"],
+    &["auth", "backup", "files", "member", "push", "search", "startup", "store_upgrade"],
     &["state"],
     &["backup_runs", "doctor", "edge", "health", "http", "metrics", "node_status", "pages", "web"],
     &["node", "serve", "lib"],

@@ -1,12 +1,12 @@
 /** Features that are not needed for the first paint: shortcuts, notifications, dialogs and cards. */
 
-import { shownPictures } from "@/parts/files/shown-picture.ts";
 import { lazy, useEffect } from "react";
 import { useLocation } from "wouter";
 import { useGreeting } from "@/features/rooms/greet.ts";
 import { RoomContextMenu } from "@/features/rooms/room-context-menu.tsx";
 import { followThreads } from "@/features/threads/follow-threads.ts";
 import { useValue } from "@/lib/client.ts";
+import { shownPictures } from "@/parts/files/shown-picture.ts";
 import { followBlocks } from "@/parts/moderation/blocks.ts";
 import { followRestrictions } from "@/parts/moderation/restrictions.ts";
 import { shownPerson } from "@/parts/person/show-person.ts";
@@ -38,12 +38,16 @@ export default function Later() {
     useEffect(followBlocks, []);
     useEffect(followRestrictions, []);
     const person = useValue(shownPerson);
-const pictures = useValue(shownPictures);
+    const pictures = useValue(shownPictures);
     return (
         <>
             <OpenDialogs />
             <RoomContextMenu />
-{pictures && (<Part instead={null} onFail={() => shownPictures.set(null)}><Gallery {...pictures} /></Part>)}
+            {pictures && (
+                <Part instead={null} onFail={() => shownPictures.set(null)}>
+                    <Gallery {...pictures} />
+                </Part>
+            )}
             {person && (
                 <Part key={person.user} instead={null}>
                     <PersonCard {...person} />

@@ -1,6 +1,5 @@
 /** Notifies the reader: in the page while it is visible, otherwise through the browser. */
 
-import { wordsOf } from "@/parts/files/kind.ts";
 import { type NotifyReason, type Push, type RoomEntry, type RoomId, readMessage, type Seq } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { navigate } from "wouter/use-browser-location";
@@ -10,6 +9,7 @@ import { preferences } from "@/lib/preferences.ts";
 import { routes } from "@/lib/routes.ts";
 import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
+import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { myStatus } from "@/parts/person/my-status.ts";
 import { allowNotifications } from "@/parts/room/allow-notifications.ts";

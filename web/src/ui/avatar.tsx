@@ -1,5 +1,5 @@
-import { client, useValue } from "@/lib/client.ts";
 import type { Status } from "@hubbub/sdk";
+import { client, useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/core.ts";
 import css from "./avatar.module.css";
 
@@ -9,18 +9,19 @@ interface AvatarProps {
     name: string;
     size?: 16 | 24 | 32 | 36 | 48 | 80;
     status?: Status | undefined;
-/** The file id of its picture, where the client does not know that person or community. */
-image?: string | null | undefined;
+    /** The file id of its picture, where the client does not know that person or community. */
+    image?: string | null | undefined;
 }
 
 /** A picture, or initials on a colour derived from the id. The status is shown by shape as well as colour. */
 export function Avatar({ id, name, size = 36, status, image }: AvatarProps) {
-const picture = useValue(client.state.users.of(id))?.avatar ?? client.state.communities.get().get(id)?.avatar ?? image;
+    const picture =
+        useValue(client.state.users.of(id))?.avatar ?? client.state.communities.get().get(id)?.avatar ?? image;
     return (
         <span className={css.avatar} style={{ "--size": `${size}px`, "--hue": hueOf(id) } as object}>
             <span aria-hidden="true">{size > 16 ? initialsOf(name) : [...initialsOf(name)][0]}</span>
             <AvatarPicture file={picture} />
-{status && (
+            {status && (
                 <span className={`${css.status} ${css[status]}`}>
                     <span className="visually-hidden">{text(`status.${status}`)}</span>
                 </span>
@@ -30,7 +31,8 @@ const picture = useValue(client.state.users.of(id))?.avatar ?? client.state.comm
 }
 
 /** Covers the initials of the box that it is in. */
-export const AvatarPicture = ({ file }: { file: string | null | undefined }) => file ? <img className={css.picture} src={`/v1/files/${file}/small`} alt="" /> : null;
+export const AvatarPicture = ({ file }: { file: string | null | undefined }) =>
+    file ? <img className={css.picture} src={`/v1/files/${file}/small`} alt="" /> : null;
 
 /** The first letters of the first two words, whatever their script. */
 export function initialsOf(name: string): string {

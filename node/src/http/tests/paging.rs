@@ -46,7 +46,7 @@ enum PagedList {
     Personal,
 }
 
-const ALL: [(PagedList, &str, &str); 32] = [
+const ALL: [(PagedList, &str, &str); 34] = [
     (PagedList::Communities, "/v1/communities", "id"),
     (PagedList::Rooms, "/v1/communities/{c}/rooms", "id"),
     (PagedList::Members, "/v1/communities/{c}/members", "user.id"),
@@ -79,6 +79,8 @@ const ALL: [(PagedList, &str, &str); 32] = [
     (PagedList::Personal, "/v1/users/@me/saved", "message.key"),
     (PagedList::Personal, "/v1/users/@me/scheduled", "key"),
     (PagedList::Personal, "/v1/users/@me/mentions", "message.key"),
+    (PagedList::Personal, "/v1/users/@me/files", "id"),
+    (PagedList::Personal, "/v1/admin/files", "id"),
 ];
 
 /// Lists whose entries are never added or removed while a node runs.
@@ -306,6 +308,7 @@ impl<'a> ListUnderTest<'a> {
             PagedList::Accounts | PagedList::Sessions | PagedList::AllTokens | PagedList::AllCommunities => {
                 &self.cast.owner
             }
+            _ if self.path.starts_with("/v1/admin/") => &self.cast.owner,
             _ => &self.cast.ada,
         }
     }

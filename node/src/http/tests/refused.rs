@@ -28,8 +28,8 @@ fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, V
     ];
     let sanctions = ["GET ~/bans", "PUT ~/bans", "DELETE ~/bans", "GET ~/timeouts", "DELETE ~/timeouts"];
     let fixed = ["DELETE ~/categories/staff", "PUT ~/raid-mode", "DELETE ~/raid-mode"].map(str::to_owned);
-    let lists =
-        ["categories", "bans", "timeouts", "audit-log", "reports", "automod"].map(|list| format!("GET ~/{list}"));
+    let lists = ["categories", "bans", "timeouts", "audit-log", "reports", "automod", "file-usage"]
+        .map(|list| format!("GET ~/{list}"));
     let with_body = [
         ("POST ~/roles".to_owned(), json!({"name": "n"})),
         (format!("PATCH ~/roles/{role}"), json!({"name": "n"})),
@@ -39,6 +39,7 @@ fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, V
         ("POST ~/categories".to_owned(), json!({"name": "n"})),
         ("POST ~/emoji".to_owned(), json!({"name": "nn"})),
         ("PUT ~/welcome".to_owned(), json!({"text": "n"})),
+        ("PUT ~/file-rules".to_owned(), json!({})),
         (format!("PUT ~/timeouts/{user}"), json!({"for_s": 5})),
         (format!("POST ~/reports/{report}/resolve"), json!({"outcome": "upheld"})),
         ("POST ~/automod".to_owned(), settings.clone()),
@@ -145,6 +146,7 @@ async fn outsiders_reach_nothing_in_rooms_and_a_timeout_leaves_only_reading() {
         (format!("PUT {room}/unread"), json!({"seq": 1})),
         (format!("PUT /v1/users/@me/saved/{}/1", lab.general), Null),
         ("GET ~/emoji".to_owned(), Null),
+        ("GET ~/file-rules".to_owned(), Null),
         ("POST ~/welcome/accept".to_owned(), Null),
         ("PUT ~/notification-level".to_owned(), json!({"level": "all"})),
     ];

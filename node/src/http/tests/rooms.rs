@@ -25,7 +25,10 @@ pub(super) fn id_of(signed_in: &Value) -> &str {
 
 impl Lab {
     pub(super) async fn new() -> Self {
-        let world = World::with(Registration::Open, false).await;
+        Self::in_world(World::with(Registration::Open, false).await).await
+    }
+
+    pub(super) async fn in_world(world: World) -> Self {
         let (ada, bob) = (world.register("ada").await, world.register("bob").await);
         let body = json!({"name": "Lab", "public": true});
         let made = world.request("POST", "/v1/communities").by(&ada).json(&body).await;

@@ -21,8 +21,9 @@ import { State } from "./state.ts";
 import type { TimelineAction } from "./timeline.ts";
 import { Timelines } from "./timelines.ts";
 import { plainTimers } from "./timers.ts";
-import type { Attachment,
+import type {
     AnswerOf,
+    Attachment,
     FieldsOf,
     Hello,
     Identified,
@@ -333,7 +334,13 @@ export class Client extends Emitter<ClientEvents> {
     }
 
     /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
-    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean, files?: readonly Attachment[]): string {
+    send(
+        room: RoomId,
+        text: string,
+        replyTo: Seq | null = null,
+        alsoToRoom?: boolean,
+        files?: readonly Attachment[],
+    ): string {
         return this.outbox.send(room, text, replyTo, alsoToRoom, files);
     }
 

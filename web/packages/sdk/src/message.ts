@@ -68,14 +68,21 @@ export function applyEvent<M extends Message & { readonly asOf?: number }>(
         case "poll.closed":
             return { ...message, poll: { ...message.poll, closes_at: event.ts } };
         case "file.updated": {
-const { file: id, state, size } = event.data;
-return { ...message, files: message.files.map((file) => (file.id === id ? { ...file, state, size } : file)) };
-}
-case "file.removed": {
-const files = message.files.filter(({ id }) => id !== event.data.file);
-return { ...message, files, files_removed: (message.files_removed ?? 0) + message.files.length - files.length };
-}
-case "thread.created": {
+            const { file: id, state, size } = event.data;
+            return {
+                ...message,
+                files: message.files.map((file) => (file.id === id ? { ...file, state, size } : file)),
+            };
+        }
+        case "file.removed": {
+            const files = message.files.filter(({ id }) => id !== event.data.file);
+            return {
+                ...message,
+                files,
+                files_removed: (message.files_removed ?? 0) + message.files.length - files.length,
+            };
+        }
+        case "thread.created": {
             const { room, title } = event.data;
             return { ...message, thread: { room, title, replies: 0, last_ts: null } };
         }

@@ -43,7 +43,13 @@ export class Outbox {
     constructor(private readonly options: OutboxOptions) {}
 
     /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
-    send(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean, files?: readonly Attachment[]): string {
+    send(
+        room: RoomId,
+        text: string,
+        replyTo: Seq | null = null,
+        alsoToRoom?: boolean,
+        files?: readonly Attachment[],
+    ): string {
         const { clock, state } = this.options;
         const key = newKey(clock.now());
         this.apply(room, key, {
@@ -51,7 +57,9 @@ export class Outbox {
             key,
             text,
             replyTo,
-            alsoToRoom, files, at: new Date(clock.now()).toISOString(),
+            alsoToRoom,
+            files,
+            at: new Date(clock.now()).toISOString(),
         });
         state.notifications.flush();
         void this.run(room);
@@ -149,7 +157,11 @@ export class Outbox {
     private async deliver(room: RoomId, row: Outgoing): Promise<Refusal | null> {
         const { key, text } = row;
         const reply = row.replyTo ? { reply_to: row.replyTo } : {};
-        const flags = { ...(row.retry && { retry: true }), ...(row.alsoToRoom && { also_to_room: true }), ...(row.files && { files: row.files.map(({ id }) => id) }) };
+        const flags = {
+            ...(row.retry && { retry: true }),
+            ...(row.alsoToRoom && { also_to_room: true }),
+            ...(row.files && { files: row.files.map(({ id }) => id) }),
+        };
         try {
             const connection = this.options.connection();
             if (!connection) return Refusal.disconnected();

@@ -91,7 +91,7 @@ export type TimelineAction =
           text: string;
           replyTo?: Seq | null;
           alsoToRoom?: boolean | undefined;
-files?: readonly Attachment[] | undefined;
+          files?: readonly Attachment[] | undefined;
           at: Timestamp;
       }
     | { type: "sent"; key: string; seq: Seq }

@@ -1,6 +1,5 @@
-import { FileSettings } from "./file-settings.tsx";
 import type { CommunityId, RoomEntry } from "@hubbub/sdk";
-import { Paperclip,
+import {
     BookOpen,
     Bot,
     CircleHelp,
@@ -10,6 +9,7 @@ import { Paperclip,
     Gavel,
     KeyRound,
     Link2,
+    Paperclip,
     ScrollText,
     Shield,
     Siren,
@@ -26,6 +26,7 @@ import { SidePage } from "@/parts/side-page/side-page.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";
 import { EmojiSettings } from "./emoji-settings.tsx";
+import { FileSettings } from "./file-settings.tsx";
 import { Invites } from "./invites.tsx";
 import { Members } from "./members.tsx";
 import { AuditLog } from "./moderation/audit-log.tsx";
@@ -57,7 +58,7 @@ const SECTIONS = {
     welcome: { view: WelcomeSettings, icon: <BookOpen />, isFor: ({ may }) => may("manageCommunity") },
     emoji: { view: EmojiSettings, icon: <Smile />, isFor: ({ may }) => may("manageEmoji") },
     files: { view: FileSettings, icon: <Paperclip />, isFor: ({ may }) => may("manageCommunity") },
-ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
+    ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
     roles: { view: Roles, icon: <Shield />, isFor: ({ may }) => may("manageRoles") },
     permissions: {
         view: Permissions,

@@ -1,12 +1,12 @@
-import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
-import { PICTURE_TYPES } from "@/parts/files/picture-chooser.tsx";
-import { uploadFile } from "@/parts/files/transport.ts";
 import { createEmoji, deleteEmoji, listEmoji } from "@hubbub/sdk";
 import { Trash2 } from "lucide-react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
+import { PICTURE_TYPES } from "@/parts/files/picture-chooser.tsx";
+import { uploadFile } from "@/parts/files/transport.ts";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { attempt } from "@/ui/attempt.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
@@ -23,8 +23,8 @@ export function EmojiSettings({ id }: SectionProps) {
     const form = useForm({
         run: async ({ name = "" }) => {
             const file = form.props.ref.current?.querySelector<HTMLInputElement>("[type=file]")?.files?.[0];
-const image = file && (await uploadFile(file)).id;
-await createEmoji(client.api, id, name.trim().replaceAll(":", "").toLowerCase(), image);
+            const image = file && (await uploadFile(file)).id;
+            await createEmoji(client.api, id, name.trim().replaceAll(":", "").toLowerCase(), image);
             form.reset();
             await reload();
         },
@@ -42,8 +42,15 @@ await createEmoji(client.api, id, name.trim().replaceAll(":", "").toLowerCase(),
                         autoComplete="off"
                         required
                     />
-                    <Field name="image" type="file" accept={PICTURE_TYPES} label={text("avatar.title")} hint={text("customEmoji.pictureHint")} error={form.mistakes.image} />
-<FormNote form={form} />
+                    <Field
+                        name="image"
+                        type="file"
+                        accept={PICTURE_TYPES}
+                        label={text("avatar.title")}
+                        hint={text("customEmoji.pictureHint")}
+                        error={form.mistakes.image}
+                    />
+                    <FormNote form={form} />
                     <div>
                         <Button kind="primary" type="submit" busy={form.isBusy}>
                             {text("customEmoji.add")}
@@ -54,7 +61,13 @@ await createEmoji(client.api, id, name.trim().replaceAll(":", "").toLowerCase(),
             <Panel>
                 {!value && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
                 {value?.length === 0 && <Row title="" hint={text("customEmoji.none")} />}
-                {value?.map(({ name, by, image }) => ( <Row key={name} icon={image && <EmojiPicture name={name} image={image} />} title={`:${name}:`} hint={<PersonName id={by} />}>
+                {value?.map(({ name, by, image }) => (
+                    <Row
+                        key={name}
+                        icon={image && <EmojiPicture name={name} image={image} />}
+                        title={`:${name}:`}
+                        hint={<PersonName id={by} />}
+                    >
                         <IconButton
                             label={text("customEmoji.delete", { name })}
                             icon={<Trash2 size={16} />}

@@ -45,7 +45,9 @@ export function FileSettings({ id }: SectionProps) {
                     ))}
                     <FormNote form={form} />
                     <div>
-                        <Button kind="primary" type="submit" busy={form.isBusy}>{text("common.save")}</Button>
+                        <Button kind="primary" type="submit" busy={form.isBusy}>
+                            {text("common.save")}
+                        </Button>
                     </div>
                 </form>
             </Panel>

@@ -1,4 +1,3 @@
-import { PictureChooser } from "@/parts/files/picture-chooser.tsx";
 import { type Community, updateCommunity } from "@hubbub/sdk";
 import { client, useCommunities } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
@@ -6,6 +5,7 @@ import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useFormDraft } from "@/lib/use-form-draft.ts";
+import { PictureChooser } from "@/parts/files/picture-chooser.tsx";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
@@ -27,8 +27,14 @@ export function Overview({ id, rights }: SectionProps) {
     return (
         <>
             {rights.may("manageCommunity") ? <Facts community={community} /> : <Card community={community} />}
-            {rights.may("manageCommunity") && (<PictureChooser avatar={<Avatar id={id} name={community.name} size={36} />} hasPicture={!!community.avatar} save={(avatar) => updateCommunity(client.api, id, { avatar }).then(() => client.directory.read(id))} />)}
-{community.public && (
+            {rights.may("manageCommunity") && (
+                <PictureChooser
+                    avatar={<Avatar id={id} name={community.name} size={36} />}
+                    hasPicture={!!community.avatar}
+                    save={(avatar) => updateCommunity(client.api, id, { avatar }).then(() => client.directory.read(id))}
+                />
+            )}
+            {community.public && (
                 <Panel title={text("community.address")} hint={text("community.addressHint")} isForm>
                     <CopyField label={text("community.address")} value={location.origin + routes.community(id)} />
                 </Panel>

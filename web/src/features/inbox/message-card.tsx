@@ -1,10 +1,10 @@
-import { wordsOf } from "@/parts/files/kind.ts";
 import type { Message, RoomId } from "@hubbub/sdk";
 import { type ReactNode, useEffect } from "react";
 import { Link } from "wouter";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { wordsOf } from "@/parts/files/kind.ts";
 import css from "@/parts/lists/lists.module.css";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";

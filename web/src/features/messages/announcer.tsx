@@ -1,8 +1,8 @@
-import { wordsOf } from "@/parts/files/kind.ts";
 import type { RoomEvent, RoomId } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
+import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 
 const EVERY_MS = 2_000;

@@ -1,7 +1,7 @@
-import { FileNames } from "@/parts/files/file-names.tsx";
 import type { Message } from "@hubbub/sdk";
 import { useUser } from "@/lib/client.ts";
 import { momentOf, shortDateOf, timeOf } from "@/lib/format.ts";
+import { FileNames } from "@/parts/files/file-names.tsx";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
@@ -27,7 +27,7 @@ export function Excerpt({ message, isWhole = false }: { message: Message; isWhol
                 </p>
                 <div className={css.words}>
                     <Markdown text={text} />
-<FileNames files={message.files} />
+                    <FileNames files={message.files} />
                 </div>
             </div>
         </div>

@@ -1,10 +1,10 @@
-import { useKeys } from "./use-keys.ts";
 import type { Seq } from "@hubbub/sdk";
 import { jumpTo } from "@/lib/jump.ts";
 import { countAfter } from "./entries.ts";
 import { Announcer, DayPill, PresentPill, RoomNotices, UnreadPill } from "./later.ts";
 import type { ListState } from "./list-state.ts";
 import type { NoticesBetween } from "./notices.tsx";
+import { useKeys } from "./use-keys.ts";
 
 interface ListOverlaysProps extends ListState {
     /** The last message that the reader has seen at the end of the list. */
@@ -12,15 +12,15 @@ interface ListOverlaysProps extends ListState {
     /** The message that the address names is still loading. */
     isWaiting: boolean;
     focused: string | null;
-setFocused: (key: string | null) => void;
-onPresent: () => void;
+    setFocused: (key: string | null) => void;
+    onPresent: () => void;
     onNotices: (change: () => NoticesBetween | null) => void;
 }
 
 /** The pills that float over a list, its keys, its announcer and its notices. Loaded after the messages are on screen. */
 export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ...list }: ListOverlaysProps) {
     const { room, line, entries, me, scroller, rows, latch, unread } = list;
-useKeys(list);
+    useKeys(list);
     return (
         <>
             {!isWaiting && <DayPill room={room} entries={entries} rows={rows} scroller={scroller} />}

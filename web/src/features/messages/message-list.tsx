@@ -104,7 +104,6 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                     if (unread.isFar && rows.inView[0] <= unread.index) unread.onDismiss();
                     look();
                 }}
-                
             >
                 <div className={css.above}>
                     {start ?? (
@@ -117,7 +116,13 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                         />
                     )}
                 </div>
-                <DrawnRows rows={rows} entries={entries} me={me} focused={focused === null ? -1 : entries.findIndex((entry) => keyOf(entry, me) === focused)} draw={draw} />
+                <DrawnRows
+                    rows={rows}
+                    entries={entries}
+                    me={me}
+                    focused={focused === null ? -1 : entries.findIndex((entry) => keyOf(entry, me) === focused)}
+                    draw={draw}
+                />
                 <div>{!line.moreAfter && noticesAt(entries.length)?.node}</div>
             </div>
             {isWaiting && (
@@ -128,7 +133,9 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
             <Part instead={null}>
                 <ListOverlays
                     {...list}
-                    seen={seen} focused={focused} setFocused={setFocused}
+                    seen={seen}
+                    focused={focused}
+                    setFocused={setFocused}
                     isWaiting={isWaiting}
                     onPresent={toPresent}
                     onNotices={setNotices}

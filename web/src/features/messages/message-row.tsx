@@ -1,4 +1,3 @@
-import { Attachments } from "@/parts/files/attachments.tsx";
 import type { Outgoing, RoomId, TimelineMessage, UserId } from "@hubbub/sdk";
 import { Pin } from "lucide-react";
 import { lazy, memo, type ReactNode, useState } from "react";
@@ -8,6 +7,7 @@ import { stopEditing } from "@/lib/editing.ts";
 import { focusComposer } from "@/lib/focus-writing.ts";
 import { momentOf, timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/core.ts";
+import { Attachments } from "@/parts/files/attachments.tsx";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
@@ -146,7 +146,13 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
             {deleted && <p className={css.deleted}>{text("messages.deleted")}</p>}
             {!deleted && isEditing && (
                 <Part instead={<Markdown text={message.text} />} onFail={close}>
-                    <MessageEditor room={room} seq={seq} text={message.text} mayBeEmpty={message.files.length > 0} onDone={close} />
+                    <MessageEditor
+                        room={room}
+                        seq={seq}
+                        text={message.text}
+                        mayBeEmpty={message.files.length > 0}
+                        onDone={close}
+                    />
                 </Part>
             )}
             {!deleted && message.forwarded && (
@@ -156,8 +162,8 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
             )}
             {!deleted && !isEditing && <Words text={message.text} end={edited_at && <Edited message={message} />} />}
             {message.files.length > 0 && <Attachments room={room} files={message.files} />}
-{!deleted && !!message.files_removed && <p className={css.deleted}>{text("messages.fileRemoved")}</p>}
-{!deleted && message.poll && (
+            {!deleted && !!message.files_removed && <p className={css.deleted}>{text("messages.fileRemoved")}</p>}
+            {!deleted && message.poll && (
                 <Part>
                     <Poll message={message} poll={message.poll} />
                 </Part>
@@ -207,7 +213,7 @@ function Draft({ room, outgoing }: { room: RoomId; outgoing: Outgoing }) {
     return (
         <>
             <Words text={outgoing.text} />
-{outgoing.files && <Attachments room={room} files={outgoing.files} />}
+            {outgoing.files && <Attachments room={room} files={outgoing.files} />}
             <Part instead={null}>
                 <OutgoingNote room={room} outgoing={outgoing} />
             </Part>

@@ -29,8 +29,18 @@ export function OutgoingNote({ room, outgoing }: { room: RoomId; outgoing: Outgo
             <button type="button" onClick={() => client.retry(room, key)}>
                 {text("common.retry")}
             </button>
-            {outgoing.files && outgoing.text && (<button type="button" onClick={() => { client.discard(room, key); client.send(room, outgoing.text, outgoing.replyTo, outgoing.alsoToRoom); }}>{text("files.sendWithout")}</button>)}
-<button type="button" onClick={() => client.discard(room, key)}>
+            {outgoing.files && outgoing.text && (
+                <button
+                    type="button"
+                    onClick={() => {
+                        client.discard(room, key);
+                        client.send(room, outgoing.text, outgoing.replyTo, outgoing.alsoToRoom);
+                    }}
+                >
+                    {text("files.sendWithout")}
+                </button>
+            )}
+            <button type="button" onClick={() => client.discard(room, key)}>
                 {text("messages.discard")}
             </button>
         </p>

@@ -1,9 +1,9 @@
-import { wordsOf } from "@/parts/files/kind.ts";
 import type { Message, RoomId, Seq } from "@hubbub/sdk";
 import { blockedPeople } from "@/lib/blocked.ts";
 import { useUser, useValue } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
 import { text } from "@/lib/text/core.ts";
+import { wordsOf } from "@/parts/files/kind.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";

@@ -1,9 +1,9 @@
-import { EmojiName } from "@/parts/markdown/emoji-name.tsx";
 import type { Message, Reaction, RoomId, Seq } from "@hubbub/sdk";
 import { SmilePlus } from "lucide-react";
 import { useRef } from "react";
 import { useRights } from "@/lib/rights.ts";
 import { text } from "@/lib/text/core.ts";
+import { EmojiName } from "@/parts/markdown/emoji-name.tsx";
 import { allowedOn, openedTool, react } from "./actions.ts";
 import css from "./reactions.module.css";
 
@@ -67,7 +67,9 @@ function Chip({ room, seq, reaction, isAllowed }: ChipProps) {
             onFocus={begin}
             onClick={() => (isAllowed ? react(room, seq, emoji, !me) : undefined)}
         >
-            <span className={css.emoji} aria-hidden="true">{emoji[0] === ":" ? <EmojiName name={emoji.slice(1, -1)} /> : emoji}</span>
+            <span className={css.emoji} aria-hidden="true">
+                {emoji[0] === ":" ? <EmojiName name={emoji.slice(1, -1)} /> : emoji}
+            </span>
             {/* The key remounts the number, which restarts its animation. */}
             <span key={count} className={css.count} aria-hidden="true">
                 {count}

@@ -16,9 +16,10 @@ interface KeysProps {
     scroller: RefObject<HTMLElement | null>;
     rows: RowWindow;
     latch: Latch;
-/** Gets the key of the row that has the focus, which stays drawn wherever one scrolls. */
-setFocused: (key: string | null) => void;
-focused: string | null; }
+    /** Gets the key of the row that has the focus, which stays drawn wherever one scrolls. */
+    setFocused: (key: string | null) => void;
+    focused: string | null;
+}
 
 /** Moves between messages by the arrows, and acts on the one that has the focus. */
 export function useKeys({ room, me, entries, scroller, rows, latch, focused, setFocused }: KeysProps): void {
@@ -85,7 +86,11 @@ export function useKeys({ room, me, entries, scroller, rows, latch, focused, set
         const target = event.target as HTMLElement;
         const { key } = event;
         const isChord = event.ctrlKey || event.metaKey || event.altKey;
-        if (event.defaultPrevented || isChord || target.closest("textarea, input, video, audio, [contenteditable], [popover]"))
+        if (
+            event.defaultPrevented ||
+            isChord ||
+            target.closest("textarea, input, video, audio, [contenteditable], [popover]")
+        )
             return;
         const isRow = target.matches("article[data-key]");
         if (key === "ArrowUp") go(at < 0 ? rows.inView[1] : at - 1);
@@ -112,14 +117,18 @@ export function useKeys({ room, me, entries, scroller, rows, latch, focused, set
         }
     };
     useLayoutEffect(() => {
-const list = scroller.current;
-list?.addEventListener("keydown", onKeyDown);
-list?.addEventListener("focusin", onFocus);
-return () => { list?.removeEventListener("keydown", onKeyDown); list?.removeEventListener("focusin", onFocus); };
-});
+        const list = scroller.current;
+        list?.addEventListener("keydown", onKeyDown);
+        list?.addEventListener("focusin", onFocus);
+        return () => {
+            list?.removeEventListener("keydown", onKeyDown);
+            list?.removeEventListener("focusin", onFocus);
+        };
+    });
 
-// A row may have taken the focus before this code was loaded.
-useLayoutEffect(() => {
-if (scroller.current?.contains(document.activeElement)) onFocus({ target: document.activeElement, relatedTarget: null });
-}, []);
+    // A row may have taken the focus before this code was loaded.
+    useLayoutEffect(() => {
+        if (scroller.current?.contains(document.activeElement))
+            onFocus({ target: document.activeElement, relatedTarget: null });
+    }, []);
 }

@@ -46,10 +46,11 @@ export function CommunityRail() {
                     </span>
                 </Tile>
                 <li className={css.line} aria-hidden="true" />
-                {[...communities.values()].map(({ id, name, avatar }) => ( <Tile key={id} href={routes.community(id)} name={name} isChosen={chosen === id} news={news.get(id)}>
+                {[...communities.values()].map(({ id, name, avatar }) => (
+                    <Tile key={id} href={routes.community(id)} name={name} isChosen={chosen === id} news={news.get(id)}>
                         <span className={css.initials} style={{ "--hue": hueOf(id) } as object} aria-hidden="true">
                             {initialsOf(name)}
-<AvatarPicture file={avatar} />
+                            <AvatarPicture file={avatar} />
                         </span>
                     </Tile>
                 ))}

@@ -1,7 +1,20 @@
 /** Filters as people read them: who, where and what their values mean. */
 
 import { isConversation, type User } from "@hubbub/sdk";
-import { Film, Image, Paperclip, AtSign, CalendarDays, CodeXml, Link2, MessagesSquare, Pin, Reply, SmilePlus, UserRound } from "lucide-react";
+import {
+    AtSign,
+    CalendarDays,
+    CodeXml,
+    Film,
+    Image,
+    Link2,
+    MessagesSquare,
+    Paperclip,
+    Pin,
+    Reply,
+    SmilePlus,
+    UserRound,
+} from "lucide-react";
 import type { ReactNode } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
@@ -17,7 +30,17 @@ export const ATTRIBUTES = {
     is: ["pinned", "thread", "reply"],
 } as const;
 
-const ICONS = { link: Link2, code: CodeXml, reaction: SmilePlus, file: Paperclip, image: Image, video: Film, pinned: Pin, thread: MessagesSquare, reply: Reply };
+const ICONS = {
+    link: Link2,
+    code: CodeXml,
+    reaction: SmilePlus,
+    file: Paperclip,
+    image: Image,
+    video: Film,
+    pinned: Pin,
+    thread: MessagesSquare,
+    reply: Reply,
+};
 type Attribute = keyof typeof ICONS;
 /** Of filters without a value. */
 const BESIDE: Partial<Record<Operator, typeof Link2>> = { has: Link2, is: Pin };

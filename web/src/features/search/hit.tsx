@@ -1,4 +1,3 @@
-import { FileNames } from "@/parts/files/file-names.tsx";
 import type { SearchHit } from "@hubbub/sdk";
 import { UnfoldVertical } from "lucide-react";
 import { memo, useState } from "react";
@@ -6,6 +5,7 @@ import { Link } from "wouter";
 import { useUser } from "@/lib/client.ts";
 import { momentOf, timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
+import { FileNames } from "@/parts/files/file-names.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
@@ -49,7 +49,7 @@ export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: H
                     </time>
                 </span>{" "}
                 <Snippet text={hit.text} found={hit.highlights} />
-<FileNames files={hit.files} />
+                <FileNames files={hit.files} />
             </span>
         </Link>
     );

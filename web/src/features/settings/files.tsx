@@ -27,8 +27,16 @@ export function Files() {
             <Usage key={value.items.length} />
             <Panel>
                 {value.items.map((file) => (
-                    <Row key={file.id} title={<bdi>{file.name}</bdi>} hint={`${sizeOf(file.size)} · ${shortDateOf(file.created_at)}`}>
-                        <IconButton label={text("files.delete", { name: file.name })} icon={<Trash2 size={16} />} onClick={() => setDoomed(file)} />
+                    <Row
+                        key={file.id}
+                        title={<bdi>{file.name}</bdi>}
+                        hint={`${sizeOf(file.size)} · ${shortDateOf(file.created_at)}`}
+                    >
+                        <IconButton
+                            label={text("files.delete", { name: file.name })}
+                            icon={<Trash2 size={16} />}
+                            onClick={() => setDoomed(file)}
+                        />
                     </Row>
                 ))}
                 {!value.items.length && <Row title="" hint={text("files.none")} />}
@@ -39,7 +47,13 @@ export function Files() {
                 )}
             </Panel>
             {doomed && (
-                <Confirm title={text("files.delete", { name: doomed.name })} action={text("files.deleteAction")} isDanger run={() => remove(doomed)} onClose={() => setDoomed(null)}>
+                <Confirm
+                    title={text("files.delete", { name: doomed.name })}
+                    action={text("files.deleteAction")}
+                    isDanger
+                    run={() => remove(doomed)}
+                    onClose={() => setDoomed(null)}
+                >
                     <p>{text("files.deleteHint")}</p>
                 </Confirm>
             )}

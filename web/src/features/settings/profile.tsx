@@ -1,10 +1,10 @@
-import { PictureChooser } from "@/parts/files/picture-chooser.tsx";
 import { type Me, type User, updateMe } from "@hubbub/sdk";
 import { client, useMe } from "@/lib/client.ts";
 import { timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useFormDraft } from "@/lib/use-form-draft.ts";
+import { PictureChooser } from "@/parts/files/picture-chooser.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
@@ -20,16 +20,20 @@ export function Profile() {
     if (!me) return <Loading />;
     return (
         <>
-            <PictureChooser avatar={<Avatar id={me.id} name={me.display} size={36} />} hasPicture={!!me.avatar} save={async (avatar) => learnMe(await updateMe(client.api, { avatar }))} />
-<ProfileForm me={me} />
+            <PictureChooser
+                avatar={<Avatar id={me.id} name={me.display} size={36} />}
+                hasPicture={!!me.avatar}
+                save={async (avatar) => learnMe(await updateMe(client.api, { avatar }))}
+            />
+            <ProfileForm me={me} />
             <WebName me={me} />
         </>
     );
 }
 
 function learnMe(me: Me): void {
-client.state.me.set(me);
-client.people.learn([me]);
+    client.state.me.set(me);
+    client.people.learn([me]);
 }
 
 function ProfileForm({ me }: { me: User | Me }) {

@@ -1,5 +1,4 @@
-import { Files } from "./files.tsx";
-import { Paperclip,
+import {
     Ban,
     Bell,
     Keyboard,
@@ -7,6 +6,7 @@ import { Paperclip,
     LogOut,
     MonitorSmartphone,
     Palette,
+    Paperclip,
     Server,
     Terminal,
     UserRound,
@@ -22,6 +22,7 @@ import { type SideItem, SidePage } from "@/parts/side-page/side-page.tsx";
 import { Appearance } from "./appearance.tsx";
 import { Blocks } from "./blocks.tsx";
 import { Devices } from "./devices.tsx";
+import { Files } from "./files.tsx";
 import { Notifications } from "./notifications.tsx";
 import { Password } from "./password.tsx";
 import { Profile } from "./profile.tsx";
@@ -35,7 +36,7 @@ const SECTIONS = {
     devices: Devices,
     tokens: Tokens,
     blocks: Blocks,
-files: Files,
+    files: Files,
     appearance: Appearance,
     notifications: Notifications,
     shortcuts: Shortcuts,
@@ -67,7 +68,7 @@ export default function Settings({ section: asked }: { section: string }) {
                         item("devices", <MonitorSmartphone />),
                         item("tokens", <Terminal />),
                         item("blocks", <Ban />),
-item("files", <Paperclip />),
+                        item("files", <Paperclip />),
                     ],
                 },
                 {

@@ -1,8 +1,6 @@
 /** The dialogs that start a forum's post and change its tags. */
 
-import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
-import { draftFiles, finishedFiles, forget } from "@/parts/files/uploads.ts";
-import { Refusal, createPost, newKey, type Room, type RoomId, readRoom, updateRoom } from "@hubbub/sdk";
+import { createPost, newKey, Refusal, type Room, type RoomId, readRoom, updateRoom } from "@hubbub/sdk";
 import { useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
@@ -11,6 +9,8 @@ import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { lookUpNames, withMentions } from "@/parts/composer/look-up.ts";
+import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
+import { draftFiles, finishedFiles, forget } from "@/parts/files/uploads.ts";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field, TextArea } from "@/ui/field.tsx";
 import { Loading } from "@/ui/states.tsx";
@@ -21,14 +21,16 @@ export function NewPostDialog({ forum, onClose }: { forum: Room; onClose: () => 
     const [tags, setTags] = useState<string[]>([]);
     const post = async ({ title = "", text: written = "" }: Values) => {
         const files = await finishedFiles(forum.id);
-if (!files) throw new Refusal({ code: "file_not_ready", message: text("files.unfinished") });
-await lookUpNames(written, forum.id);
+        if (!files) throw new Refusal({ code: "file_not_ready", message: text("files.unfinished") });
+        await lookUpNames(written, forum.id);
         const made = await createPost(client.api, forum.id, key, {
             title: title.trim(),
             text: withMentions(written, forum.id),
-            tags, files: files.map(({ id }) => id) });
-forget(draftFiles(forum.id));
-client.drafts.set(forum.id, "");
+            tags,
+            files: files.map(({ id }) => id),
+        });
+        forget(draftFiles(forum.id));
+        client.drafts.set(forum.id, "");
         navigate(routes.thread(forum.id, made.room));
     };
     return (
@@ -52,8 +54,11 @@ client.drafts.set(forum.id, "");
                         rows={8}
                         required
                     />
-                    <div><Uploads room={forum.id} /><AddFiles room={forum.id} /></div>
-<TagChoices label={text("forum.tags")} tags={forum.tags ?? []} chosen={tags} onChange={setTags} />
+                    <div>
+                        <Uploads room={forum.id} />
+                        <AddFiles room={forum.id} />
+                    </div>
+                    <TagChoices label={text("forum.tags")} tags={forum.tags ?? []} chosen={tags} onChange={setTags} />
                 </>
             )}
         </Confirm>

@@ -1,9 +1,6 @@
 /** Everything around the composer's textarea: formats, preview, suggestions, emoji, the reply bar and rich text. */
 
-import type { Attachment } from "@hubbub/sdk";
-import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
-import { draftFiles, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
-import type { RoomId } from "@hubbub/sdk";
+import type { Attachment, RoomId } from "@hubbub/sdk";
 import { SendHorizontal, Type } from "lucide-react";
 import { type ReactNode, useLayoutEffect, useMemo, useState } from "react";
 import { createPortal } from "react-dom";
@@ -13,6 +10,8 @@ import { standIn, takeStandIn } from "@/lib/stand-in.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
 import { text } from "@/lib/text/text.ts";
+import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
+import { draftFiles, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import frame from "./composer.module.css";
@@ -67,7 +66,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const [isUnfolded, setUnfolded] = useState(false);
     const [alsoToRoom, setAlsoToRoom] = useState(false);
     const { limits } = useConnection();
-const hasFiles = draftFiles(room, useValue(uploads)).length > 0;
+    const hasFiles = draftFiles(room, useValue(uploads)).length > 0;
     const named = useMemo(() => namesIn(writing.text, knownNames(room)), [room, writing.text]);
     const source = useMemo(() => withSources(writing.text, named), [writing.text, named]);
     const left = limits.text_chars - (source.length > limits.text_chars - COUNTER_FROM ? lengthOf(source) : 0);
@@ -78,12 +77,14 @@ const hasFiles = draftFiles(room, useValue(uploads)).length > 0;
     const send = () => {
         const written = writing.current();
         const withFiles = draftFiles(room).length > 0;
-if ((!written.trim() && !withFiles) || lengthOf(withMentions(written, room)) > limits.text_chars || wait) return;
+        if ((!written.trim() && !withFiles) || lengthOf(withMentions(written, room)) > limits.text_chars || wait)
+            return;
         writing.put("");
         const replyTo = takeReply(room);
-const sendNow = (files?: readonly Attachment[]) => sendText(room, written, replyTo, alsoToRoom || undefined, files);
-if (withFiles) sendWithFiles({ room, text: written, send: sendNow });
-else sendNow();
+        const sendNow = (files?: readonly Attachment[]) =>
+            sendText(room, written, replyTo, alsoToRoom || undefined, files);
+        if (withFiles) sendWithFiles({ room, text: written, send: sendNow });
+        else sendNow();
         setAlsoToRoom(false);
         writing.field.current?.focus();
     };
@@ -101,7 +102,7 @@ else sendNow();
         <>
             <AlsoToRoom thread={room} checked={alsoToRoom} onChange={setAlsoToRoom} />
             <Uploads room={room} />
-{reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
+            {reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
             {fill(above, <Formatting writing={writing} source={source} isUnfolded={isUnfolded} />)}
             {fill(
                 before,
@@ -117,7 +118,7 @@ else sendNow();
                 after,
                 <>
                     <AddFiles room={room} />
-<MoreMenu room={room} written={writing.current} />
+                    <MoreMenu room={room} written={writing.current} />
                     <EmojiButton field={writing.field} />
                     <SendButton disabled={(!source.trim() && !hasFiles) || left < 0 || wait > 0} onClick={send} />
                 </>,

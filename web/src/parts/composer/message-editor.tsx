@@ -28,8 +28,8 @@ interface MessageEditorProps {
     room: RoomId;
     seq: Seq;
     text: string;
-/** Whether the message stays without its text, as one with files does. */
-mayBeEmpty?: boolean;
+    /** Whether the message stays without its text, as one with files does. */
+    mayBeEmpty?: boolean;
     /** Called without a value on cancel, with "saved", or with "delete" if the text was emptied. */
     onDone: (end?: "delete" | "saved") => void;
 }

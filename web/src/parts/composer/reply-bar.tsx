@@ -1,8 +1,8 @@
-import { wordsOf } from "@/parts/files/kind.ts";
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { Reply, X } from "lucide-react";
 import { useTimeline, useUser } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
+import { wordsOf } from "@/parts/files/kind.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import css from "./tools.module.css";

@@ -10,7 +10,7 @@ interface Waiting {
     readonly room: RoomId;
     readonly replyTo: Seq | null;
     readonly alsoToRoom: boolean | undefined;
-readonly files: readonly Attachment[] | undefined;
+    readonly files: readonly Attachment[] | undefined;
     /** The text to send, with the names that are known so far resolved. */
     source: () => string;
     isReady: boolean;
@@ -21,7 +21,15 @@ const waiting: Waiting[] = [];
 
 export const isWaitingToSend = (room: RoomId): boolean => waiting.some((message) => message.room === room);
 
-export function sendText(room: RoomId, text: string, replyTo: Seq | null = null, alsoToRoom?: boolean, files?: readonly Attachment[]): void { if (!text.trim() && !files) return; const message = { room, replyTo, alsoToRoom, files, source: () => text, isReady: !/[@#]/.test(text) };
+export function sendText(
+    room: RoomId,
+    text: string,
+    replyTo: Seq | null = null,
+    alsoToRoom?: boolean,
+    files?: readonly Attachment[],
+): void {
+    if (!text.trim() && !files) return;
+    const message = { room, replyTo, alsoToRoom, files, source: () => text, isReady: !/[@#]/.test(text) };
     waiting.push(message);
     sendReady();
     if (message.isReady) return;
@@ -42,7 +50,8 @@ function sendReady(): void {
     for (const message of waiting.splice(0)) {
         const { room, source, replyTo, isReady } = message;
         if (!isReady || isWaitingToSend(room)) waiting.push(message);
-        else client.send(room, source().replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo, message.alsoToRoom, message.files);
+        else
+            client.send(room, source().replace(/^(?:[ \t]*\n)+|\s+$/g, ""), replyTo, message.alsoToRoom, message.files);
     }
 }
 

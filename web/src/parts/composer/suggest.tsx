@@ -1,12 +1,12 @@
 /** What fits a word that was begun with `@`, `#` or `:`. */
 
-import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
 import { can, type RoomId, type User } from "@hubbub/sdk";
 import { AtSign, Shield, Smile } from "lucide-react";
 import type { ReactNode } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { customEmojiIn } from "@/parts/emoji/custom.ts";
+import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { knownNames, roomsBeside } from "./known-names.ts";
@@ -134,8 +134,13 @@ function suggestRooms(query: string, room: RoomId): Suggestion[] {
 }
 
 function suggestCustom(query: string, room: RoomId): Suggestion[] {
-const found = customEmojiIn(room).filter(({ name }) => name.includes(query.toLowerCase()));
-return found.map(({ name, image }) => ({ key: name, words: `:${name}: `, icon: image ? <EmojiPicture name={name} image={image} /> : <Smile size={18} />, label: `:${name}:` }));
+    const found = customEmojiIn(room).filter(({ name }) => name.includes(query.toLowerCase()));
+    return found.map(({ name, image }) => ({
+        key: name,
+        words: `:${name}: `,
+        icon: image ? <EmojiPicture name={name} image={image} /> : <Smile size={18} />,
+        label: `:${name}:`,
+    }));
 }
 
 /** Set once the list of emoji is loaded. */

@@ -1,8 +1,6 @@
 /** The emoji picker, with search and arrow-key navigation. */
 
 import type { CustomEmoji as OwnEmoji } from "@hubbub/sdk";
-import { useCustomEmoji } from "./custom.ts";
-import CustomEmoji from "./custom-emoji.tsx";
 import {
     Apple,
     Clock,
@@ -22,6 +20,8 @@ import { VList, type VListHandle } from "virtua";
 import { useValue } from "@/lib/client.ts";
 import { type Key, text } from "@/lib/text/text.ts";
 import { readingKey } from "@/ui/reading-key.ts";
+import { useCustomEmoji } from "./custom.ts";
+import CustomEmoji from "./custom-emoji.tsx";
 import { drawableEmoji } from "./drawable.ts";
 import css from "./emoji-picker.module.css";
 import type { Emoji } from "./list.ts";
@@ -63,7 +63,7 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
     const id = useId();
 
     const own = useCustomEmoji();
-const rows = useMemo(() => rowsOf(sectionsOf(query, columns * RECENT_ROWS, own), columns), [query, columns, own]);
+    const rows = useMemo(() => rowsOf(sectionsOf(query, columns * RECENT_ROWS, own), columns), [query, columns, own]);
     const shown = useMemo(() => rows.flatMap((row) => ("first" in row ? row.emoji : [])), [rows]);
     const chosen = shown[place] ?? (query ? shown[0] : undefined);
 
@@ -75,7 +75,7 @@ const rows = useMemo(() => rowsOf(sectionsOf(query, columns * RECENT_ROWS, own),
     const pick = (emoji: Emoji) => {
         const toned = withTone(emoji, tone);
         // The recent ones are offered in every community.
-if (!toned.startsWith(":")) rememberEmoji(toned);
+        if (!toned.startsWith(":")) rememberEmoji(toned);
         onPick(toned);
     };
     const onKeyDown = (event: KeyboardEvent) => {
@@ -155,7 +155,9 @@ if (!toned.startsWith(":")) rememberEmoji(toned);
                                         }
                                         onPointerMove={() => setPlace(row.first + at)}
                                         onClick={() => pick(emoji)}
-                                    ><Drawn emoji={withTone(emoji, tone)} /></button>
+                                    >
+                                        <Drawn emoji={withTone(emoji, tone)} />
+                                    </button>
                                 ))}
                             </div>
                         ),
@@ -180,11 +182,22 @@ if (!toned.startsWith(":")) rememberEmoji(toned);
 }
 
 function Drawn({ emoji }: { emoji: string }) {
-return emoji.startsWith(":") ? <CustomEmoji name={emoji.slice(1, -1)}>{emoji}</CustomEmoji> : emoji;
+    return emoji.startsWith(":") ? <CustomEmoji name={emoji.slice(1, -1)}>{emoji}</CustomEmoji> : emoji;
 }
 
 function sectionsOf(query: string, recent: number, custom: readonly OwnEmoji[]) {
-const own = custom.filter(({ name, image }) => image && name.includes(query.trim().toLowerCase())).map(({ name }): Emoji => ({ emoji: `:${name}:`, label: name, names: [name], hasTones: false, since: 0, group: 0 }));
+    const own = custom
+        .filter(({ name, image }) => image && name.includes(query.trim().toLowerCase()))
+        .map(
+            ({ name }): Emoji => ({
+                emoji: `:${name}:`,
+                label: name,
+                names: [name],
+                hasTones: false,
+                since: 0,
+                group: 0,
+            }),
+        );
     const drawable = drawableEmoji();
     if (query.trim()) {
         const known = new Set(drawable);
@@ -196,8 +209,11 @@ const own = custom.filter(({ name, image }) => image && name.includes(query.trim
         // An emoji that already has a tone keeps it.
         return known ?? { emoji: used, label: used, names: ["…"], hasTones: false, since: 0, group: 0 };
     });
-    const sections = GROUPS.map(([title], at) => ({ title: text(title), emoji: at ? drawable.filter(({ group }) => group === at - 1) : used }));
-return [...sections.slice(0, 1), { title: text("emoji.own"), emoji: own }, ...sections.slice(1)];
+    const sections = GROUPS.map(([title], at) => ({
+        title: text(title),
+        emoji: at ? drawable.filter(({ group }) => group === at - 1) : used,
+    }));
+    return [...sections.slice(0, 1), { title: text("emoji.own"), emoji: own }, ...sections.slice(1)];
 }
 
 function Groups({ rows, onChoose }: { rows: readonly Row[]; onChoose: (row: number) => void }) {

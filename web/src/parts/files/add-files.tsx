@@ -17,7 +17,13 @@ const UploadList = lazy(() => import("./upload-list.tsx"));
 /** The files that are being added in a room, if there are any. */
 export function Uploads({ room }: { room: RoomId }) {
     const hasAny = useValue(uploads).some((upload) => upload.room === room);
-    return hasAny && <Part instead={null}><UploadList room={room} /></Part>;
+    return (
+        hasAny && (
+            <Part instead={null}>
+                <UploadList room={room} />
+            </Part>
+        )
+    );
 }
 
 /** The button that chooses files. Those pasted or dropped in the dialog or the pane around it are added too. */
@@ -55,7 +61,11 @@ export function AddFiles({ room }: { room: RoomId }) {
         pane.addEventListener("paste", onPaste, options);
         pane.addEventListener("dragover", onDragOver, options);
         pane.addEventListener("drop", onDrop, options);
-        pane.addEventListener("dragleave", (event) => !pane.contains(event.relatedTarget as Node) && setDropArea(null), options);
+        pane.addEventListener(
+            "dragleave",
+            (event) => !pane.contains(event.relatedTarget as Node) && setDropArea(null),
+            options,
+        );
         return () => stop.abort();
     }, [room]);
 
@@ -71,10 +81,24 @@ export function AddFiles({ room }: { room: RoomId }) {
                     currentTarget.value = "";
                 }}
             />
-            {mayAttach && <IconButton label={text("files.attach")} icon={<Paperclip size={18} />} onClick={() => input.current?.click()} />}
+            {mayAttach && (
+                <IconButton
+                    label={text("files.attach")}
+                    icon={<Paperclip size={18} />}
+                    onClick={() => input.current?.click()}
+                />
+            )}
             {dropArea &&
                 createPortal(
-                    <div className={css.drop} style={{ top: dropArea.top, left: dropArea.left, width: dropArea.width, height: dropArea.height }}>
+                    <div
+                        className={css.drop}
+                        style={{
+                            top: dropArea.top,
+                            left: dropArea.left,
+                            width: dropArea.width,
+                            height: dropArea.height,
+                        }}
+                    >
                         {text("files.drop")}
                     </div>,
                     document.body,

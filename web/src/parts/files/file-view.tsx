@@ -76,7 +76,13 @@ function Picture({ room, file }: { room: RoomId; file: Attachment }) {
             style={{ backgroundImage: isLoaded ? undefined : placeholder }}
             onClick={open}
         >
-            <img src={src} alt={file.description ?? file.name} decoding="async" onLoad={() => setLoaded(true)} onError={onError} />
+            <img
+                src={src}
+                alt={file.description ?? file.name}
+                decoding="async"
+                onLoad={() => setLoaded(true)}
+                onError={onError}
+            />
         </button>
     );
 }
@@ -99,7 +105,8 @@ function Player({ file, Element }: { file: Attachment; Element: "video" | "audio
     const place = useRef({ time: 0, isPlaying: false });
     if (hasFailed) return <p className={css.note}>{text("files.unplayable")}</p>;
     const remember = ({ currentTarget }: SyntheticEvent<HTMLMediaElement>) => {
-        if (currentTarget.readyState) place.current = { time: currentTarget.currentTime, isPlaying: !currentTarget.paused };
+        if (currentTarget.readyState)
+            place.current = { time: currentTarget.currentTime, isPlaying: !currentTarget.paused };
     };
     // A new address starts from the beginning.
     const goOn = ({ currentTarget }: SyntheticEvent<HTMLMediaElement>) => {

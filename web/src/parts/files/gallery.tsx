@@ -22,7 +22,12 @@ export default function Gallery({ pictures, start }: { pictures: readonly Attach
     const go = (to: number) => setView({ at: Math.min(Math.max(to, 0), pictures.length - 1), zoom: 1 });
     const zoomTo = (to: number) => setView({ at, zoom: Math.min(Math.max(to, 1), ZOOM_MAX) });
     const onKeyDown = (event: KeyboardEvent) => {
-        const zoomKeys = { "+": () => zoomTo(zoom * 2), "=": () => zoomTo(zoom * 2), "-": () => zoomTo(zoom / 2), 0: () => zoomTo(1) };
+        const zoomKeys = {
+            "+": () => zoomTo(zoom * 2),
+            "=": () => zoomTo(zoom * 2),
+            "-": () => zoomTo(zoom / 2),
+            0: () => zoomTo(1),
+        };
         const pageKeys = {
             ArrowLeft: () => go(at - 1),
             ArrowRight: () => go(at + 1),
@@ -43,11 +48,22 @@ export default function Gallery({ pictures, start }: { pictures: readonly Attach
                 <p role="status">
                     <bdi>{name}</bdi>
                     <small>
-                        {text("gallery.place", { at: at + 1, count: pictures.length })} · {width} × {height} · {sizeOf(size)}
+                        {text("gallery.place", { at: at + 1, count: pictures.length })} · {width} × {height} ·{" "}
+                        {sizeOf(size)}
                     </small>
                 </p>
-                <IconButton label={text("gallery.zoomOut")} icon={<ZoomOut size={20} />} aria-disabled={zoom === 1} onClick={() => zoomTo(zoom / 2)} />
-                <IconButton label={text("gallery.zoomIn")} icon={<ZoomIn size={20} />} aria-disabled={zoom === ZOOM_MAX} onClick={() => zoomTo(zoom * 2)} />
+                <IconButton
+                    label={text("gallery.zoomOut")}
+                    icon={<ZoomOut size={20} />}
+                    aria-disabled={zoom === 1}
+                    onClick={() => zoomTo(zoom / 2)}
+                />
+                <IconButton
+                    label={text("gallery.zoomIn")}
+                    icon={<ZoomIn size={20} />}
+                    aria-disabled={zoom === ZOOM_MAX}
+                    onClick={() => zoomTo(zoom * 2)}
+                />
                 <a href={addressOf(id, "download")} download aria-label={text("files.download", { name })}>
                     <Download size={20} />
                 </a>
@@ -55,9 +71,19 @@ export default function Gallery({ pictures, start }: { pictures: readonly Attach
             </header>
             <Stage picture={picture} zoom={zoom} onToggle={() => zoomTo(zoom > 1 ? 1 : 2)} />
             <footer>
-                <IconButton label={text("gallery.previous")} icon={<ChevronLeft size={22} className="pointing" />} aria-disabled={at === 0} onClick={() => go(at - 1)} />
+                <IconButton
+                    label={text("gallery.previous")}
+                    icon={<ChevronLeft size={22} className="pointing" />}
+                    aria-disabled={at === 0}
+                    onClick={() => go(at - 1)}
+                />
                 <p dir="auto">{description}</p>
-                <IconButton label={text("gallery.next")} icon={<ChevronRight size={22} className="pointing" />} aria-disabled={at === pictures.length - 1} onClick={() => go(at + 1)} />
+                <IconButton
+                    label={text("gallery.next")}
+                    icon={<ChevronRight size={22} className="pointing" />}
+                    aria-disabled={at === pictures.length - 1}
+                    onClick={() => go(at + 1)}
+                />
             </footer>
         </dialog>
     );

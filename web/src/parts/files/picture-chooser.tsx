@@ -31,7 +31,11 @@ export function PictureChooser({ avatar, hasPicture, save }: PictureChooserProps
     };
     return (
         <Panel>
-            <Row icon={avatar} title={text("avatar.title")} hint={problem ? <b role="alert">{problem}</b> : text("avatar.hint")}>
+            <Row
+                icon={avatar}
+                title={text("avatar.title")}
+                hint={problem ? <b role="alert">{problem}</b> : text("avatar.hint")}
+            >
                 <input
                     ref={input}
                     type="file"
@@ -39,11 +43,20 @@ export function PictureChooser({ avatar, hasPicture, save }: PictureChooserProps
                     hidden
                     onChange={({ currentTarget }) => {
                         const file = currentTarget.files?.[0];
-                        if (file) void choose(file).then(() => { currentTarget.value = ""; });
+                        if (file)
+                            void choose(file).then(() => {
+                                currentTarget.value = "";
+                            });
                     }}
                 />
-                <Button busy={isBusy} onClick={() => input.current?.click()}>{text("avatar.choose")}</Button>
-                {hasPicture && <Button kind="quiet" disabled={isBusy} onClick={() => void choose()}>{text("avatar.remove")}</Button>}
+                <Button busy={isBusy} onClick={() => input.current?.click()}>
+                    {text("avatar.choose")}
+                </Button>
+                {hasPicture && (
+                    <Button kind="quiet" disabled={isBusy} onClick={() => void choose()}>
+                        {text("avatar.remove")}
+                    </Button>
+                )}
             </Row>
         </Panel>
     );

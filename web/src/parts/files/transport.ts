@@ -45,10 +45,15 @@ function pause(ms: number): Promise<void> {
 
 export async function uploadFile(file: File, options: Omit<UploadOptions, "name"> = {}): Promise<StoredFile> {
     // A dropped folder, and a file that was moved after it was chosen, would look like a lost connection.
-    await file.slice(0, 1).arrayBuffer().catch(() => Promise.reject(new DOMException("", "NotReadableError")));
+    await file
+        .slice(0, 1)
+        .arrayBuffer()
+        .catch(() => Promise.reject(new DOMException("", "NotReadableError")));
     return upload(client.api, file, { name: file.name, put, pause, ...options });
 }
 
 /** Why an upload failed, as a sentence. */
 export const whyNotUploaded = (error: unknown): string =>
-    error instanceof DOMException && error.name === "NotReadableError" ? text("files.unreadable") : why(asRefusal(error));
+    error instanceof DOMException && error.name === "NotReadableError"
+        ? text("files.unreadable")
+        : why(asRefusal(error));

@@ -41,7 +41,9 @@ function noteOf({ state, sent, file, stored, problem, description }: Upload): st
     if (state === "queued" || state === "offline") return text(`files.upload.${state}`);
     if (stored && stored.state !== "ready") return text(`files.state.${stored.state}`);
     if (state === "done") return description || sizeOf(file.size);
-    return sent < file.size ? text("files.upload.sending", { sent: sizeOf(sent), size: sizeOf(file.size) }) : text("files.state.checking");
+    return sent < file.size
+        ? text("files.upload.sending", { sent: sizeOf(sent), size: sizeOf(file.size) })
+        : text("files.state.checking");
 }
 
 function Item({ upload }: { upload: Upload }) {
@@ -56,12 +58,23 @@ function Item({ upload }: { upload: Upload }) {
                 <small role={state === "failed" ? "alert" : undefined}>{noteOf(upload)}</small>
                 {state !== "done" && state !== "failed" && <progress value={sent} max={file.size} aria-label={name} />}
             </div>
-            {state === "failed" && <IconButton label={text("files.retry", { name })} icon={<RotateCw size={16} />} onClick={() => retry(key)} />}
+            {state === "failed" && (
+                <IconButton
+                    label={text("files.retry", { name })}
+                    icon={<RotateCw size={16} />}
+                    onClick={() => retry(key)}
+                />
+            )}
             {state !== "failed" && !message && (
-                <IconButton label={text("files.describe", { name })} icon={<Pencil size={16} />} onClick={() => setDescribing(true)} />
+                <IconButton
+                    label={text("files.describe", { name })}
+                    icon={<Pencil size={16} />}
+                    onClick={() => setDescribing(true)}
+                />
             )}
             <IconButton label={text("files.remove", { name })} icon={<X size={16} />} onClick={() => remove(key)} />
-            {isDescribing && createPortal(<Describe upload={upload} onClose={() => setDescribing(false)} />, document.body)}
+            {isDescribing &&
+                createPortal(<Describe upload={upload} onClose={() => setDescribing(false)} />, document.body)}
         </li>
     );
 }

@@ -46,7 +46,8 @@ const find = (key: number) => uploads.get().find((upload) => upload.key === key)
 const isRunning = ({ state }: Upload) => state === "sending" || state === "offline";
 
 /** The files of the message that is being written to a room. */
-export const draftFiles = (room: RoomId, all = uploads.get()) => all.filter((upload) => upload.room === room && !upload.message);
+export const draftFiles = (room: RoomId, all = uploads.get()) =>
+    all.filter((upload) => upload.room === room && !upload.message);
 
 function change(key: number, changes: Partial<Upload>): void {
     uploads.set(uploads.get().map((upload) => (upload.key === key ? { ...upload, ...changes } : upload)));
@@ -117,10 +118,15 @@ const beingSent = new Set<WaitingMessage>();
 /** Starts the uploads that have a place, and sends the messages whose files are there. */
 function advance(): void {
     const free = AT_ONCE - uploads.get().filter(isRunning).length;
-    for (const upload of uploads.get().filter(({ state }) => state === "queued").slice(0, free)) void run(upload);
+    for (const upload of uploads
+        .get()
+        .filter(({ state }) => state === "queued")
+        .slice(0, free))
+        void run(upload);
     for (const message of new Set(uploads.get().map((upload) => upload.message))) {
         const files = uploads.get().filter((upload) => upload.message === message);
-        if (message && !beingSent.has(message) && files.every(({ state }) => state === "done")) void send(message, files);
+        if (message && !beingSent.has(message) && files.every(({ state }) => state === "done"))
+            void send(message, files);
     }
 }
 

@@ -11,7 +11,9 @@ export function Usage({ community }: { community?: CommunityId }) {
     const { value, refusal, reload } = useLoaded(community ?? "", () => readFileUsage(client.api, community));
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
     const { used, quota, size_max } = value;
-    const title = quota ? text("files.usedOf", { used: sizeOf(used), quota: sizeOf(quota) }) : text("files.used", { used: sizeOf(used) });
+    const title = quota
+        ? text("files.usedOf", { used: sizeOf(used), quota: sizeOf(quota) })
+        : text("files.used", { used: sizeOf(used) });
     return (
         <Panel>
             <Row title={title} hint={text("files.largest", { size: sizeOf(size_max) })}>

@@ -1,4 +1,3 @@
-import { wordsOf } from "@/parts/files/kind.ts";
 import { isUnread, type ListedThread } from "@hubbub/sdk";
 import { CircleCheck, Lock } from "lucide-react";
 import { Link } from "wouter";
@@ -7,6 +6,7 @@ import { useRoom } from "@/lib/client.ts";
 import { momentOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";

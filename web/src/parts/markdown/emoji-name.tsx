@@ -1,8 +1,8 @@
-import { soon } from "@/lib/soon.ts";
-import { Part } from "@/ui/part.tsx";
 import { useEffect } from "react";
 import { useValue } from "@/lib/client.ts";
+import { soon } from "@/lib/soon.ts";
 import { emojiNames, loadEmojiNames } from "@/parts/emoji/names.ts";
+import { Part } from "@/ui/part.tsx";
 import css from "./markdown.module.css";
 
 const CustomEmoji = soon(() => import("@/parts/emoji/custom-emoji.tsx"));
@@ -12,5 +12,11 @@ export function EmojiName({ name }: { name: string }) {
     const names = useValue(emojiNames);
     useEffect(loadEmojiNames, []);
     const words = <span className={css.unknown}>{`:${name}:`}</span>;
-return names?.get(name.toLowerCase()) ?? <Part instead={words}><CustomEmoji name={name}>{words}</CustomEmoji></Part>;
+    return (
+        names?.get(name.toLowerCase()) ?? (
+            <Part instead={words}>
+                <CustomEmoji name={name}>{words}</CustomEmoji>
+            </Part>
+        )
+    );
 }

@@ -27,6 +27,10 @@ impl ListUnderTest<'_> {
                 self.ask("PUT", &format!("/v1/rooms/{room}/favourite"), ada, None).await;
                 (json!(room), format!("/v1/rooms/{room}/favourite"))
             }
+            "files" => {
+                let file = id(&self.ask("POST", "/v1/files", ada, Some(json!({"name": "a", "size": 1}))).await);
+                (json!(file), format!("/v1/files/{file}"))
+            }
             "saved" => {
                 let path = format!("{}/{general}/{}", self.path, message["seq"]);
                 self.ask("PUT", &path, ada, None).await;

@@ -15,7 +15,8 @@ export const describeFile = (api: Api, id: string, description: string): Promise
 /** Cancels an upload, or takes one's own file out of all its messages. */
 export const deleteFile = (api: Api, id: string): Promise<null> => api.call("DELETE", `/v1/files/${id}`);
 
-export const listMyFiles = (api: Api, cursor = ""): Promise<Page<StoredFile>> => api.page("/v1/users/@me/files", cursor);
+export const listMyFiles = (api: Api, cursor = ""): Promise<Page<StoredFile>> =>
+    api.page("/v1/users/@me/files", cursor);
 
 /** Of a community, or else of the person. */
 export const readFileUsage = (api: Api, community?: CommunityId): Promise<FileUsage> =>

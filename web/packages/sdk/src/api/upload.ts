@@ -134,5 +134,13 @@ class Job {
 
 /** A file as a message shows it. */
 export function attachmentOf({ id, name, type, size, width, height, description, state }: StoredFile): Attachment {
-    return { id, name, type, size, state, ...(width && height && { width, height }), ...(description && { description }) };
+    return {
+        id,
+        name,
+        type,
+        size,
+        state,
+        ...(width && height && { width, height }),
+        ...(description && { description }),
+    };
 }

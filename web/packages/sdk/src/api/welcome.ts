@@ -14,7 +14,8 @@ export const acceptRules = (api: Api, id: CommunityId): Promise<null> =>
 
 export const listEmoji = (api: Api, id: CommunityId): Promise<CustomEmoji[]> => api.list(`/v1/communities/${id}/emoji`);
 
-export const createEmoji = (api: Api, id: CommunityId, name: string, image?: string): Promise<CustomEmoji> => api.call("POST", `/v1/communities/${id}/emoji`, { name, image });
+export const createEmoji = (api: Api, id: CommunityId, name: string, image?: string): Promise<CustomEmoji> =>
+    api.call("POST", `/v1/communities/${id}/emoji`, { name, image });
 
 export const deleteEmoji = (api: Api, id: CommunityId, name: string): Promise<null> =>
     api.call("DELETE", `/v1/communities/${id}/emoji/${name}`);
