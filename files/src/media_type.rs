@@ -40,6 +40,8 @@ pub fn of(head: &[u8]) -> &'static str {
         return of_text(&text);
     }
     match infer::get(head).map(|found| found.mime_type()) {
+        // JPEG-LS begins like JPEG, but no browser reads it.
+        Some("image/jpeg") if head.get(3) == Some(&0xf7) => "image/jls",
         Some("video/x-m4v") => "video/mp4",
         Some("audio/m4a") => "audio/mp4",
         Some("audio/opus") => "audio/ogg",

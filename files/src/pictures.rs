@@ -139,8 +139,10 @@ impl Picture {
     /// A variant, and the picture's placeholder.
     pub(crate) fn resized(&self, variant: Variant) -> Result<(Vec<u8>, String), JobError> {
         let (image, profile) = self.still()?;
+        // The decoder cannot compose frames of 16 bits.
+        let is_deep = image.color().bytes_per_pixel() > image.color().channel_count();
         let first = scaling::fit(image, variant.side(self.is_animated()))?;
-        let webp = if self.is_animated() && variant != Variant::Still {
+        let webp = if self.is_animated() && variant != Variant::Still && !is_deep {
             animation::encode(decoded(self.frames())?.take(FRAMES_MAX as usize), variant.side(true))?
         } else {
             webp_file::still(&first, webp_file::QUALITY, profile.as_deref())?

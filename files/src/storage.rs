@@ -5,6 +5,7 @@ mod bucket;
 mod error;
 mod folder;
 pub mod key;
+mod presign;
 mod spool;
 
 use std::{
@@ -29,6 +30,7 @@ use tokio::task::spawn_blocking;
 pub use self::{
     bucket::{Bucket, BucketSettings},
     error::StorageError,
+    presign::escaped,
     spool::{Hasher, sha256_of},
 };
 

@@ -9,8 +9,9 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 
-use super::ROUNDS;
 use crate::{community::quantile, report::Figure};
+
+const RUNS: usize = 5;
 
 /// Runs a program that turns `photo` into WebP. Returns its milliseconds and its peak memory in megabytes.
 fn run(program: &Path, arguments: &str, photo: &Path, folder: &Path) -> Result<[f64; 2]> {
@@ -35,7 +36,7 @@ pub(super) fn measure(hubbub: &Path, convert: &Path, photo: &Path, folder: &Path
             (hubbub, format!(r#"--decode-file {{"Resize":"{variant}"}}"#)),
         ];
         let mut runs = [Vec::new(), Vec::new(), Vec::new()];
-        for _ in 0..ROUNDS {
+        for _ in 0..RUNS {
             for (samples, (program, arguments)) in runs.iter_mut().zip(&programs) {
                 samples.push(run(program, arguments, photo, folder)?);
             }

@@ -2,16 +2,18 @@
 
 use std::{path::Path, sync::Arc, time::Duration};
 
+use hubbub_protocol::time::Timestamp;
 use object_store::{
     Attribute, Attributes, ClientOptions, ObjectStore, RetryConfig,
     aws::{AmazonS3, AmazonS3Builder},
     buffered::BufWriter,
     prefix::PrefixStore,
-    signer::{HeaderName, HeaderValue, Method, SignedUrlOptions, Signer, Url},
+    signer::Url,
 };
 use tokio::io::{AsyncWriteExt, BufReader};
 
 use super::error::StorageError;
+use super::presign::{Credentials, Request};
 use crate::media_type;
 
 /// The size of the parts in which the node uploads; S3 wants at least 5 MiB.
@@ -46,6 +48,9 @@ pub struct Bucket {
     s3: AmazonS3,
     prefix: String,
     origin: String,
+    /// The bucket's path at that origin.
+    path: String,
+    credentials: Credentials,
 }
 
 impl Bucket {
@@ -60,13 +65,17 @@ impl Bucket {
             RetryConfig { max_retries: 2, retry_timeout: Duration::from_secs(10), ..RetryConfig::default() };
         let endpoint =
             if endpoint.is_empty() { format!("https://s3.{region}.amazonaws.com") } else { endpoint.clone() };
-        let origin = Url::parse(&endpoint).map_err(std::io::Error::other)?.origin().ascii_serialization();
+        let url = Url::parse(&endpoint).map_err(std::io::Error::other)?;
+        let (origin, path) =
+            (url.origin().ascii_serialization(), format!("{}/{name}", url.path().trim_end_matches('/')));
+        let credentials =
+            Credentials { region: region.clone(), access_key: access_key.clone(), secret_key: secret_key.clone() };
         // With keys given, the library never asks a metadata service for any.
         let builder = AmazonS3Builder::new().with_access_key_id(access_key).with_secret_access_key(secret_key);
         let builder =
             builder.with_bucket_name(name).with_region(region).with_endpoint(endpoint.trim_end_matches('/'));
         let s3 = builder.with_client_options(client).with_retry(retry).with_disable_bulk_delete(true).build()?;
-        Ok(Self { s3, prefix: prefix.clone(), origin })
+        Ok(Self { s3, prefix: prefix.clone(), origin, path, credentials })
     }
 
     pub(super) fn objects(&self) -> Arc<dyn ObjectStore> {
@@ -105,29 +114,30 @@ impl Bucket {
     }
 
     /// An address that takes one `PUT` of exactly this size and type.
-    ///
-    /// # Errors
-    /// [`StorageError`].
-    pub async fn sign_put(
-        &self,
-        key: &str,
-        size: u64,
-        media_type: &str,
-        valid: Duration,
-    ) -> Result<String, StorageError> {
-        let media_type = HeaderValue::from_str(media_type).map_err(std::io::Error::other)?;
-        let options = SignedUrlOptions::new()
-            .with_signed_header(HeaderName::from_static("content-length"), size.into())
-            .with_signed_header(HeaderName::from_static("content-type"), media_type);
-        Ok(self.s3.signed_url_opts(Method::PUT, &self.full_key(key).into(), valid, &options).await?.into())
+    #[must_use]
+    pub fn sign_put(&self, key: &str, size: u64, media_type: &str, now: Timestamp, valid: Duration) -> String {
+        let size = size.to_string();
+        let headers = [("content-length", size.as_str()), ("content-type", media_type), ("host", self.host())];
+        self.sign(&Request { method: "PUT", path: &self.path(key), headers: &headers, parameters: &[] }, now, valid)
     }
 
     /// An address at which the object is served with this `Content-Disposition`.
-    ///
-    /// # Errors
-    /// [`StorageError`].
-    pub async fn sign_get(&self, key: &str, disposition: &str, valid: Duration) -> Result<String, StorageError> {
-        let options = SignedUrlOptions::new().with_query([("response-content-disposition", disposition)]);
-        Ok(self.s3.signed_url_opts(Method::GET, &self.full_key(key).into(), valid, &options).await?.into())
+    #[must_use]
+    pub fn sign_get(&self, key: &str, disposition: &str, now: Timestamp, valid: Duration) -> String {
+        let (headers, parameters) = (&[("host", self.host())], &[("response-content-disposition", disposition)]);
+        self.sign(&Request { method: "GET", path: &self.path(key), headers, parameters }, now, valid)
+    }
+
+    fn host(&self) -> &str {
+        self.origin.rsplit('/').next().unwrap_or_default()
+    }
+
+    /// Names of buckets, prefixes and keys have no character that needs encoding.
+    fn path(&self, key: &str) -> String {
+        format!("{}/{}", self.path, self.full_key(key))
+    }
+
+    fn sign(&self, request: &Request<'_>, now: Timestamp, valid: Duration) -> String {
+        format!("{}{}?{}", self.origin, request.path, self.credentials.query(request, now, valid))
     }
 }

@@ -132,7 +132,7 @@ impl Current {
     async fn add(&mut self, bytes: &[u8], storage: &Storage, purpose: Purpose) -> Result<(), StorageError> {
         if purpose == Purpose::Restore && self.copy.is_none() {
             let path = storage.temp_file()?;
-            self.copy = Some((File::create(&path).await?, path));
+            self.copy = Some((File::options().write(true).open(&path).await?, path));
         }
         self.hasher.get_or_insert_default().update(bytes);
         if let Some((file, _)) = &mut self.copy {

@@ -1,12 +1,13 @@
 //! Gets a file to a reader: from the node itself, or by a signed address at the bucket or a CDN.
 
-use std::{fmt::Write, ops::Range, time::Duration};
+use std::{ops::Range, time::Duration};
 
 use futures_util::{StreamExt, TryStreamExt};
 use hubbub_actors::answer::busy;
 use hubbub_files::{
     job::{Job, Variant},
     media_type,
+    storage::escaped,
     storage::{ByteStream, key},
 };
 use hubbub_protocol::{
@@ -114,18 +115,6 @@ fn sha256_of(file: &File) -> &str {
     file.sha256.as_deref().unwrap_or_default()
 }
 
-/// `text` with everything but unreserved characters percent-encoded.
-fn escaped(text: &str) -> String {
-    text.bytes().fold(String::new(), |mut out, byte| {
-        if byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) {
-            out.push(char::from(byte));
-        } else {
-            let _ = write!(out, "%{byte:02X}");
-        }
-        out
-    })
-}
-
 /// What the signature of a download covers.
 fn signed(id: FileId, rendition: Rendition, reader: Option<UserId>) -> String {
     format!("GET {id} {} {}", rendition.as_str(), reader.map(|reader| reader.to_string()).unwrap_or_default())
@@ -158,10 +147,7 @@ impl Files {
             let bucket = self.direct_bucket().filter(|_| !matches!(rendition, Rendition::Variant(_)));
             let Some(bucket) = bucket else { return Ok(None) };
             let valid = Duration::from_millis(LINK_VALID_MS.cast_unsigned());
-            let url = bucket
-                .sign_get(&rendition.key(file), &rendition.disposition(file), valid)
-                .await
-                .map_err(unavailable)?;
+            let url = bucket.sign_get(&rendition.key(file), &rendition.disposition(file), now, valid);
             return Ok(Some(FileLink { url, expires_at: now.plus_ms(LINK_VALID_MS) }));
         }
         // All readers within half a minute get the same address, so that the CDN fetches the file once for them.

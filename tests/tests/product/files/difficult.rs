@@ -83,7 +83,7 @@ async fn every_file_has_its_expected_result_in_bounded_time_and_memory() {
                     file.media_type
                 }
             }
-            Err(error) => format!("refused: {}", error.to_string().split(':').next().expect("a sentence")),
+            Err(error) => format!("refused: {}", error.to_string().split(": ").nth(1).expect("a sentence")),
         };
         assert!(begun.elapsed() < EACH_WITHIN, "{path}");
         if expected.get(path.as_str()) != Some(&result.as_str()) {

@@ -2,12 +2,19 @@
 
 use std::time::Duration;
 
+use axum::{
+    Router,
+    body::{Body, to_bytes},
+    http::Request,
+};
 use serde_json::{Value::Null, json};
+use tower::ServiceExt;
 
 use super::PICTURE;
 use crate::{
     config::FileSettings,
     http::tests::rooms::{Lab, id_of},
+    pages::around,
     testing::World,
 };
 
@@ -108,8 +115,17 @@ async fn a_published_room_shows_pictures_with_their_descriptions_to_anyone() {
         async |is: bool| lab.done(&lab.ada, &format!("PATCH {}", lab.room("")), json!({"published": is})).await;
     let picture = format!("/v1/files/{file}/medium");
     publish(true).await;
-    let page = lab.world.request("GET", &format!("/c/{}/{}", lab.community, lab.general)).send().await;
-    let page = String::from_utf8_lossy(&page.bytes);
+    let request = Request::get("/c/lab/general").header("host", "chat.example");
+    let routes = around(&lab.world.app, Router::new());
+    let mut page = routes.clone().oneshot(request.body(Body::empty()).expect("a request")).await.expect("a page");
+    if let Some(moved) = page.headers().get("location").and_then(|to| to.to_str().ok()) {
+        page = routes
+            .oneshot(Request::get(moved).header("host", "chat.example").body(Body::empty()).expect("a request"))
+            .await
+            .expect("a page");
+    }
+    let page = to_bytes(page.into_body(), 1 << 20).await.expect("a body");
+    let page = String::from_utf8_lossy(&page).replace('\'', "\"");
     assert!(page.contains(&picture) && page.contains("alt=\"An &quot;owl&quot; &lt;b&gt;\""), "{page}");
     assert_eq!(lab.world.request("GET", &picture).send().await.header("cache-control"), "public, max-age=60");
     publish(false).await;

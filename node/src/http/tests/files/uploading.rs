@@ -34,7 +34,7 @@ async fn a_file_gets_its_type_from_its_content_and_cannot_be_used_before_that() 
     let mut sent = lab.send_file(&lab.bob, &file).await.body["files"][0].clone();
     assert!(sent.as_object_mut().expect("a file").remove("placeholder").is_some());
     let expected = json!({
-        "id": file, "name": "owl.png", "type": "image/gif", "size": PICTURE.len(), "width": 1, "height": 1,
+        "id": file, "name": ".._.._owl.png", "type": "image/gif", "size": PICTURE.len(), "width": 1, "height": 1,
         "description": "An owl",
     });
     assert_eq!(sent, expected);

@@ -39,8 +39,11 @@ async fn a_community_decides_which_types_are_sent_and_by_whom() {
 async fn a_removed_file_leaves_its_messages_and_their_forwards_by_an_event() {
     let lab = Lab::new().await;
     let file = lab.upload(&lab.bob, "plans.txt", b"plans").await;
-    let body = json!({"key": "0190a0a0-0000-7000-8000-000000000001", "text": "look", "files": [file]});
-    let message = lab.message(&lab.bob, &lab.general, body.clone()).await;
+    let (body, key) = (json!({"text": "look", "files": [file]}), "0190a0a0-0000-7000-8000-000000000001");
+    let send = || {
+        lab.world.request("POST", &lab.room("/messages")).by(&lab.bob).header("idempotency-key", key).json(&body)
+    };
+    let message = lab.room(&format!("/messages/{}", send().await.body["seq"]));
     let copy = lab
         .done(&lab.ada, &format!("POST {}", lab.room("/forwards")), json!({"room": lab.general, "seq": 1}))
         .await;
@@ -55,7 +58,7 @@ async fn a_removed_file_leaves_its_messages_and_their_forwards_by_an_event() {
     assert_eq!(events.iter().filter(|event| event["type"] == "file.removed").count(), 2);
     let shown = lab.done(&lab.ada, &format!("GET {message}"), Null).await;
     assert_eq!([&shown["text"], &shown["files"]], [&json!("look"), &json!([])]);
-    assert_eq!(lab.message(&lab.bob, &lab.general, body).await, message, "a retry finds its message");
+    assert_eq!(send().await.body["seq"], 1, "a retry finds its message");
 }
 
 #[tokio::test]
@@ -77,8 +80,9 @@ async fn avatars_and_emoji_are_pictures_that_stay_while_they_are_shown() {
     let text = lab.upload(&lab.ada, "a.png", b"text").await;
     let uses = [("PATCH /v1/users/@me", "avatar"), ("PATCH ~", "avatar"), ("POST ~/emoji", "image")];
     for (request, field) in uses {
-        let body =
-            |file: &str| if field == "image" { json!({"name": "owl", field: file}) } else { json!({field: file}) };
+        let body = |file: &str| {
+            if field == "image" { json!({"name": "our_owl", field: file}) } else { json!({field: file}) }
+        };
         let (own, foreign) =
             (lab.upload(&lab.ada, "me.gif", PICTURE).await, lab.upload(&lab.bob, "b", PICTURE).await);
         assert_eq!(lab.code(&lab.ada, request, body(&text)).await, "bad_request");
@@ -87,7 +91,7 @@ async fn avatars_and_emoji_are_pictures_that_stay_while_they_are_shown() {
         assert_eq!(lab.fetch(&lab.bob, &format!("{own}/small")).await.status, 200);
     }
     assert_eq!(sweep(&lab).await, 4, "the text and bob's pictures");
-    lab.done(&lab.ada, "DELETE ~/emoji/owl", Null).await;
+    lab.done(&lab.ada, "DELETE ~/emoji/our_owl", Null).await;
     for request in ["PATCH /v1/users/@me", "PATCH ~"] {
         assert_eq!(lab.done(&lab.ada, request, json!({"avatar": ""})).await["avatar"], Null);
     }

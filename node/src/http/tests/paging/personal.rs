@@ -28,7 +28,10 @@ impl ListUnderTest<'_> {
                 (json!(room), format!("/v1/rooms/{room}/favourite"))
             }
             "files" => {
-                let file = id(&self.ask("POST", "/v1/files", ada, Some(json!({"name": "a", "size": 1}))).await);
+                let slot = self.ask("POST", "/v1/files", ada, Some(json!({"name": "a", "size": 1}))).await;
+                let (file, url) = (id(&slot), slot["upload"]["url"].as_str().expect("an address"));
+                self.cast.world.request("PUT", url).bytes(b"a").await;
+                self.ask("POST", &format!("/v1/files/{file}/complete"), ada, None).await;
                 (json!(file), format!("/v1/files/{file}"))
             }
             "saved" => {

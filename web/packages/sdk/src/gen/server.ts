@@ -122,14 +122,22 @@ export type AskedUserActor = {
 
 /** A file that is attached to a message. */
 export type Attachment = {
+    /** Whether a picture has several frames. */
+    animated?: boolean;
+    /** What it shows, for those who cannot see it. */
+    description?: string;
     /** The height of an image or video, in pixels. */
     height?: number;
     /** The file. */
     id: FileId;
     /** The name that its sender gave it. It is for display, and never a path. */
     name: string;
+    /** A picture's ThumbHash in base64, to show while the picture loads. */
+    placeholder?: string;
     /** Its size in bytes. */
     size: number;
+    /** Why it cannot be read yet; absent once it can. */
+    state?: FileState;
     /** Its media type, such as `image/png`. */
     type: string;
     /** The width of an image or video, in pixels. */
@@ -341,6 +349,8 @@ export type ClusterView = {
 
 /** A community. */
 export type Community = {
+    /** The file id of its picture; absent if it has none. */
+    avatar?: string;
     /** When it was created. */
     created_at: Timestamp;
     /** A short description. */
@@ -414,8 +424,24 @@ export type CreateDm = {
 
 /** `POST /v1/communities/{c}/emoji`. */
 export type CreateEmoji = {
+    /** The id of a picture that the caller has uploaded. */
+    image?: string | undefined;
     /** From 2 to 32 of `a-z 0-9 _`. It is written `:name:` in texts and reactions. */
     name: string;
+};
+
+/** `POST /v1/files`. */
+export type CreateFile = {
+    /** What it shows, at most 1,500 characters. */
+    description?: string | undefined;
+    /** The name to show. */
+    name: string;
+    /** The room that it is meant for. Rights and the community's quota are then checked before the upload. */
+    room?: RoomId | undefined;
+    /** Its size in bytes. */
+    size: number;
+    /** The media type that the upload will be sent with. The file's own type is determined from its content. */
+    type?: string | undefined;
 };
 
 /** `POST /v1/communities/{c}/invites`. */
@@ -440,6 +466,8 @@ export type CreateJoinToken = {
 
 /** `POST /v1/rooms/{r}/posts`; the key comes in the header `Idempotency-Key`. */
 export type CreatePost = {
+    /** The ids of its first message's files. */
+    files?: string[] | undefined;
     /** At most 5 of the forum's tags. */
     tags?: string[] | undefined;
     /** The text of its first message. */
@@ -548,7 +576,7 @@ export type CustomEmoji = {
     by: UserId;
     /** When. */
     created_at: Timestamp;
-    /** The file id of its picture; null until files are served. */
+    /** The file id of its picture, if it has one. */
     image: string | null;
     /** Its name, without colons. */
     name: string;
@@ -599,7 +627,7 @@ export type ErrorBody = {
 };
 
 /** Why a request was not carried out, in a word a program can act on. */
-export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "password_change_required" | "registration_closed" | "unknown";
+export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "password_change_required" | "registration_closed" | "file_not_ready" | "file_rejected" | "file_storage_failed" | "quota_exceeded" | "unknown";
 
 /** A page of a log. */
 export type EventPage = {
@@ -631,8 +659,63 @@ export type FailingRoom = {
     shard: number;
 };
 
+/** A file and its state. */
+export type File = {
+    /** Who uploaded it. */
+    by: UserId;
+    /** When its upload began. */
+    created_at: Timestamp;
+    /** What it shows. */
+    description: string | null;
+    /** A picture's height in pixels. */
+    height: number | null;
+    /** Its id. */
+    id: FileId;
+    /** The name to show. */
+    name: string;
+    /** Why it is rejected or delayed, in one sentence. */
+    reason: string | null;
+    /** Its size in bytes. */
+    size: number;
+    /** How far it has come. */
+    state: FileState;
+    /** Its media type: as announced until it has been checked, and then as its content says. */
+    type: string;
+    /** A picture's width in pixels. */
+    width: number | null;
+};
+
 /** An opaque id: 13 characters of Crockford base32. */
 export type FileId = string;
+
+/** A signed address of a file. */
+export type FileLink = {
+    /** When it expires, at most a minute from now. */
+    expires_at: Timestamp;
+    /** The address, which may be relative to the node's. */
+    url: string;
+};
+
+/** The types of files that a community accepts. Each entry is a media type (`application/pdf`), a family (`image/*`) or an extension (`.exe`). */
+export type FileRules = {
+    /** Unless it is empty, a file must match one of these. */
+    allowed?: string[] | undefined;
+    /** A file must match none of these. */
+    denied?: string[] | undefined;
+};
+
+/** How far a file has come. */
+export type FileState = "uploading" | "checking" | "scanning" | "quarantined" | "processing" | "ready" | "rejected";
+
+/** How much room the files of a person or community take. */
+export type FileUsage = {
+    /** The bytes allowed; null for no limit. */
+    quota: number | null;
+    /** The size of the largest file that is accepted. */
+    size_max: number;
+    /** The bytes in use. */
+    used: number;
+};
 
 /** The format to activate. */
 export type Finalize = {
@@ -1037,6 +1120,8 @@ export type Message = {
     edited_at: Timestamp | null;
     /** Its files. */
     files: Attachment[];
+    /** How many files have left it; absent if none has. */
+    files_removed?: number;
     /** The message whose text it repeats. */
     forwarded?: Forwarded;
     /** Its origin, if it was imported from an archive. */
@@ -1302,7 +1387,7 @@ export type PostMessage = {
     poll?: NewPoll | undefined;
     /** The message it answers. */
     reply_to?: Seq | undefined;
-    /** The text. */
+    /** The text, which may be empty if there are files. */
     text: string;
 };
 
@@ -1399,6 +1484,9 @@ export type Push = {
     ev: "reminder";
     room: RoomId;
     seq: Seq;
+} | {
+    ev: "file";
+    file: File;
 } | {
     ev: "gap";
     from: Seq;
@@ -1509,6 +1597,26 @@ export type Register = {
 
 /** Who may make an account. */
 export type Registration = "open" | "invite" | "closed";
+
+/** `POST /v1/admin/files/remove-unused`. */
+export type RemoveUnused = {
+    /** Whether to count only. */
+    dry_run?: boolean | undefined;
+    /** For how many seconds a file must have been unused; `files.unused_for` when absent. */
+    older_than_s?: number | undefined;
+    /** Whether to remove content that the store does not know too, as after an older backup was restored. */
+    unknown?: boolean | undefined;
+};
+
+/** What was removed. */
+export type RemovedFiles = {
+    /** Their size. Content that other files share stays in the storage. */
+    bytes: number;
+    /** Files. */
+    files: number;
+    /** Objects in the storage that belonged to no file. */
+    objects: number;
+};
 
 /** `POST /v1/auth/password`: replaces a password by its name and the one so far, which may be good once. */
 export type ReplacePassword = {
@@ -1758,6 +1866,12 @@ export type SavedMessage = {
     seq: Seq;
 };
 
+/** The outcome of a scan. */
+export type ScannedFile = {
+    /** The file, which is `rejected` if it was infected; null if it is too large to be scanned. */
+    file: File | null;
+};
+
 /** `PUT /v1/users/@me/scheduled/{key}`. */
 export type ScheduleMessage = {
     /** Where to send it. */
@@ -1826,6 +1940,8 @@ export type SearchHint = {
 export type SearchHit = {
     /** Its author. */
     by: UserId;
+    /** Its files, whose names and descriptions are searched too. */
+    files?: Attachment[];
     /** What matched: pairs of the first character and the one after the last, in order. Characters are counted as those of any text. */
     highlights: number[][];
     /** Its room: the thread, for a message of one. */
@@ -1994,6 +2110,16 @@ export type SignedIn = {
     user: User;
 };
 
+/** A signed request that needs no other credentials. */
+export type SignedRequest = {
+    /** The headers to send. */
+    headers: Record<string, string>;
+    /** Its method. */
+    method: string;
+    /** Its address, which may be relative to the node's. */
+    url: string;
+};
+
 /** What a node says of itself. Counts are since its start. */
 export type Standing = {
     /** Actors of it that failed. */
@@ -2146,6 +2272,8 @@ export type TokenRole = "worker" | "voter";
 
 /** `PATCH /v1/communities/{c}`. */
 export type UpdateCommunity = {
+    /** The id of a picture that the caller has uploaded; empty for none. */
+    avatar?: string | undefined;
     /** A short description. */
     description?: string | undefined;
     /** Its name. */
@@ -2154,8 +2282,16 @@ export type UpdateCommunity = {
     public?: boolean | undefined;
 };
 
+/** `PATCH /v1/files/{id}`. */
+export type UpdateFile = {
+    /** What it shows; empty for no description. */
+    description: string;
+};
+
 /** `PATCH /v1/users/@me`. */
 export type UpdateMe = {
+    /** The id of a picture that the caller has uploaded; empty for none. */
+    avatar?: string | undefined;
     /** The password so far. */
     current_password?: string | undefined;
     /** The name that is shown. */
@@ -2214,6 +2350,28 @@ export type UpdateRoom = {
     tags?: string[] | undefined;
     /** A line about it. */
     topic?: string | undefined;
+};
+
+/** One part of an upload. */
+export type UploadPart = {
+    /** Where in the file it starts. */
+    offset: number;
+    /** Its size in bytes. */
+    size: number;
+    /** The request that takes it. */
+    upload: SignedRequest;
+};
+
+/** Where to send a file's bytes: all at once, or in parts. */
+export type UploadSlot = {
+    /** When the signatures expire. */
+    expires_at: Timestamp;
+    /** The file. */
+    id: FileId;
+    /** For a file above 8 MiB, the parts that have not arrived yet. They may be sent in any order. */
+    parts?: UploadPart[];
+    /** The request that takes the whole file. */
+    upload: SignedRequest;
 };
 
 /** An account as others see it. */
@@ -2400,6 +2558,19 @@ export type EventData = {
     };
     /** A poll was closed before its time. */
     "poll.closed": {
+        target: Seq;
+    };
+    /** A file of a message has reached another state. Removing a picture's metadata changes its size. */
+    "file.updated": {
+        file: FileId;
+        size: number;
+        state: FileState;
+        target: Seq;
+    };
+    /** A file has left a message, because it was rejected or its sender removed it. */
+    "file.removed": {
+        file: FileId;
+        reason: string;
         target: Seq;
     };
 };
