@@ -16,7 +16,7 @@ use crate::{
     worker,
 };
 
-/// How long a job may take by the clock. It has the lowest priority, so this is far more than its processor time.
+/// How long a job may take by the clock. It has a low priority, so this is far more than its processor time.
 const DONE_WITHIN: Duration = Duration::from_secs(300);
 
 const REPORT_BYTES_MAX: u64 = 16 * 1024;

@@ -40,8 +40,8 @@ pub fn run_if_asked() -> Option<ExitCode> {
 /// Returns standard input and output, the only files that the process can use from then on.
 fn confine() -> io::Result<(File, File)> {
     let (input, output) = (io::stdin().as_fd().try_clone_to_owned()?, io::stdout().as_fd().try_clone_to_owned()?);
-    // Messages go first. A sandbox may forbid this call, which costs no safety.
-    let _ = setpriority_process(None, 19);
+    // Messages go first, but the lowest priority would starve uploads on a busy node. A sandbox may forbid this call.
+    let _ = setpriority_process(None, 10);
     for (resource, soft, hard) in [
         (Resource::Data, MEMORY_BYTES_MAX, MEMORY_BYTES_MAX),
         // The soft limit has a signal of its own, which tells it from the kernel's killing for lack of memory.

@@ -51,6 +51,18 @@ pub fn files_below(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
+/// Waits until there are `count` files below a folder. A node removes uploads and temporary files after it has answered.
+///
+/// # Panics
+/// When their number stays another.
+pub async fn until_files_below(folder: &Path, count: usize) {
+    let begun = Instant::now();
+    while files_below(folder).len() != count {
+        assert!(begun.elapsed() < Duration::from_secs(30), "not {count} files: {:?}", files_below(folder));
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+}
+
 /// An S3 server with the bucket `chat`.
 #[derive(Debug)]
 pub struct Bucket {

@@ -60,7 +60,7 @@ export default function files({ node, open }) {
         await write(fiona, "This text is kept");
         await fiona.getByRole("alert").getByText("damaged or cut off").waitFor();
         await button(fiona, "Remove cut.png").click();
-        await sees(felix, "This text is kept");
+        assert.equal(await composer(fiona).inputValue(), "This text is kept");
 
         await fiona.goto(`${node.url}/settings/profile`);
         await chooseFiles(fiona, "Choose picture", picture("me.png", 200, 200));

@@ -15,8 +15,15 @@ async function scrollUp(log, step) {
     log.scrollTop -= step;
     let worst = 0;
     for (let frame = 0; frame < 6; frame++) {
-        await new Promise((drawn) => requestAnimationFrame(() => setTimeout(drawn)));
-        worst = Math.max(worst, Math.abs(anchor.getBoundingClientRect().top - wanted));
+        // The newest observer runs last before a frame is painted, so it sees what people see.
+        await new Promise(requestAnimationFrame);
+        const top = await new Promise((painted) => {
+            new ResizeObserver((_, observer) => {
+                observer.disconnect();
+                painted(anchor.getBoundingClientRect().top);
+            }).observe(anchor);
+        });
+        worst = Math.max(worst, Math.abs(top - wanted));
     }
     return worst;
 }

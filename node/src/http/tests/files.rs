@@ -4,9 +4,7 @@ mod reading;
 mod uploading;
 mod using;
 
-use std::path::PathBuf;
-
-use hubbub_tests::file_servers::files_below;
+use hubbub_tests::file_servers::until_files_below;
 use serde_json::{Value, Value::Null, json};
 
 use super::{moderated::id, rooms::Lab};
@@ -48,7 +46,7 @@ impl Lab {
         self.ask(by, &format!("GET /v1/files/{rest}"), Null).await
     }
 
-    fn objects(&self) -> Vec<PathBuf> {
-        files_below(&self.world.folder.path().join("files"))
+    async fn has_objects(&self, count: usize) {
+        until_files_below(&self.world.folder.path().join("files"), count).await;
     }
 }

@@ -191,6 +191,9 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         "notification",
         "notification_position",
         "push_subscription",
+        "file",
+        "file_use",
+        "file_removal",
     ];
     let without = newer.map(|name| shapes.iter().position(|shape| shape.name == name).expect("a table"));
     let earlier = changed(&whole, &without, |header| {
@@ -217,8 +220,10 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
                 "rules_pending",
                 "invisible",
             ];
+            let is_community = table["name"] == "community";
             let columns = table["columns"].as_array_mut().expect("columns");
             columns.retain(|column| !added.contains(&column["name"].as_str().expect("a name")));
+            columns.retain(|column| !is_community || column["name"] != "avatar");
         }
     });
     let file = folder.path().join("again.sqlite");

@@ -4,7 +4,7 @@ use std::{fs, process::Command};
 
 use hubbub_tests::{
     Node,
-    file_servers::{Bucket, SECRET_KEY, files_below},
+    file_servers::{Bucket, SECRET_KEY, files_below, until_files_below},
     free_port,
 };
 use serde_json::{Value, json};
@@ -37,8 +37,8 @@ async fn files_go_to_the_bucket_and_come_from_it_directly_or_through_the_node() 
             (&removed["files"], ada.fetch(&unsent.id.to_string()).await.status().as_u16()),
             (&json!(1), 404)
         );
-        assert_eq!(files_below(&bucket.objects()).len(), 4);
-        assert!(files_below(&node.folder().join("files")).is_empty());
+        until_files_below(&bucket.objects(), 4).await;
+        until_files_below(&node.folder().join("files"), 0).await;
     }
 }
 
@@ -57,7 +57,11 @@ async fn the_bucket_takes_only_the_signed_size_and_type_and_later_writes_change_
     assert_eq!([put("text/plain", "longer").await, put("text/html", "hello").await], [403; 2]);
     assert_eq!(put("text/plain", "hello").await, 200);
     ada.person.rest.post::<Value>(&format!("/v1/files/{id}/complete"), &json!({})).await.expect("a file");
-    assert_eq!(put("text/plain", "other").await, 200);
+    // rclone fails a write into a folder that is being removed, as the upload's is now.
+    until_files_below(&bucket.objects().join("uploads"), 0).await;
+    while put("text/plain", "other").await != 200 {
+        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+    }
     assert_eq!(ada.bytes(id).await, b"hello");
 }
 

@@ -13,7 +13,11 @@ use std::{
 };
 
 use flate2::{Compression, write::GzEncoder};
-use hubbub_tests::{Node, archive::corpora, file_servers::files_below};
+use hubbub_tests::{
+    Node,
+    archive::corpora,
+    file_servers::{files_below, until_files_below},
+};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -119,5 +123,5 @@ async fn a_name_is_shown_without_paths_and_controls_and_is_never_a_path() {
         let headers = ada.fetch(id).await.headers().clone();
         assert_eq!(headers["content-disposition"].to_str().expect("ASCII").matches('"').count(), 2, "{name:?}");
     }
-    assert_eq!(files_below(&node.folder().join("files")).len(), 1);
+    until_files_below(&node.folder().join("files"), 1).await;
 }

@@ -33,7 +33,10 @@ async fn a_backup_includes_the_files_of_a_folder_and_names_those_of_a_bucket() {
         assert_eq!([ada.bytes(&picture).await, ada.bytes(&notes).await], [PICTURE, b"notes"]);
         assert_eq!(&ada.bytes(&format!("{picture}/medium")).await[8..12], b"WEBP");
         if counted_as == "found" {
-            fs::remove_file(&files_below(&bucket.objects().join("content"))[0]).expect("our own folder");
+            let stored = files_below(&bucket.objects())
+                .into_iter()
+                .find(|path| fs::read(path).is_ok_and(|bytes| bytes == b"notes"));
+            fs::write(stored.expect("the notes"), "NOTES").expect("our own folder");
             assert!(refused(&data, &with("verify")).1.contains("1 uploaded files are missing or damaged"));
         }
     }

@@ -2,7 +2,7 @@
 
 use hubbub_tests::{
     Node,
-    file_servers::{Clamd, files_below},
+    file_servers::{Clamd, until_files_below},
 };
 use serde_json::{Value, json};
 
@@ -27,7 +27,7 @@ async fn infected_and_oversized_files_are_refused_and_new_signatures_find_old_fi
     assert_eq!([&scanned["clean"], &scanned["rejected"][0]["id"]], [&json!(1), &json!(known_later)]);
     ada.until(&format!("/v1/rooms/{}/messages/2", ada.room), |message| message["files"] == json!([])).await;
     assert_eq!(ada.bytes(&clean).await, b"harmless");
-    assert_eq!(files_below(&node.folder().join("files")).len(), 1);
+    until_files_below(&node.folder().join("files"), 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

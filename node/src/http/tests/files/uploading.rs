@@ -54,7 +54,7 @@ async fn a_signed_request_takes_only_its_size_and_type_until_it_expires() {
     }
     lab.world.clock.advance(Duration::from_secs(3_601));
     assert_eq!(lab.put(&slot, b"abcd").await.code(), "forbidden");
-    assert!(lab.objects().is_empty(), "{:?}", lab.objects());
+    lab.has_objects(0).await;
 }
 
 #[tokio::test]

@@ -50,7 +50,7 @@ async fn a_removed_file_leaves_its_messages_and_their_forwards_by_an_event() {
     assert_eq!(copy["files"][0]["id"], file);
     assert_eq!(lab.code(&lab.ada, &format!("DELETE /v1/files/{file}"), Null).await, "not_found");
     lab.done(&lab.bob, &format!("DELETE /v1/files/{file}"), Null).await;
-    assert!(lab.objects().is_empty(), "{:?}", lab.objects());
+    lab.has_objects(0).await;
     for _ in 0..2 {
         lab.world.app.files.round().await.expect("a round");
     }
@@ -68,10 +68,12 @@ async fn content_is_stored_once_and_goes_with_its_last_file() {
     lab.put(&lab.slot(&lab.bob, "abandoned", 1).await, b"x").await;
     let seq = lab.send_file(&lab.bob, &sent).await.body["seq"].clone();
     assert_eq!(lab.world.app.files.remove_unused(RemoveUnused::default()).await.expect("a sweep").files, 0);
-    assert_eq!((sweep(&lab).await, lab.objects().len()), (2, 1));
+    assert_eq!(sweep(&lab).await, 2);
+    lab.has_objects(1).await;
     assert_eq!(lab.fetch(&lab.ada, &sent).await.bytes, b"same");
     lab.done(&lab.bob, &format!("DELETE {}/{seq}", lab.room("/messages")), Null).await;
-    assert_eq!((sweep(&lab).await, lab.objects().len()), (1, 0));
+    assert_eq!(sweep(&lab).await, 1);
+    lab.has_objects(0).await;
 }
 
 #[tokio::test]
@@ -95,5 +97,6 @@ async fn avatars_and_emoji_are_pictures_that_stay_while_they_are_shown() {
     for request in ["PATCH /v1/users/@me", "PATCH ~"] {
         assert_eq!(lab.done(&lab.ada, request, json!({"avatar": ""})).await["avatar"], Null);
     }
-    assert_eq!((sweep(&lab).await, lab.objects().len()), (3, 0));
+    assert_eq!(sweep(&lab).await, 3);
+    lab.has_objects(0).await;
 }
