@@ -21,6 +21,7 @@ pub const SECRET_KEY: &str = "secret-key-of-the-test-bucket";
 struct Process(Child);
 
 impl Process {
+    #[expect(clippy::disallowed_methods, reason = "the test has nothing to do until its server listens")]
     fn start(name: &str, arguments: &[&str], port: u16) -> Self {
         let mut command = Command::new(script::run("file-servers", &["path", name], None));
         let child = command.args(arguments).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
