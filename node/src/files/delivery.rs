@@ -223,7 +223,9 @@ impl Files {
     ) -> Result<(u64, ByteStream), Refusal> {
         let key = rendition.key(file);
         if rendition == Rendition::Preview {
-            let (_, bytes) = self.storage.read(&key, Some(0..PREVIEW_BYTES)).await.map_err(unavailable)?;
+            // Not every bucket takes a range beyond the end.
+            let head = 0..PREVIEW_BYTES.min(file.attachment.size);
+            let (_, bytes) = self.storage.read(&key, Some(head)).await.map_err(unavailable)?;
             let head: Vec<_> = bytes.try_collect().await.map_err(unavailable)?;
             let text = media_type::text_of(&head.concat()).unwrap_or_default();
             return Ok((text.len() as u64, futures_util::stream::iter([Ok(text.into())]).boxed()));

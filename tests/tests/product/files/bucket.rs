@@ -62,7 +62,7 @@ async fn the_bucket_takes_only_the_signed_size_and_type_and_later_writes_change_
     while put("text/plain", "other").await != 200 {
         tokio::time::sleep(std::time::Duration::from_millis(50)).await;
     }
-    assert_eq!(ada.bytes(id).await, b"hello");
+    assert_eq!([ada.bytes(id).await, ada.bytes(&format!("{id}/preview")).await], [b"hello"; 2]);
 }
 
 /// The address of a server that answers every request as S3 does with this status and code.
