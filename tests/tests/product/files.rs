@@ -1,6 +1,7 @@
 //! Files with a real bucket, a real scanner and real decoding processes, and the helpers that their tests share.
 
 mod bucket;
+mod cluster;
 mod difficult;
 mod keeping;
 mod scanning;
