@@ -45,6 +45,7 @@ export default function files({ node, open }) {
         const width = async () => (await gallery.getByRole("img", { name: "dusk.png" }).boundingBox()).width;
         const fitted = await width();
         await felix.keyboard.press("+");
+        await gallery.locator("[data-zoomed]").waitFor();
         assert.ok((await width()) > fitted * 1.9);
         await felix.keyboard.press("Escape");
         await gallery.waitFor({ state: "detached" });
@@ -60,7 +61,7 @@ export default function files({ node, open }) {
         await write(fiona, "This text is kept");
         await fiona.getByRole("alert").getByText("damaged or cut off").waitFor();
         await button(fiona, "Remove cut.png").click();
-        assert.equal(await composer(fiona).inputValue(), "This text is kept");
+        await fiona.waitForFunction(() => document.querySelector("main textarea").value === "This text is kept");
 
         await fiona.goto(`${node.url}/settings/profile`);
         await chooseFiles(fiona, "Choose picture", picture("me.png", 200, 200));
@@ -78,6 +79,7 @@ export default function files({ node, open }) {
         await section(fiona, "Files");
         await fiona.getByLabel("Never accept").fill(".exe");
         await button(fiona, "Save").click();
+        await fiona.getByText("Saved.").first().waitFor();
         await felix.reload();
         await message.locator("img[src$='/small']").evaluate((image) => image.decode());
         await write(felix, "Moored at :buoy: now");
