@@ -269,7 +269,7 @@ export class RowWindow {
         const by = this.topOf(anchor.row) - anchor.top;
         if (Math.abs(by) < 0.5) return;
         const before = this.before - by;
-        if (byRoom && before > (this.part[0] * this.rowPx) / 2) this.makeRoom(before);
+        if (byRoom && this.part[0] && before > (this.part[0] * this.rowPx) / 2) this.makeRoom(before);
         else scroller.scrollTop += by;
     }
 
