@@ -143,7 +143,18 @@ impl Storage {
 
     /// The size of an object, and its bytes or a range of them.
     pub async fn read(&self, key: &str, range: Option<Range<u64>>) -> Result<(u64, ByteStream), StorageError> {
-        let found = self.objects.get_opts(&key.into(), GetOptions::new().with_range(range)).await?;
+        let found =
+            match (self.objects.get_opts(&key.into(), GetOptions::new().with_range(range.clone())).await, range) {
+                // rclone answers a range with the status 200, which the library refuses and has no error type for.
+                (Err(error), Some(range)) if error.to_string().contains("non-partial response") => {
+                    let whole = self.objects.get(&key.into()).await?;
+                    return Ok((
+                        whole.meta.size,
+                        within(range, whole.into_stream().map_err(io::Error::other).boxed()),
+                    ));
+                }
+                (found, _) => found?,
+            };
         let bytes = match found.payload {
             // The library reads 8 KiB at a time, which is several times slower.
             GetResultPayload::File(file, _) => folder::read(file, found.range),
@@ -191,6 +202,20 @@ impl Storage {
         self.put(&key, &file, crate::media_type::TEXT).await?;
         self.delete(&key).await
     }
+}
+
+/// A range of `bytes`, which are read no further than its end.
+fn within(range: Range<u64>, bytes: ByteStream) -> ByteStream {
+    let Range { start, end } = range;
+    let next = move |(mut bytes, offset): (ByteStream, u64)| async move {
+        let chunk = if offset < end { bytes.try_next().await? } else { None };
+        Ok(chunk.map(|chunk| {
+            let length = chunk.len() as u64;
+            let index = |at: u64| usize::try_from(at.saturating_sub(offset).min(length)).unwrap_or_default();
+            (chunk.slice(index(start)..index(end)), (bytes, offset + length))
+        }))
+    };
+    stream::try_unfold((bytes, 0), next).boxed()
 }
 
 fn listed(found: &object_store::ObjectMeta) -> Listed {

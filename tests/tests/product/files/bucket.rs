@@ -28,6 +28,11 @@ async fn files_go_to_the_bucket_and_come_from_it_directly_or_through_the_node() 
         ada.send("same.gif", PICTURE).await;
         assert_eq!(ada.fetch(&file).await.url().as_str().starts_with(&bucket.endpoint), is_direct);
         assert!(ada.bytes(&file).await == large);
+        let ranged = reqwest::Client::new()
+            .get(format!("{}/v1/files/{file}", ada.url))
+            .header("range", "bytes=999999-2000000");
+        let ranged = ranged.bearer_auth(&ada.person.signed.access_token).send().await.expect("an answer");
+        assert!(ranged.bytes().await.expect("its bytes") == large[999_999..=2_000_000]);
         assert_eq!(&ada.bytes(&format!("{picture}/small")).await[8..12], b"WEBP");
         assert_eq!(files_below(&bucket.objects().join("content")).len(), 4, "two contents and two variants");
 
