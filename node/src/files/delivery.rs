@@ -223,7 +223,6 @@ impl Files {
     ) -> Result<(u64, ByteStream), Refusal> {
         let key = rendition.key(file);
         if rendition == Rendition::Preview {
-            // Not every bucket takes a range beyond the end.
             let head = 0..PREVIEW_BYTES.min(file.attachment.size);
             let (_, bytes) = self.storage.read(&key, Some(head)).await.map_err(unavailable)?;
             let head: Vec<_> = bytes.try_collect().await.map_err(unavailable)?;
