@@ -1,11 +1,18 @@
 /** How people find things in a room: by role and name, as who does not see the page does. */
 
 import assert from "node:assert/strict";
+import { until } from "./node.mjs";
 
 export const composer = (page) => page.getByRole("main").getByRole("textbox", { name: /^Message / });
 export const article = (page, text) => page.getByRole("article").filter({ hasText: text });
 export const sees = (page, text) => article(page, text).first().waitFor();
 /** To the newest message of #general, past the line above those that are new to this person. */
+/** Waits until a field has a value: a draft that the page changes is drawn a frame later. */
+export async function holds(field, value) {
+    await until(async () => (await field.inputValue()) === value).catch(() => {});
+    assert.equal(await field.inputValue(), value);
+}
+
 export async function toEnd(page) {
     await page.getByRole("article").first().waitFor();
     await page.getByRole("main").getByRole("log").press("End");

@@ -1,8 +1,7 @@
 /** Polls, forwards, saved messages with reminders, and scheduled messages. */
 
-import assert from "node:assert/strict";
 import { button, confirm, inOwnCommunity, section } from "../club.mjs";
-import { choose, sees } from "../room.mjs";
+import { choose, holds, sees } from "../room.mjs";
 
 export default function polls({ node, open }) {
     return inOwnCommunity(node, ["paula", "pieter"], async ({ api, room, as }) => {
@@ -39,7 +38,7 @@ export default function polls({ node, open }) {
         await pieter.getByRole("textbox").fill("Good morning, @paula");
         await more(pieter, "Send later");
         await confirm(pieter, "Schedule");
-        assert.equal(await pieter.getByRole("textbox").inputValue(), "");
+        await holds(pieter.getByRole("textbox"), "");
         await button(pieter, "Inbox").click();
         await pieter.getByText("Saved", { exact: true }).click();
         await pieter

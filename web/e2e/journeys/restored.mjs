@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { call, PASSWORD, PROGRAM, startNode } from "../node.mjs";
-import { article, composer, orderOf, sees } from "../room.mjs";
+import { article, composer, holds, orderOf, sees } from "../room.mjs";
 
 const hubbub = async (data, ...words) =>
     JSON.parse((await promisify(execFile)(PROGRAM, ["--data-dir", data, ...words, "--json"])).stdout);
@@ -51,7 +51,7 @@ export default async function restored({ visit }) {
             assert.deepEqual(await orderOf(page, ["Before the backup.", ...texts]), ["Before the backup.", ...texts]);
             assert.equal(await article(page, "Lost").count(), 0);
         }
-        assert.equal(await composer(staying).inputValue(), "A draft.");
+        await holds(composer(staying), "A draft.");
     } finally {
         await node.stop();
         await rm(folder, { recursive: true, force: true });

@@ -1,7 +1,7 @@
 /** Who prefers rich text writes it, sends it, changes it, and finds the same words in Markdown again. */
 
 import assert from "node:assert/strict";
-import { article, composer, sees, toEnd } from "../room.mjs";
+import { article, composer, holds, sees, toEnd } from "../room.mjs";
 
 export default async function richText({ open, community: { rooms } }) {
     const path = `/rooms/${rooms.general}`;
@@ -32,7 +32,7 @@ export default async function richText({ open, community: { rooms } }) {
     await way.click();
     await field.and(sol.locator("textarea")).waitFor();
     const markdown = "The **tide** table of `May`, says @maren \n- high at 6\n- low at 12\n\n5 * 3 stays";
-    assert.equal(await field.inputValue(), markdown);
+    await holds(field, markdown);
     await way.click();
     await field.locator("strong").waitFor();
     await field.press("Enter");

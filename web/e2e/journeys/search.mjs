@@ -1,7 +1,7 @@
 /** Finding a message by its words, its author and its room, and reading it where it was said. */
 
 import assert from "node:assert/strict";
-import { composer, pane, sees, toEnd, write } from "../room.mjs";
+import { composer, holds, pane, sees, toEnd, write } from "../room.mjs";
 import { delayRequests } from "../stage.mjs";
 
 export default async function search({ open, community: { rooms } }) {
@@ -36,7 +36,7 @@ export default async function search({ open, community: { rooms } }) {
     await composer(yuki).press("Control+f");
     await yuki.keyboard.type("anchors\n");
     await pane(yuki).getByRole("link", { name: "spare anchor" }).waitFor();
-    assert.equal(await composer(yuki).inputValue(), "");
+    await holds(composer(yuki), "");
     await toEnd(yuki);
     assert.equal(
         await yuki

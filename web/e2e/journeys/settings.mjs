@@ -1,7 +1,7 @@
 /** What somebody sets for themselves: a name, how the page looks, and what it tells of. */
 
 import assert from "node:assert/strict";
-import { article, chooseFrom, roomLink, toEnd } from "../room.mjs";
+import { article, chooseFrom, holds, roomLink, toEnd } from "../room.mjs";
 
 export default async function settings({ open, community: { rooms } }) {
     const tomas = await open("tomas", { path: "/settings" });
@@ -11,7 +11,7 @@ export default async function settings({ open, community: { rooms } }) {
     await tomas.getByRole("link", { name: "Appearance" }).click();
     await tomas.getByRole("radio", { name: "Dark" }).click();
     await tomas.getByRole("link", { name: "Profile" }).click();
-    assert.equal(await name.inputValue(), "Tomás R.");
+    await holds(name, "Tomás R.");
     await tomas.getByRole("button", { name: "Save" }).click();
     await tomas.getByText("Saved.").waitFor();
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { standBetween } from "../between.mjs";
 import { call, freePort, PASSWORD, until } from "../node.mjs";
-import { chooseFrom, composer, roomLink } from "../room.mjs";
+import { chooseFrom, composer, holds, roomLink } from "../room.mjs";
 
 const PEOPLE = {
     kim: "Kim Sato",
@@ -71,7 +71,7 @@ export default async function switcher({ node, visit }) {
             await keyboard.type("zoe");
             await page.getByRole("option", { name: /Zoe Falk/ }).waitFor();
             await keyboard.press("Escape");
-            assert.equal(await composer(page).inputValue(), "");
+            await holds(composer(page), "");
         },
         async "Enter waits for the people of these letters, and what follows reaches nobody else"() {
             between.trouble = { json, delayMs: 250 };
