@@ -18,6 +18,7 @@ pub fn user_brief(user: &User) -> rest::User {
         display: user.display.clone(),
         avatar: user.avatar.clone(),
         created_at: user.created_at,
+        bot: user.bot,
     }
 }
 

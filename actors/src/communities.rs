@@ -4,6 +4,8 @@
 //! * Here: communities. `members`, `joining`, [`invites`], `discovery` and `owner`: who belongs to them.
 //! * [`rooms`], `unlisted_rooms`, [`threads`], [`room_members`], `viewers`, [`conversations`] and `blocks`.
 //! * `welcome` and `emoji`.
+//! * `claims`, `claim_offers` and `erasing`: imported people, and the removal of personal data.
+//! * `integrations`, `webhooks` and `bots`.
 //! * `roles`, `overwrites`, `categories` and `explaining`: who may do what.
 //! * `sanctions`, `purging`, `raid_mode`, `reports`, `automod` and `audit_log`: moderation.
 //! * `changing` and `governing` serialise changes; `notifying` pushes them.
@@ -22,14 +24,19 @@
 mod audit_log;
 mod automod;
 mod blocks;
+mod bots;
 mod categories;
 mod changing;
+mod claim_offers;
+mod claims;
 pub mod conversations;
 mod discovery;
 mod emoji;
+mod erasing;
 mod explaining;
 mod file_rules;
 mod governing;
+mod integrations;
 pub mod invites;
 mod joining;
 mod members;
@@ -49,6 +56,7 @@ pub mod threads;
 mod trial;
 mod unlisted_rooms;
 mod viewers;
+mod webhooks;
 mod welcome;
 
 use std::{collections::HashSet, sync::Arc};

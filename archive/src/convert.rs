@@ -1,8 +1,28 @@
 //! Converters from other formats to [`Entry`](crate::line::Entry), and their shared code.
 //!
-//! A converter is pure: it turns bytes into entries and uses neither the store nor the runtime. [`jsonl`] handles
-//! Hubbub's own format; [`foreign`] recognises exports that have no converter.
+//! A converter is pure: it reads an export through [`input::ExportFiles`], hands what it finds to an
+//! [`output::Output`], and uses neither the store nor the runtime. [`detect`] chooses the converter. [`jsonl`] splits
+//! Hubbub's own format, and `foreign` explains why a file is not in it.
 
+mod bson;
+pub mod detect;
+pub mod discord;
 pub mod emoji;
 pub(crate) mod foreign;
+mod gitter;
+pub mod input;
+mod irc;
+mod json;
 pub mod jsonl;
+pub mod links;
+mod matrix;
+mod mattermost;
+pub mod output;
+pub mod own;
+pub mod preview;
+pub(crate) mod rocket_chat;
+pub mod slack;
+#[cfg(test)]
+mod tests;
+mod text;
+mod zulip;

@@ -9,18 +9,19 @@
 //!
 //! * An unchanged imported message is written as its original line, byte for byte.
 //! * A changed message is written in its current state: text, `edited`, `deleted`, `pinned`.
-//! * Private rooms are omitted unless requested; conversations are always omitted.
+//! * Private rooms and imported conversations are omitted unless requested; other conversations always are.
 //! * Each room has a unique name in the archive, even if two rooms share a name here.
 
 mod exporter;
 mod files;
+mod people;
 pub mod reactions;
 mod rooms;
 pub mod sort;
 mod titles;
 
 use std::{
-    collections::{HashMap, HashSet},
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     path::PathBuf,
     sync::Arc,
 };
@@ -31,7 +32,7 @@ use hubbub_actors::rights::is_open;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::{Event, EventBody},
-    ids::{CommunityId, RoomId, Seq, UserId},
+    ids::{CommunityId, RoomId, Seq},
     message::MessageState,
     permissions::Permissions,
     room::RoomKind,
@@ -40,22 +41,25 @@ use hubbub_storage::{Store, effect::ImportKind, facts::Room, log::Window};
 use tokio::sync::mpsc;
 
 use self::{
-    exporter::or_unavailable,
     reactions::{ImportedReaction, ReactionBy},
     sort::{RUN_BYTES_MAX, Sorter},
     titles::Titles,
 };
 use super::{
     export_names,
-    line::{Entry, Line, REACTIONS_MAX, Reaction, RoomLine},
+    line::{Entry, Line, REACTIONS_MAX, Reaction},
+};
+use crate::{
+    bundle::Bundle,
+    convert::{emoji, own::ARCHIVE},
+    files::ArchiveFiles,
+    refusals::or_unavailable,
 };
 
 pub use self::exporter::Exporter;
 
 /// Messages read at once.
 const PAGE: usize = 500;
-/// Cached names of users, some 100 bytes each; the cache is cleared beyond that.
-const REMEMBERED_MAX: usize = 100_000;
 /// Size of a written chunk.
 const CHUNK_BYTES: usize = 64 * 1024;
 /// Chunks that may wait for a slow reader.
@@ -102,8 +106,30 @@ impl Exporter {
             users,
             rooms_with_messages,
             files: None,
-            written_content: HashSet::new(),
+            written_content: BTreeMap::new(),
+            private,
+            is_whole: false,
+            people: BTreeSet::new(),
         })
+    }
+
+    /// Adds the conversations that were imported with the community, including what was written in them since.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn with_conversations(mut self) -> Result<Self, Refusal> {
+        for (name, room) in or_unavailable(self.store.all_imported(self.community, ImportKind::Conversation).await)?
+        {
+            let Some(room) = or_unavailable(self.store.room(RoomId::from_raw(room)).await)? else { continue };
+            self.labels.insert(room.id, name);
+            self.rooms.insert(room.id, room);
+        }
+        Ok(self)
+    }
+
+    /// The rooms and threads that are exported.
+    pub fn rooms(&self) -> impl Iterator<Item = &Room> {
+        self.rooms.values()
     }
 
     /// Writes the archive to `out`, stopping early if the reader is gone.
@@ -112,22 +138,51 @@ impl Exporter {
     /// `unavailable`: the store cannot be read, or `folder` cannot be written.
     pub fn run(mut self, folder: PathBuf, out: mpsc::Sender<Bytes>) -> BoxFuture<'static, Result<(), Refusal>> {
         // Boxed so that it is compiled, and optimised, in this crate.
+        Box::pin(async move { self.write_all(folder, out).await })
+    }
+
+    /// Writes the archive and the files into a whole export: with every person, the emoji, and mentions by name.
+    ///
+    /// # Errors
+    /// As [`Exporter::run`].
+    pub fn run_into<'a>(
+        mut self,
+        bundle: &'a Bundle,
+        files: &'a dyn ArchiveFiles,
+        folder: PathBuf,
+    ) -> BoxFuture<'a, Result<(), Refusal>> {
         Box::pin(async move {
-            let mut sorter = Sorter::new(folder, RUN_BYTES_MAX);
-            let mut ids: Vec<RoomId> = self.rooms.keys().copied().collect();
-            ids.sort_unstable();
-            for room in ids {
-                self.read_room(room, &mut sorter, &out).await?;
-                if out.is_closed() {
-                    return Ok(());
+            (self.is_whole, self.files) = (true, None);
+            bundle.file(ARCHIVE, Vec::new()).await?;
+            let (lines, mut written) = mpsc::channel(CHUNKS_AHEAD);
+            let pass_on = async move {
+                while let Some(chunk) = written.recv().await {
+                    bundle.write(chunk).await?;
                 }
-            }
-            let (rooms, titles) = (self.room_lines().await?, self.titles().await?);
-            tokio::task::spawn_blocking(move || write(sorter, rooms, &titles, &out))
-                .await
-                .map_err(|_| Refusal::new(ErrorCode::Internal, "something broke here"))?
-                .map_err(|error| disk_refusal(&error))
+                Ok(())
+            };
+            tokio::try_join!(self.write_all(folder, lines), pass_on)?;
+            bundle.add_content(files, &self.written_content).await
         })
+    }
+
+    async fn write_all(&mut self, folder: PathBuf, out: mpsc::Sender<Bytes>) -> Result<(), Refusal> {
+        let mut sorter = Sorter::new(folder, RUN_BYTES_MAX);
+        let mut ids: Vec<RoomId> = self.rooms.keys().copied().collect();
+        ids.sort_unstable();
+        for room in ids {
+            self.read_room(room, &mut sorter, &out).await?;
+            if out.is_closed() {
+                return Ok(());
+            }
+        }
+        let (rooms, titles) = (self.room_lines().await?, self.titles().await?);
+        let mut head = self.head_lines(&out).await?;
+        head.extend(rooms.into_iter().map(|room| Entry::Room(Box::new(room))));
+        tokio::task::spawn_blocking(move || write(sorter, &head, &titles, &out))
+            .await
+            .map_err(|_| Refusal::new(ErrorCode::Internal, "something broke here"))?
+            .map_err(|error| disk_refusal(&error))
     }
 
     async fn read_room(
@@ -144,8 +199,16 @@ impl Exporter {
                 self.rooms_with_messages.insert(self.parent_room(room));
             }
             for message in &page.messages {
-                let line = Line { files: self.write_files(message, out).await?, ..self.line(message).await? };
-                let key = [line.ts.as_bytes(), b"\0", line.id.as_bytes()].concat();
+                let mut line = Line { files: self.write_files(message, out).await?, ..self.line(message).await? };
+                self.name_mentions(message, &mut line);
+                let key = if self.is_whole {
+                    // Messages of one minute in an IRC log have the same time, and only the log has their order.
+                    let thread =
+                        line.thread.as_ref().filter(|_| self.parent_room(room) != room).map_or("", String::as_str);
+                    format!("{}\0{}\0{thread}\0{:020}", line.sortable_time(), line.room, message.seq.0).into_bytes()
+                } else {
+                    [line.ts.as_bytes(), b"\0", line.id.as_bytes()].concat()
+                };
                 let mut text = Vec::with_capacity(line.text.len() + 128);
                 Entry::Message(Box::new(line)).write(&mut text);
                 // This only buffers the line until a run is full; writing the occasional full run takes a tenth of
@@ -157,35 +220,6 @@ impl Exporter {
                 _ => return Ok(()),
             }
         }
-    }
-
-    /// Loads the names of authors and of those who reacted.
-    async fn load_names(&mut self, messages: &[MessageState]) -> Result<(), Refusal> {
-        let reacted = messages.iter().flat_map(|message| &message.reactions).flat_map(|reacted| &reacted.users);
-        self.load_user_names(messages.iter().map(|message| &message.by).chain(reacted).copied()).await
-    }
-
-    async fn load_user_names(&mut self, people: impl Iterator<Item = UserId>) -> Result<(), Refusal> {
-        if self.users.len() > REMEMBERED_MAX {
-            self.users.clear();
-        }
-        let unmet: HashSet<UserId> = people.filter(|user| !self.users.contains_key(user)).collect();
-        if unmet.is_empty() {
-            return Ok(());
-        }
-        let raw: Vec<u64> = unmet.iter().map(|user| user.raw()).collect();
-        let imported = or_unavailable(self.store.imported_names(self.community, ImportKind::User, &raw).await)?;
-        let of_here: Vec<UserId> =
-            unmet.iter().filter(|user| !imported.contains_key(&user.raw())).copied().collect();
-        self.users.extend(imported.into_iter().map(|(id, name)| (UserId::from_raw(id), name)));
-        let users = or_unavailable(self.store.users(&of_here).await)?;
-        self.users.extend(users.into_iter().map(|user| (user.id, user.name)));
-        Ok(())
-    }
-
-    fn user(&self, id: UserId) -> String {
-        // A deleted account's id is used as its name, so that its messages keep a common author.
-        self.users.get(&id).cloned().unwrap_or_else(|| id.to_string())
     }
 
     /// The parent room of a thread, or the room itself if it is not a thread.
@@ -228,6 +262,7 @@ impl Exporter {
             edited: imported.edited || message.edited_at.is_some(),
             pinned: message.pinned,
             files: Vec::new(),
+            mentions: Vec::new(),
         })
     }
 
@@ -249,7 +284,14 @@ impl Exporter {
             };
             Reaction { emoji: came.name, user, count }
         };
-        Ok(reactions::order_reactions(first, &message.reactions).into_iter().map(reaction).collect())
+        let mut all: Vec<Reaction> =
+            reactions::order_reactions(first, &message.reactions).into_iter().map(reaction).collect();
+        // A claimant may have reacted as the person whom they have claimed did.
+        let mut seen = HashSet::new();
+        all.retain(|one| {
+            !self.is_whole || one.user.is_none() || seen.insert((emoji::resolve(&one.emoji), one.user.clone()))
+        });
+        Ok(all)
     }
 
     /// The reactions that came with an imported message: the events right after it.
@@ -281,12 +323,10 @@ impl Exporter {
     }
 }
 
-/// Writes settings of rooms, titles and all lines in order; ends early when the reader is gone.
-fn write(sorter: Sorter, rooms: Vec<RoomLine>, titles: &Titles, out: &mpsc::Sender<Bytes>) -> std::io::Result<()> {
+/// Writes the details of people and rooms, titles and all lines in order; ends early when the reader is gone.
+fn write(sorter: Sorter, head: &[Entry], titles: &Titles, out: &mpsc::Sender<Bytes>) -> std::io::Result<()> {
     let mut chunk = Vec::with_capacity(CHUNK_BYTES);
-    for room in rooms {
-        Entry::Room(Box::new(room)).write(&mut chunk);
-    }
+    head.iter().for_each(|entry| entry.write(&mut chunk));
     for title in &titles.before {
         Entry::Title(title.clone()).write(&mut chunk);
     }

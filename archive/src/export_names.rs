@@ -46,6 +46,18 @@ pub async fn find(store: &dyn Store, community: CommunityId, id: &str) -> Result
     Ok(ours.then_some((room, seq)))
 }
 
+/// The source id of a user or a room of this installation.
+#[must_use]
+pub fn source(id: &dyn std::fmt::Display) -> String {
+    format!("{PREFIX}{id}")
+}
+
+/// The raw id in such a source id.
+#[must_use]
+pub fn parse_source(source: &str) -> Option<u64> {
+    source.strip_prefix(PREFIX)?.parse().ok().map(RoomId::raw)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

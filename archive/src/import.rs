@@ -7,12 +7,15 @@
 //! | store new messages | [`plan`], [`group`] | [`storing`] |
 //! | apply changes to stored ones | [`message_state`] | [`changes`], [`import_notes`] |
 //! | apply room settings and thread titles | | [`rooms`], [`titles`] |
+//! | apply details of people, emoji and conversations | | [`people`], [`pictures`], [`conversations`] |
+//! | replace names in texts with mentions | | [`references`] |
 //!
 //! [`importer`] runs these steps for each batch. [`replay_lines`] handles the requests of a
 //! [`replay`](crate::replay).
 
 pub mod changes;
 pub mod community;
+mod conversations;
 mod creating;
 mod files;
 pub mod finding;
@@ -22,8 +25,11 @@ pub mod importer;
 pub mod matching;
 pub mod message_state;
 pub mod name_cache;
+mod people;
+mod pictures;
 pub mod plan;
 mod records;
+mod references;
 pub mod replay_lines;
 mod room_change;
 pub mod rooms;

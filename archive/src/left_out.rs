@@ -40,6 +40,8 @@ pub enum SkipReason {
     Title,
     /// A file is missing or was rejected.
     File,
+    /// A custom emoji cannot be made.
+    Emoji,
 }
 
 impl SkipReason {
@@ -58,6 +60,9 @@ impl SkipReason {
             Self::InParts => "was replayed in parts, as it is long: its changed text was not taken over",
             Self::File => {
                 "a file is missing from the archive, damaged, infected or beyond a limit: the message is here without it"
+            }
+            Self::Emoji => {
+                "the picture of a custom emoji is unusable, its name is not allowed, or there are too many"
             }
             Self::RoomName => "its room was given another name here, and keeps it",
             Self::RoomSettings => "the settings of the room are not ones that a room can have",

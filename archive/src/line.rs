@@ -8,14 +8,19 @@
 
 mod files;
 mod lenient;
+mod settings;
 mod timestamps;
 
 use std::borrow::Cow;
 
-use hubbub_protocol::{names, room::RoomKind};
+use hubbub_protocol::{names, room::RoomKind, text::Mentions};
 use serde::{Deserialize, Serialize};
 
-pub use self::files::{ContentLine, LineFile};
+pub(crate) use self::files::PIECE_BYTES;
+pub use self::{
+    files::{ContentLine, LineFile},
+    settings::{CommunityLine, EmojiLine, PersonLine, RoomLine},
+};
 
 /// Maximum line length in bytes; the longest line in any known archive is 11 KB.
 pub const LINE_BYTES_MAX: usize = 4 * 1024 * 1024;
@@ -67,6 +72,9 @@ pub struct Line {
     /// Its files, whose content comes earlier in the archive.
     #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<LineFile>,
+    /// The people (`@ana`) and rooms (`#general`) that the text mentions, as `<@ana>` and `<#general>`.
+    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
+    pub mentions: Vec<String>,
 }
 
 /// A reaction by one user, or by a number of anonymous users.
@@ -98,44 +106,6 @@ pub struct Title {
     pub title: String,
 }
 
-/// A room's settings, if they differ from the defaults.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct RoomLine {
-    /// Its name.
-    #[serde(deserialize_with = "lenient::text")]
-    pub room: String,
-    /// `announcement` or `forum`; none for an ordinary text room.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub kind: Option<RoomKind>,
-    /// Its topic.
-    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "String::is_empty")]
-    pub topic: String,
-    /// The category it is listed under.
-    #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
-    pub category: Option<String>,
-    /// Its place in the list.
-    #[serde(default, deserialize_with = "lenient::number", skip_serializing_if = "is_zero")]
-    pub position: u32,
-    /// Minimum seconds between two messages from one member.
-    #[serde(default, deserialize_with = "lenient::number", skip_serializing_if = "is_zero")]
-    pub slow_mode_s: u32,
-    /// Whether it takes no more messages.
-    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
-    pub archived: bool,
-    /// Whether only its own members see it.
-    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "std::ops::Not::not")]
-    pub private: bool,
-    /// Names of the members of a private room.
-    #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
-    pub members: Vec<String>,
-}
-
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks with a reference")]
-const fn is_zero(number: &u32) -> bool {
-    *number == 0
-}
-
 /// Any kind of line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Entry {
@@ -147,6 +117,12 @@ pub enum Entry {
     Room(Box<RoomLine>),
     /// A piece of a file.
     Content(ContentLine),
+    /// A person's details.
+    Person(Box<PersonLine>),
+    /// A custom emoji.
+    Emoji(Box<EmojiLine>),
+    /// The community's details.
+    Community(Box<CommunityLine>),
 }
 
 /// Why a line was refused.
@@ -174,7 +150,7 @@ pub enum LineError {
     #[error("more than {REACTIONS_MAX} reactions on one message")]
     Reactions,
     /// A room kind that is not valid in a community.
-    #[error("`kind` of a room is `announcement` or `forum`, or left out")]
+    #[error("`kind` of a room is `announcement`, `forum`, `dm` or `group`, or left out")]
     RoomKind,
     /// Too long.
     #[error("longer than {LINE_BYTES_MAX} bytes")]
@@ -205,6 +181,9 @@ struct Fields {
     text: Option<serde::de::IgnoredAny>,
     room: Option<serde::de::IgnoredAny>,
     sha256: Option<serde::de::IgnoredAny>,
+    person: Option<serde::de::IgnoredAny>,
+    emoji: Option<serde::de::IgnoredAny>,
+    description: Option<serde::de::IgnoredAny>,
 }
 
 impl Line {
@@ -212,6 +191,22 @@ impl Line {
     pub fn people(&self) -> impl Iterator<Item = &str> {
         let reacted = self.reactions.iter().filter_map(|reaction| reaction.user.as_deref());
         std::iter::once(self.user.as_str()).chain(reacted)
+    }
+
+    /// The people whom the text mentions, once an import has replaced their names. History calls nobody, so `@everyone`
+    /// does not count.
+    #[must_use]
+    pub fn mentioned(&self) -> Mentions {
+        let users = if self.mentions.is_empty() { Vec::new() } else { Mentions::of(&self.text).users };
+        Mentions { users, ..Mentions::default() }
+    }
+
+    /// Its time in a form that sorts as text, however many digits `ts` has.
+    #[must_use]
+    pub fn sortable_time(&self) -> String {
+        let time = self.ts.trim_end_matches('Z');
+        let (seconds, fraction) = time.split_once('.').unwrap_or((time, ""));
+        format!("{seconds}.{fraction:0<9}")
     }
 
     /// Whether it represents a deleted message.
@@ -255,22 +250,30 @@ impl Entry {
         if fields.room.is_some() && fields.id.is_none() && fields.text.is_none() {
             return Ok(Self::Room(serde_json::from_slice(bytes)?));
         }
-        Err(error.into())
+        match fields {
+            Fields { text: Some(_), .. } => Err(error.into()),
+            Fields { person: Some(_), .. } => Ok(Self::Person(serde_json::from_slice(bytes)?)),
+            Fields { emoji: Some(_), .. } => Ok(Self::Emoji(serde_json::from_slice(bytes)?)),
+            Fields { description: Some(_), .. } => Ok(Self::Community(serde_json::from_slice(bytes)?)),
+            _ => Err(error.into()),
+        }
     }
 
     /// Converts the line to the form that is written, and validates it.
-    fn normalize(&mut self) -> Result<(), LineError> {
+    pub(crate) fn normalize(&mut self) -> Result<(), LineError> {
         let line = match self {
             Self::Message(line) => line,
-            Self::Content(_) => return Ok(()),
+            Self::Content(_) | Self::Emoji(_) | Self::Community(_) => return Ok(()),
+            Self::Person(person) => return require_text("person", &person.person),
             Self::Title(title) => {
                 require_text("thread", &title.thread)?;
                 return normalize_room(&mut title.room);
             }
             Self::Room(room) => {
-                if !matches!(room.kind, None | Some(RoomKind::Text | RoomKind::Announcement | RoomKind::Forum)) {
+                if matches!(room.kind, Some(RoomKind::Thread | RoomKind::Community)) {
                     return Err(LineError::RoomKind);
                 }
+                room.private |= room.is_conversation();
                 return normalize_room(&mut room.room);
             }
         };
@@ -298,6 +301,9 @@ impl Entry {
             Self::Title(title) => serde_json::to_writer(&mut *out, title),
             Self::Room(room) => serde_json::to_writer(&mut *out, room),
             Self::Content(content) => serde_json::to_writer(&mut *out, content),
+            Self::Person(person) => serde_json::to_writer(&mut *out, person),
+            Self::Emoji(emoji) => serde_json::to_writer(&mut *out, emoji),
+            Self::Community(community) => serde_json::to_writer(&mut *out, community),
         };
         written.expect("strings and numbers can always be written to memory");
         out.push(b'\n');

@@ -56,6 +56,12 @@ pub fn room_name(room: &str) -> String {
     thread_name(room, "")
 }
 
+/// A hash as it is written in archives and import records.
+#[must_use]
+pub fn hex(hash: &[u8]) -> String {
+    hash.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
 #[cfg(test)]
 mod tests {
 

@@ -47,7 +47,7 @@ const PACKED: [(&[u8], &str); 6] = [
 /// Length of the longest magic byte sequence.
 const BEGINNING: usize = 5;
 /// Advice for an export from another product.
-const CONVERT: &str = "has to be converted to an archive first; `hubbub import jsonl --help` shows the format";
+const CONVERT: &str = "is imported without `jsonl`: `hubbub import FILE`";
 
 /// A line with its place in the archive.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -86,13 +86,10 @@ pub enum SourceError {
     #[error("{0}")]
     Text(#[from] NotText),
     /// An unsupported compression format.
-    #[error(
-        "this is a {0} file: unpack it if it holds a Hubbub archive, which is lines of JSON. An export of Slack, \
-         Mattermost or Discord holds none, and {CONVERT}"
-    )]
+    #[error("this is a {0} file: unpack it if it holds an archive in lines of JSON; an export {CONVERT}")]
     Packed(&'static str),
     /// An export from another product.
-    #[error("this looks like an export of {0}, which Hubbub cannot read: it {CONVERT}")]
+    #[error("this looks like an export of {0}, which {CONVERT}")]
     Foreign(&'static str),
     /// An I/O error.
     #[error("after line {line}: {source}: the file is cut off or damaged; import it again when it is whole")]

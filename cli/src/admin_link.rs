@@ -227,6 +227,19 @@ impl AdminLink {
         self.read(&bytes)
     }
 
+    /// Posts `body` to `path`, and waits however long the node works on it.
+    ///
+    /// # Errors
+    /// As [`AdminLink::get`].
+    pub async fn post_and_wait<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        body: &impl Serialize,
+    ) -> Result<T, Failure> {
+        let answer = self.stream(Method::POST, path, serde_json::to_vec(body).map_err(failed)?.into()).await?;
+        self.read(&to_bytes(answer, ANSWER_BYTES_MAX).await.map_err(failed)?)
+    }
+
     /// Puts `body` at `path`.
     ///
     /// # Errors

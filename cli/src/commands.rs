@@ -20,6 +20,7 @@ pub mod log_level;
 pub mod metrics;
 pub mod node_link;
 mod paging;
+pub mod people;
 pub mod room;
 pub mod search;
 pub mod serve;
@@ -103,18 +104,21 @@ pub enum Command {
     /// List, scan and remove uploaded files, on a running or a stopped node.
     #[command(after_help = file::EXAMPLES)]
     File(file::Files),
-    /// Take an archive in, on a running or a stopped node.
-    #[command(subcommand, after_help = examples::IMPORT)]
-    Import(import::ImportCommand),
+    /// Import an export of Slack, Discord, Mattermost and others, or an archive, on a running or a stopped node.
+    #[command(after_help = examples::IMPORT)]
+    Import(import::Import),
+    /// List imported people, and let members claim them, on a running or a stopped node.
+    #[command(after_help = people::EXAMPLES)]
+    People(people::People),
     /// Back up a node's whole store, running or stopped, and restore it.
     #[command(subcommand, after_help = backup::EXAMPLES)]
     Backup(backup::BackupCommand),
     /// Move the data of a stopped node to another store, or upgrade the store's format.
     #[command(subcommand, after_help = examples::STORE)]
     Store(store::StoreCommand),
-    /// Write a community out as an archive, of a running or a stopped node.
-    #[command(subcommand, after_help = examples::EXPORT)]
-    Export(export::ExportCommand),
+    /// Export a community with its files and pages, or as an archive, of a running or a stopped node.
+    #[command(after_help = examples::EXPORT)]
+    Export(export::Export),
     /// Show what can be set, what is set, and whether it can be used.
     #[command(subcommand, after_help = examples::CONFIG)]
     Config(config::ConfigCommand),
@@ -189,6 +193,7 @@ impl Cli {
             Command::Community(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::File(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Token(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::People(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Import(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Backup(command) => Box::pin(command.run(&self.data_dir, &loaded().finish()?)).await,
             Command::Store(command) => command.run(&self.data_dir, loaded).await,

@@ -22,12 +22,15 @@ pub mod admin_files;
 pub mod admin_hot;
 pub mod admin_logs;
 pub mod admin_nodes;
+pub mod admin_people;
 pub mod admin_search;
 pub mod admin_users;
 pub mod auth;
 pub mod automod;
 pub mod blocks;
 pub mod body;
+pub mod bots;
+pub mod claims;
 pub mod communities;
 pub mod cookies;
 pub mod directory;
@@ -39,6 +42,7 @@ pub mod file_rules;
 pub mod files;
 pub mod forwards;
 pub mod guard;
+pub mod hooks;
 pub mod inbox;
 pub mod invites;
 pub mod member_lists;
@@ -47,6 +51,7 @@ pub mod notification_levels;
 pub mod overwrites;
 pub mod path;
 pub mod peer;
+pub mod personal_data;
 pub mod polls;
 pub mod push;
 pub mod query;
@@ -62,8 +67,10 @@ pub mod signed_in;
 pub mod threads;
 pub mod tokens;
 pub mod users;
+pub mod webhooks;
 pub mod welcome;
 pub mod well_known;
+mod zipped;
 
 use std::sync::Arc;
 
@@ -137,6 +144,12 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(member_lists::routes())
         .merge(push::routes())
         .merge(tokens::routes())
+        .merge(claims::routes())
+        .merge(webhooks::routes())
+        .merge(hooks::routes())
+        .merge(bots::routes())
+        .merge(personal_data::routes())
+        .merge(admin_people::routes())
         .merge(well_known::routes())
         .merge(admin::routes())
         .merge(admin_actors::routes())

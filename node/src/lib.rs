@@ -14,6 +14,7 @@ pub mod failure;
 pub mod files;
 pub mod health;
 pub mod http;
+pub mod imports;
 pub mod limits;
 pub mod logs;
 pub mod member;
@@ -36,6 +37,7 @@ pub mod store;
 pub mod store_cluster;
 pub mod store_upgrade;
 pub mod web;
+pub mod webhooks;
 
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

@@ -15,6 +15,7 @@ use hubbub_protocol::{
     ports::{Clock, Placement},
     shard::ShardBits,
 };
+use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
 use self::sign_out::HubSignOut;
@@ -28,6 +29,7 @@ use crate::{
     failure::Failure,
     files::Files,
     http,
+    imports::UploadedExport,
     limits::Limits,
     logs::Levels,
     member::Member,
@@ -37,8 +39,9 @@ use crate::{
     push::WebPush,
     search::{SearchInbox, SearchService},
     startup::Startup,
-    state::{App, AppState, DoctorSettings, Settings},
+    state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
     store, store_cluster,
+    webhooks::Webhooks,
 };
 
 /// The node part of the ids that a single node generates.
@@ -118,7 +121,11 @@ impl Node {
 
         let decoder = Decoder::of_this_program(usize::from(config.files.decoders));
         let files = Files::open(hub.clone(), placement.clone(), data.path(), config, decoder)?;
+        let outgoing = || OutgoingClient::new(config.outgoing.allowed_networks.clone());
         let app = Arc::new(AppState {
+            webhooks: Webhooks::new(hub.clone(), placement.clone(), outgoing()),
+            uploaded_export: UploadedExport::new(data.path(), config.store.space_min.0),
+            personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
             files,
             store,
             clock,
@@ -136,7 +143,7 @@ impl Node {
             proxies: startup.proxies.clone(),
             member: member.map(Into::into).unwrap_or_default(),
             search,
-            push: WebPush::new(hub.clone(), OutgoingClient::new(config.outgoing.allowed_networks.clone())),
+            push: WebPush::new(hub.clone(), outgoing()),
             hub,
         });
         Ok(Self { app, data })

@@ -1,7 +1,8 @@
 //! The one HTTP client for addresses that users give. It never connects to the node's own networks.
 //!
 //! A name is checked on the very addresses that the connection then uses, so changing its DNS record does not help.
-//! Redirects are not followed, and no proxy is used.
+//! Redirects are not followed: a caller that wants to follow one asks for a new request, which is checked in turn. No
+//! proxy is used.
 
 use std::{
     net::{IpAddr, SocketAddr},

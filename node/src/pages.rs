@@ -25,6 +25,7 @@ mod lists;
 mod markup;
 mod message;
 mod namesakes;
+pub(crate) mod offline;
 mod paging;
 mod people;
 mod room;

@@ -24,6 +24,7 @@
 //! that covered only part of its scope says so, and one that covered none gets `unavailable`.
 
 mod answer;
+mod claimed;
 mod following;
 mod partitions;
 mod question;

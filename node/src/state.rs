@@ -11,21 +11,20 @@ use hubbub_protocol::{
     ports::{Clock, Placement},
     time::Timestamp,
 };
-use hubbub_storage::Store;
-use hubbub_storage::transfer::backup::BackupInfo;
+use hubbub_storage::{Store, transfer::backup::BackupInfo};
 use serde::Serialize;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, Semaphore};
 
 use crate::{
     auth::Auth,
-    backup,
-    backup::status::Backups,
+    backup::{self, status::Backups},
     cache,
     config::{
         NodeConfig, urls,
         values::{Connections, Registration},
     },
     files::Files,
+    imports::UploadedExport,
     limits::Limits,
     logs::Levels,
     member::Member,
@@ -33,6 +32,7 @@ use crate::{
     net::Proxies,
     push::WebPush,
     search::SearchService,
+    webhooks::Webhooks,
 };
 
 /// The settings that an operator may see: `GET /v1/admin/settings`.
@@ -113,9 +113,18 @@ pub struct AppState {
     pub push: WebPush,
     /// Uploaded files.
     pub files: Arc<Files>,
+    /// Webhooks and slash commands.
+    pub webhooks: Webhooks,
+    /// The export that an operator uploads through the browser.
+    pub uploaded_export: Arc<UploadedExport>,
+    /// Limits the searches for all that one user has written, each of which reads every log.
+    pub personal_data: Arc<Semaphore>,
     /// The actors.
     pub hub: Hub,
 }
+
+/// Exports and erasures of personal data that a node runs at once.
+pub const PERSONAL_DATA_MAX: usize = 2;
 
 /// A node's parts, shared by its handlers.
 pub type App = Arc<AppState>;

@@ -28,27 +28,29 @@ use hubbub_storage::mem::MemStore;
 use parking_lot::Mutex;
 use serde_json::Value;
 use tempfile::TempDir;
+use tokio::sync::Semaphore;
 use tower::ServiceExt;
 
 use crate::{
     auth::{Auth, AuthConfig, SignOut},
     backup::status::Backups,
-    config::FileSettings,
     config::{
-        NodeConfig, SearchSettings,
+        FileSettings, NodeConfig, SearchSettings,
         networks::Networks,
         setting::Setting as _,
         values::{Connections, Registration},
     },
     files::Files,
     http,
+    imports::UploadedExport,
     limits::Limits,
     logs::Levels,
     meters::Routes,
     outgoing::OutgoingClient,
     push::WebPush,
     search::SearchService,
-    state::{App, AppState, DoctorSettings, Settings},
+    state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
+    webhooks::Webhooks,
 };
 
 /// A password that is long enough.
@@ -201,11 +203,14 @@ impl World {
             rate_limits,
             &SearchSettings::default(),
         );
-        // Tests run their own push services.
+        // Tests run their own push services and receivers of webhooks.
         let loopback = Networks::read(&"127.0.0.1".into()).expect("an address");
-        let push = WebPush::new(hub.clone(), OutgoingClient::new(loopback));
+        let push = WebPush::new(hub.clone(), OutgoingClient::new(loopback.clone()));
         let files = Files::open(hub.clone(), placement.clone(), folder.path(), &node, Decoder::on_threads());
         let app = Arc::new(AppState {
+            webhooks: Webhooks::new(hub.clone(), placement.clone(), OutgoingClient::new(loopback)),
+            uploaded_export: UploadedExport::new(folder.path(), 0),
+            personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
             push,
             files: files.expect("the settings can be used"),
             auth: auth.await.expect("a store in memory opens"),

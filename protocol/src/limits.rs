@@ -100,3 +100,9 @@ pub const SCHEDULED_MAX: usize = 100;
 
 /// Custom emoji of a community.
 pub const CUSTOM_EMOJI_MAX: usize = 500;
+/// Webhooks and bots of a community, together.
+pub const INTEGRATIONS_MAX: usize = 200;
+/// Slash commands of one bot.
+pub const COMMANDS_MAX: usize = 100;
+/// Open requests of one member to claim imported people.
+pub const CLAIM_REQUESTS_MAX: usize = 5;

@@ -157,6 +157,10 @@ pub enum Push {
     Reminder { room: RoomId, seq: Seq },
     /// A file that the user has uploaded has reached another state.
     File { file: Box<crate::rest::File> },
+    /// For a bot: somebody has used one of its slash commands.
+    Command { command: Box<crate::rest::CommandUse> },
+    /// A bot's answer to the user's slash command. Nobody else sees it, and it is not stored.
+    CommandAnswer { room: RoomId, bot: UserId, name: String, text: String },
     /// Events `from` to `to` were not sent; fetch them.
     Gap { room: RoomId, from: Seq, to: Seq },
     /// Reconnect after this delay.

@@ -10,9 +10,11 @@ use crate::{
 };
 
 mod accounts;
+mod claims;
 mod communities;
 mod directory;
 mod files;
+mod integrations;
 mod masked;
 mod member_lists;
 mod messages;
@@ -28,9 +30,11 @@ mod web_push;
 mod welcome;
 
 pub use accounts::*;
+pub use claims::*;
 pub use communities::*;
 pub use directory::*;
 pub use files::*;
+pub use integrations::*;
 pub use member_lists::*;
 pub use messages::*;
 pub use moderation::*;

@@ -144,6 +144,7 @@ fn holds(filter: &FilterKind, facts: &impl Facts) -> bool {
         FilterKind::Before(time) => facts.ts() < *time,
         FilterKind::After(time) => facts.ts() >= *time,
         FilterKind::Mentions(user) => facts.mentions(user.raw()),
+        FilterKind::MentionsAny(users) => users.iter().any(|user| facts.mentions(user.raw())),
         FilterKind::MentionsEveryone => facts.mentions(EVERYONE),
         FilterKind::Has(attribute) => facts.attributes() & attribute.bit() != 0,
     }

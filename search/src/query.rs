@@ -120,6 +120,8 @@ pub enum FilterKind {
     MentionsEveryone,
     /// Has something to it.
     Has(Attribute),
+    /// Mentions one of these: a user, and imported people whom the user has claimed.
+    MentionsAny([UserId; 8]),
 }
 
 /// What a message may have to it.

@@ -7,15 +7,17 @@ use std::fmt::Debug;
 
 use async_trait::async_trait;
 use hubbub_protocol::{
-    ids::{CommunityId, RoomId, Seq, UserId},
+    ids::{CommunityId, EntryId, RoomId, Seq, UserId},
     room::Parent,
 };
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    claims::Claim,
     error::StoreError,
     facts::{Community, Invite, Member, Room, User},
     files::FileEffect,
+    integrations::Integration,
     moderation::ModerationEffect,
 };
 
@@ -133,6 +135,25 @@ pub enum Effect {
     Moderation(CommunityId, Box<ModerationEffect>),
     /// Changes which files a message has.
     File(FileEffect),
+    /// Creates or replaces a claim, and deletes the links and requests for its person.
+    PutClaim(Box<Claim>),
+    /// Deletes the claim of this imported person, and their link and requests.
+    DeleteClaim(UserId),
+    /// Deletes what an account keeps for itself: its password, sessions, markers, settings and lists.
+    EraseUser(UserId),
+    /// Creates or replaces a webhook or a bot.
+    PutIntegration(Box<Integration>),
+    /// Deletes a webhook with its deliveries, or a bot.
+    DeleteIntegration(EntryId),
+    /// Forgets a name in an archive.
+    DeleteImported {
+        /// The community it was imported into.
+        community: CommunityId,
+        /// What kind of name.
+        kind: ImportKind,
+        /// The name in the archive.
+        ext: String,
+    },
 }
 
 impl ModerationEffect {
@@ -165,6 +186,14 @@ pub enum ImportKind {
     Thread = 3,
     /// The title of a thread that the import has not reached yet.
     Title = 4,
+    /// A person's id on their platform → user.
+    PersonId = 6,
+    /// A room's id on its platform → room.
+    RoomId = 7,
+    /// The name of a direct or group conversation → its room.
+    Conversation = 8,
+    /// The hash of a person's name that was removed here → user.
+    RemovedName = 9,
 }
 
 /// A placeholder id that exempts `user` from their own mention of everyone. Ids sort by time, so no account will

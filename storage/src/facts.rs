@@ -41,6 +41,13 @@ pub struct User {
     /// Whether it has chosen to look offline. Only [`crate::PreferenceStore::set_invisible`] changes it.
     #[serde(default)]
     pub invisible: bool,
+    /// Whether it is a bot or a webhook. This never changes.
+    #[serde(default)]
+    pub bot: bool,
+    /// For an imported person, the member who has claimed them. Only [`crate::Effect::PutClaim`] and its opposite
+    /// change it.
+    #[serde(default)]
+    pub claimed_by: Option<UserId>,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -61,6 +68,8 @@ impl User {
             imported: false,
             unnamed_on_web: false,
             invisible: false,
+            bot: false,
+            claimed_by: None,
             created_at,
         }
     }

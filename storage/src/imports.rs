@@ -5,7 +5,7 @@
 use std::{collections::HashMap, fmt::Debug};
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::{CommunityId, Seq};
+use hubbub_protocol::ids::{CommunityId, RoomId, Seq};
 
 use crate::{effect::ImportKind, error::StoreError};
 
@@ -26,4 +26,14 @@ pub trait ImportStore: Send + Sync + Debug {
         kind: ImportKind,
         ids: &[u64],
     ) -> Result<HashMap<u64, String>, StoreError>;
+
+    /// All external names of one kind other than messages, with their raw ids.
+    async fn all_imported(
+        &self,
+        community: CommunityId,
+        kind: ImportKind,
+    ) -> Result<Vec<(String, u64)>, StoreError>;
+
+    /// Where the message with this external id is in each community that has it, newest community first.
+    async fn find_imported(&self, ext: &str) -> Result<Vec<(RoomId, Seq)>, StoreError>;
 }

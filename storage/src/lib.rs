@@ -5,6 +5,7 @@ pub mod append;
 pub mod batch_loader;
 pub mod blocks;
 pub mod cache;
+pub mod claims;
 pub mod communities;
 #[cfg(feature = "testing")]
 pub mod conformance;
@@ -16,6 +17,7 @@ pub mod files;
 pub mod imports;
 pub mod inbox;
 pub mod info;
+pub mod integrations;
 pub mod invites;
 pub mod log;
 #[cfg(feature = "testing")]
@@ -46,6 +48,7 @@ pub use append::{AppendBatch, AppendOutcome, NewEvent, ShardAppend};
 pub use batch_loader::{BatchLoadError, BatchLoader};
 pub use blocks::BlockStore;
 pub use cache::{BucketUsage, CacheStatus, Hint, HintCache, NoCache, redis::RedisCache, url::RedisUrl};
+pub use claims::ClaimStore;
 pub use communities::CommunityStore;
 pub use effect::{Effect, EffectStore};
 pub use error::{Aftermath, Diagnosis, ErrorChain, StoreError};
@@ -53,6 +56,7 @@ pub use files::FileStore;
 pub use imports::ImportStore;
 pub use inbox::InboxStore;
 pub use info::{Durability, StoreInfo};
+pub use integrations::IntegrationStore;
 pub use invites::InviteStore;
 pub use log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, StoredEvent, Window};
 #[cfg(feature = "testing")]

@@ -15,6 +15,7 @@
 
 mod accounts;
 mod blocks;
+mod claims;
 mod communities;
 mod effects;
 mod facts;
@@ -23,6 +24,7 @@ mod file_facts;
 mod files;
 mod imports;
 mod inbox;
+mod integrations;
 mod invites;
 mod log;
 mod members;

@@ -5,14 +5,16 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 use hubbub_protocol::{
     audit::AuditEntry,
-    ids::{CommunityId, EntryId, RoleId, RoomId, Seq, UserId},
+    ids::{CommunityId, EntryId, RoleId, RoomId, Seq, ShardSeq, UserId},
     permissions::Permissions,
     roles::Overwrite,
+    shard::ShardId,
     time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    StoredEvent,
     error::StoreError,
     facts::{Policy, Report, Sanction, SanctionKind},
 };
@@ -105,4 +107,13 @@ pub trait ModerationStore: Send + Sync + Debug {
         after: Seq,
         until: Seq,
     ) -> Result<Vec<(Seq, Timestamp)>, StoreError>;
+
+    /// The messages and reactions of `user` in a stretch of a shard's feed, in order.
+    async fn written_by(
+        &self,
+        shard: ShardId,
+        user: UserId,
+        after: ShardSeq,
+        until: ShardSeq,
+    ) -> Result<Vec<StoredEvent>, StoreError>;
 }

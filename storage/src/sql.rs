@@ -5,6 +5,8 @@
 
 mod accounts;
 mod blocks;
+mod claim_effects;
+mod claims;
 pub(crate) mod columns;
 mod communities;
 pub(crate) mod effects;
@@ -14,6 +16,7 @@ mod files;
 mod imported_spans;
 mod imports;
 mod inbox;
+mod integrations;
 mod invites;
 mod members;
 mod moderation;

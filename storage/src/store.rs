@@ -1,9 +1,9 @@
 //! All subjects combined: everything a node needs from its database.
 
 use crate::{
-    InboxStore, PreferenceStore, PushStore, SavedStore, ScheduledStore, ThreadStore, accounts::AccountStore,
-    blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore, imports::ImportStore,
-    invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
+    ClaimStore, InboxStore, IntegrationStore, PreferenceStore, PushStore, SavedStore, ScheduledStore, ThreadStore,
+    accounts::AccountStore, blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore,
+    imports::ImportStore, invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
     notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore,
     secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
 };
@@ -20,7 +20,9 @@ pub trait Store:
     + CommunityStore
     + EffectStore
     + FileStore
+    + ClaimStore
     + ImportStore
+    + IntegrationStore
     + InviteStore
     + LogStore
     + MemberStore
@@ -47,7 +49,9 @@ impl<T> Store for T where
         + CommunityStore
         + EffectStore
         + FileStore
+        + ClaimStore
         + ImportStore
+        + IntegrationStore
         + InviteStore
         + LogStore
         + MemberStore

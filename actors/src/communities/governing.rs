@@ -240,6 +240,13 @@ fn changed_facts(effect: &Effect) -> Vec<Fact> {
     let (community, change) = match effect {
         Effect::Moderation(community, change) => (*community, &**change),
         Effect::PutCommunity(community) => return vec![Fact::Community(community.id)],
+        Effect::PutRoomMember { room, user } | Effect::RemoveRoomMember { room, user } => {
+            return vec![Fact::RoomMember { room: *room, user: *user }];
+        }
+        Effect::PutMember(member) => return vec![Fact::Member { community: member.community, user: member.user }],
+        Effect::PutUser(user) => return vec![Fact::User(user.id)],
+        Effect::PutClaim(claim) => return vec![Fact::User(claim.person.user)],
+        Effect::DeleteClaim(person) => return vec![Fact::User(*person)],
         Effect::RemoveMember { community, user } => {
             return vec![Fact::Member { community: *community, user: *user }];
         }

@@ -34,27 +34,39 @@ impl Communities {
         let store = &self.deps.env.store;
         let rooms = self.all_rooms(action.community).await?;
         for (room, head) in rooms.iter().copied().zip(store.heads(&rooms).await.or_unavailable()?) {
-            let mut batch = Batch::default();
-            for seq in self.sent_since(room, head, user, since).await? {
-                let Some(message) = store.message(room, seq).await.or_unavailable()?.filter(|found| !found.deleted)
-                else {
-                    continue;
-                };
-                let body = EventBody::MessageDeleted { target: seq, reason: None };
-                let deletion = Event { room, seq: head.next(), ts: since, by: action.by, key: None, body };
-                let side_effects = SideEffects::of(&deletion, Some(&message), |named| {
-                    self.deps.directory.cached_name(room, named)
-                });
-                batch.seqs.push(seq);
-                batch.effects.extend(side_effects.to_store());
-                batch.side_effects.push(side_effects);
-                if batch.seqs.len().max(batch.effects.len()) >= BATCH_MAX {
-                    self.delete_batch(action, user, room, std::mem::take(&mut batch)).await?;
-                }
-            }
-            self.delete_batch(action, user, room, batch).await?;
+            self.purge_room(action.by, user, room, self.sent_since(room, head, user, since).await?).await?;
         }
         Ok(())
+    }
+
+    /// Deletes the messages of `user` at `seqs`, which descend. Returns how many had not been deleted before.
+    pub(super) async fn purge_room(
+        &self,
+        by: UserId,
+        user: UserId,
+        room: RoomId,
+        seqs: Vec<Seq>,
+    ) -> Result<u64, Refusal> {
+        if seqs.is_empty() {
+            return Ok(0);
+        }
+        let (mut batch, mut count, head) = (Batch::default(), 0, self.deps.rooms.head(room).await?);
+        for seq in seqs {
+            let found = self.deps.env.store.message(room, seq).await.or_unavailable()?;
+            let Some(message) = found.filter(|found| !found.deleted) else { continue };
+            let body = EventBody::MessageDeleted { target: seq, reason: None };
+            let deletion = Event { room, seq: head.next(), ts: message.ts, by, key: None, body };
+            let side_effects =
+                SideEffects::of(&deletion, Some(&message), |named| self.deps.directory.cached_name(room, named));
+            count += 1;
+            batch.seqs.push(seq);
+            batch.effects.extend(side_effects.to_store());
+            batch.side_effects.push(side_effects);
+            if batch.seqs.len().max(batch.effects.len()) >= BATCH_MAX {
+                self.delete_batch(by, user, room, std::mem::take(&mut batch)).await?;
+            }
+        }
+        self.delete_batch(by, user, room, batch).await.map(|()| count)
     }
 
     /// The user's messages in a room since a time, newest first. The log is searched backwards from `head`.
@@ -79,17 +91,15 @@ impl Communities {
         Ok(found)
     }
 
-    async fn delete_batch(&self, action: &Action, user: UserId, room: RoomId, batch: Batch) -> Result<(), Refusal> {
+    async fn delete_batch(&self, by: UserId, user: UserId, room: RoomId, batch: Batch) -> Result<(), Refusal> {
         let (Some(to), Some(from)) = (batch.seqs.first(), batch.seqs.last()) else { return Ok(()) };
         let body = EventBody::MessagesPurged { user: Some(user), from: *from, to: *to };
-        let seq = self.deps.rooms.record(room, action.by, body, batch.effects).await?;
+        let seq = self.deps.rooms.record(room, by, body, batch.effects).await?;
+        let community = self.deps.directory.room(room).await.ok().flatten().and_then(|room| room.community);
         let mut renamed = Vec::new();
         for SideEffects { mention_change, renamed_thread, .. } in batch.side_effects {
             mention_change.iter().for_each(|change| self.deps.notifier.mentions_changed_late(change, seq));
-            renamed.extend(
-                renamed_thread
-                    .map(|renamed| Fact::Room { room: renamed.thread, community: Some(action.community) }),
-            );
+            renamed.extend(renamed_thread.map(|renamed| Fact::Room { room: renamed.thread, community }));
         }
         if !renamed.is_empty() {
             self.deps.invalidator.facts_changed(renamed).await;

@@ -49,6 +49,7 @@ use super::{
 use crate::{
     answer::{Answer, unavailable},
     automod::Repeats,
+    claims::Claims,
     hot::CostCounter,
     meter::Stamp,
     permit::Permit,
@@ -123,6 +124,8 @@ pub struct RoomState {
     waiting_for_message: HashMap<Seq, Vec<QueuedRequest>>,
     /// Messages that were changed lately.
     messages: HashMap<Seq, MessageState>,
+    /// For those of them that imported people wrote, who has claimed the people in them.
+    claims: HashMap<Seq, Claims>,
     /// Repeated texts, for automod.
     repeats: Repeats,
     relay: Option<ActorRef<RelayMessage>>,
@@ -171,6 +174,7 @@ impl Actor for RoomActor {
             waiting_posts: HashMap::new(),
             waiting_for_message: HashMap::new(),
             messages: HashMap::new(),
+            claims: HashMap::new(),
             repeats: Repeats::default(),
             relay,
             subscriber_nodes,

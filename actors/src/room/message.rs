@@ -14,7 +14,7 @@ use super::{
     keys::KeyWindow,
     request::{RoomReply, RoomRequest},
 };
-use crate::{answer::Answer, directory::Access, meter::Stamp, permit::Permit, relay::RelayMessage};
+use crate::{answer::Answer, claims::Claims, directory::Access, meter::Stamp, permit::Permit, relay::RelayMessage};
 
 /// A request at the room that carries it out.
 #[derive(Debug)]
@@ -76,7 +76,7 @@ pub enum RoomMessage {
 }
 
 /// A message's state, and the room's pins.
-pub type MessageRead = (Option<MessageState>, Vec<Seq>);
+pub type MessageRead = (Option<MessageState>, Vec<Seq>, Option<Claims>);
 
 /// How a room stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -20,7 +20,7 @@ use hubbub_protocol::{
 use hubbub_storage::{MessagePage, Window};
 
 use super::Rooms;
-use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller, tails};
+use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller, claims::Claims, tails};
 
 /// Reads of a page after which one that moved meanwhile is taken as it is.
 const STEADY_TRIES: u32 = 3;
@@ -167,7 +167,8 @@ impl Rooms {
         seq: Seq,
         emoji: &Emoji,
     ) -> Result<Vec<UserId>, Refusal> {
-        let state = self.state(caller, room, seq).await?;
+        let mut state = self.state(caller, room, seq).await?;
+        Claims::in_messages(self.directory(), std::slice::from_ref(&state)).await.apply(&mut state);
         let emoji = state.as_reacted(emoji).clone();
         let reacted = state.reactions.into_iter().find(|reacted| reacted.emoji == emoji);
         Ok(reacted.map(|reacted| reacted.users).unwrap_or_default())
@@ -200,7 +201,9 @@ impl Rooms {
             if threads.is_empty() { Vec::new() } else { self.store().counts(&threads).await.or_unavailable()? };
         let counts: std::collections::HashMap<_, _> = threads.into_iter().zip(counts).collect();
         let mut seen = Vec::with_capacity(states.len());
-        for state in states {
+        let claims = Claims::in_messages(self.directory(), &states).await;
+        for mut state in states {
+            claims.apply(&mut state);
             let mut thread = None;
             if let Some((room, title)) = state.thread.clone() {
                 let facts = self.directory().room(room).await?;

@@ -108,6 +108,7 @@ mod tests {
             ..Community::new(CommunityId::from_raw(7), "\"Ünder\\ground\"", UserId::from_raw(1), Timestamp(0))
         };
         let user = User {
+            bot: false,
             id: UserId::from_raw(1),
             name: "ada".to_owned(),
             display: "Ada".to_owned(),

@@ -1,4 +1,4 @@
-//! Recognises files that people mistake for archives: exports from other chat servers, and tar files. Pure.
+//! Recognises files that people mistake for archives: exports that need a converter, and tar files. Pure.
 //!
 //! Only a rejected first line is inspected, so a wrong guess affects nothing but the error message.
 

@@ -1,16 +1,14 @@
 //! The state of an export.
 
 use std::{
-    collections::{HashMap, HashSet},
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     sync::Arc,
 };
 
+use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
+use hubbub_storage::{Store, facts::Room};
+
 use crate::files::ArchiveFiles;
-use hubbub_protocol::{
-    error::Refusal,
-    ids::{CommunityId, RoomId, UserId},
-};
-use hubbub_storage::{Store, facts::Room, refusal::store_refusal};
 
 /// An export of one community.
 #[derive(Debug)]
@@ -25,10 +23,12 @@ pub struct Exporter {
     /// Rooms that have messages, or threads that do.
     pub(super) rooms_with_messages: HashSet<RoomId>,
     pub(super) files: Option<Arc<dyn ArchiveFiles>>,
-    /// The hashes of the content that has been written, some 100 bytes each.
-    pub(super) written_content: HashSet<String>,
-}
-
-pub(super) fn or_unavailable<T>(result: Result<T, hubbub_storage::StoreError>) -> Result<T, Refusal> {
-    result.map_err(|error| store_refusal(&error))
+    /// The media types of the content that has been named, by hash, some 100 bytes each.
+    pub(super) written_content: BTreeMap<String, String>,
+    /// Whether private rooms, and the addresses of imported people, are included.
+    pub(super) private: bool,
+    /// Whether this is part of a whole export, in which nothing depends on this installation's ids.
+    pub(super) is_whole: bool,
+    /// Everybody who has been named, and so gets a line.
+    pub(super) people: BTreeSet<UserId>,
 }

@@ -4,20 +4,20 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use hubbub_protocol::{
+    attachment::Attachment,
     error::{ErrorCode, Refusal},
+    ids::FileId,
     message::MessageState,
 };
 use tokio::{io::AsyncReadExt, sync::mpsc};
 use tokio_util::io::StreamReader;
 
-use super::exporter::{Exporter, or_unavailable};
+use super::exporter::Exporter;
 use crate::{
     files::ArchiveFiles,
-    line::{ContentLine, Entry, LineFile},
+    line::{ContentLine, Entry, LineFile, PIECE_BYTES},
+    refusals::or_unavailable,
 };
-
-/// The bytes of one line: 1 MiB in base64.
-const PIECE_BYTES: u64 = 768 * 1024;
 
 impl Exporter {
     /// Makes the archive hold the content of files, and not only their names.
@@ -33,18 +33,28 @@ impl Exporter {
         out: &mpsc::Sender<Bytes>,
     ) -> Result<Vec<LineFile>, Refusal> {
         let mut named = Vec::new();
-        for file in message.files.iter().cloned() {
-            let stored = or_unavailable(self.store.file(file.id).await)?.filter(|stored| stored.state().is_ready());
-            let Some((size, Some(sha256))) = stored.map(|stored| (stored.attachment.size, stored.sha256)) else {
-                continue;
-            };
-            if self.written_content.insert(sha256.clone()) {
-                self.write_content(&sha256, out).await?;
-            }
-            let (name, media_type, description) = (file.name, file.media_type, file.description);
-            named.push(LineFile { name, media_type, size, sha256, description, stored: None });
+        for file in &message.files {
+            let (name, description) = (file.name.clone(), file.description.clone());
+            named.extend(self.write_file(file.id, out).await?.map(|file| LineFile { name, description, ..file }));
         }
         Ok(named)
+    }
+
+    /// The same for one file.
+    pub(super) async fn write_file(
+        &mut self,
+        id: FileId,
+        out: &mpsc::Sender<Bytes>,
+    ) -> Result<Option<LineFile>, Refusal> {
+        let stored = or_unavailable(self.store.file(id).await)?.filter(|stored| stored.state().is_ready());
+        let Some((file, Some(sha256))) = stored.map(|stored| (stored.attachment, stored.sha256)) else {
+            return Ok(None);
+        };
+        if self.written_content.insert(sha256.clone(), file.media_type.clone()).is_none() {
+            self.write_content(&sha256, out).await?;
+        }
+        let Attachment { name, media_type, size, description, .. } = file;
+        Ok(Some(LineFile { name, media_type, size, sha256, description, stored: None }))
     }
 
     async fn write_content(&self, sha256: &str, out: &mpsc::Sender<Bytes>) -> Result<(), Refusal> {

@@ -8,15 +8,16 @@ use hubbub_protocol::{
     names,
     room::RoomKind,
 };
-use hubbub_storage::facts::Room;
+use hubbub_storage::{effect::ImportKind, facts::Room};
 
 use super::{
     super::{
         line::{RoomLine, one_line},
         room_names::FIRST,
     },
-    exporter::{Exporter, or_unavailable},
+    exporter::Exporter,
 };
+use crate::refusals::or_unavailable;
 
 /// Members read at once.
 const PAGE: usize = 1_000;
@@ -49,6 +50,11 @@ impl Exporter {
     pub(super) async fn room_lines(&mut self) -> Result<Vec<RoomLine>, Refusal> {
         let mut rooms: Vec<Room> = self.rooms.values().filter(|room| room.parent.is_none()).cloned().collect();
         rooms.sort_by_key(|room| (room.position, room.id));
+        let raw: Vec<u64> = rooms.iter().map(|room| room.id.raw()).collect();
+        let mut sources =
+            or_unavailable(self.store.imported_names(self.community, ImportKind::RoomId, &raw).await)?;
+        let with_threads: HashSet<RoomId> =
+            self.rooms.values().filter_map(|thread| Some(thread.parent?.room)).collect();
         let mut lines = Vec::new();
         for room in rooms {
             let mut line = RoomLine {
@@ -61,19 +67,24 @@ impl Exporter {
                 archived: room.archived,
                 private: room.private,
                 members: Vec::new(),
+                source_id: sources.remove(&room.id.raw()),
             };
-            let plain = line == RoomLine { room: line.room.clone(), ..RoomLine::default() };
+            let is_plain = line == RoomLine { room: line.room.clone(), ..RoomLine::default() };
             // A thread's messages or title name its parent room.
-            let mut threads = self.rooms.values().filter_map(|thread| thread.parent);
-            let is_named =
-                self.rooms_with_messages.contains(&room.id) || threads.any(|parent| parent.room == room.id);
-            if plain && (is_named || line.room == FIRST) {
+
+            let is_named = self.rooms_with_messages.contains(&room.id) || with_threads.contains(&room.id);
+            // In a whole export, a message may mention a room before anything is written there.
+            if is_plain && if is_named { !self.is_whole } else { line.room == FIRST } {
                 continue;
             }
             if room.private {
                 line.members = self.members(room.id).await?;
             }
             lines.push(line);
+        }
+        if self.is_whole {
+            // The ids of rooms, and so their order, differ after an import.
+            lines.sort_by(|one, other| (one.position, &one.room).cmp(&(other.position, &other.room)));
         }
         Ok(lines)
     }
@@ -91,6 +102,7 @@ impl Exporter {
         self.load_user_names(members.iter().copied()).await?;
         let mut names: Vec<String> = members.into_iter().map(|user| self.user(user)).collect();
         names.sort();
+        names.dedup();
         Ok(names)
     }
 }

@@ -5,8 +5,9 @@ use hubbub_storage::effect::ImportKind;
 
 use super::{
     super::{line::Title, names},
-    exporter::{Exporter, or_unavailable},
+    exporter::Exporter,
 };
+use crate::refusals::or_unavailable;
 
 /// Initial and later thread titles, kept apart because an import must reproduce the same logs.
 #[derive(Debug, Default)]

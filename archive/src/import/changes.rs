@@ -17,7 +17,6 @@ use hubbub_protocol::{
     ids::{RoomId, UserId},
     message::MessageState,
     room::{Parent, RoomKind},
-    text::Mentions,
     thread_title,
     time::Timestamp,
 };
@@ -256,7 +255,10 @@ impl Importer {
                 let parent = Parent { room: existing.room, seq: target };
                 stored.effects.push(Effect::RetitleThread { thread, parent, from, to });
             }
-            stored.event(state.by, EventBody::MessageEdited { target, text, mentions: Mentions::default() });
+            stored.event(
+                state.by,
+                EventBody::MessageEdited { target, text, mentions: change.incoming.line.mentioned() },
+            );
         }
         for (emoji, name) in &changes.removed_reactions {
             stored.event(user(name), EventBody::ReactionRemoved { target, emoji: stored_emoji(emoji) });

@@ -76,7 +76,7 @@ impl Importer {
         for name in users {
             let user = UserId::from_raw(hub.next_id());
             events.push(event(user, EventBody::MemberJoined { user }));
-            effects.extend(imported_account(&community, user, &name, now));
+            effects.extend(imported_account(&community, user, &name, self.bots.contains(&name), now));
             made.push((name, user));
         }
         archive_all(&hub, community.id.log(), events, effects).await?;

@@ -3,15 +3,18 @@
 use std::{io, sync::Arc};
 
 use hubbub_protocol::{
+    attachment::Attachment,
     error::{ErrorCode, Refusal},
     ids::UserId,
     limits::FILES_MAX,
 };
+use hubbub_storage::Store;
 
 use crate::{
     content_folder::ContentFolder,
     files::ArchiveFiles,
-    line::{ContentLine, Line},
+    line::{ContentLine, Line, LineFile},
+    refusals::or_unavailable,
 };
 
 /// The files of one import.
@@ -26,13 +29,29 @@ impl ImportedFiles {
         Self { node, folder: None }
     }
 
-    pub(super) async fn add_content(&mut self, piece: ContentLine) -> Result<(), Refusal> {
+    pub(super) async fn add_content(&mut self, piece: &ContentLine) -> Result<(), Refusal> {
         let Some(node) = &self.node else { return Ok(()) };
         let folder = match &mut self.folder {
             Some(folder) => folder,
             none => none.insert(ContentFolder(node.temp_folder()?)),
         };
-        folder.add(&piece).await.map_err(disk_refusal)
+        folder.add(piece).await.map_err(disk_refusal)
+    }
+
+    /// Makes an avatar or the picture of an emoji, and returns its id. `holder` is the user or the community.
+    pub(super) async fn picture(
+        &self,
+        file: Option<&LineFile>,
+        owner: UserId,
+        holder: u64,
+        store: &dyn Store,
+    ) -> Result<Option<String>, Refusal> {
+        let (Some(file), Some(node), Some(folder)) = (file, &self.node, &self.folder) else { return Ok(None) };
+        let Some(content) = folder.close(&file.sha256).await.map_err(disk_refusal)? else { return Ok(None) };
+        let Some(picture) = node.add(owner, file, &content).await?.filter(Attachment::is_picture) else {
+            return Ok(None);
+        };
+        Ok(or_unavailable(store.hold_file(picture.id, holder).await)?.then(|| picture.id.to_string()))
     }
 
     /// Makes the files of a line, and says whether all could be made.

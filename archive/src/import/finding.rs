@@ -9,14 +9,14 @@ use hubbub_protocol::{
     message::MessageState,
     time::Timestamp,
 };
-use hubbub_storage::{Store, StoreError, Window, effect::ImportKind, facts::Room, refusal::store_refusal};
+use hubbub_storage::{Store, Window, effect::ImportKind, facts::Room};
 
 use super::{
     matching::{self, ExistingMessage, Incoming, KnownMessages},
     message_state::ArchivedState,
     name_cache::{LogPosition, distinct},
 };
-use crate::export_names;
+use crate::{export_names, refusals::or_unavailable};
 
 /// Messages read at once.
 const PAGE: usize = 500;
@@ -34,10 +34,6 @@ pub struct Messages {
     pub states: Vec<MessageState>,
     /// Positions of messages and their reply targets, by external id.
     pub positions: HashMap<String, LogPosition>,
-}
-
-fn or_unavailable<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
-    result.map_err(|error| store_refusal(&error))
 }
 
 /// Reads the import records of messages.

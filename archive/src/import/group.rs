@@ -98,6 +98,7 @@ fn created(item: &Item, reply_to: Option<Seq>) -> MessageContent {
         kind: line.kind.clone(),
         bot: line.bot,
         edited: line.edited,
+        mentions: !line.mentions.is_empty(),
         emoji: if as_they_are { Vec::new() } else { called.cloned().collect() },
     };
     let files = line.files.iter().filter_map(|file| file.stored.clone()).collect();
@@ -105,6 +106,7 @@ fn created(item: &Item, reply_to: Option<Seq>) -> MessageContent {
         text: line.text.clone(),
         reply_to,
         files,
+        mentions: line.mentioned(),
         imported: Some(imported),
         ..MessageContent::default()
     }

@@ -12,6 +12,8 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, Store, effect::ImportKind, refusal::store_refusal};
 use sha2::{Digest, Sha256};
 
+use crate::names::hex;
+
 /// Records that an archive pinned or unpinned a message. Archives do not undo pins that were made here.
 #[must_use]
 pub fn pin(community: CommunityId, room: RoomId, seq: Seq, pinned: bool) -> Effect {
@@ -35,7 +37,7 @@ fn message_record(community: CommunityId, ext: String, room: RoomId, seq: Seq) -
 /// A hash that identifies `said`.
 #[must_use]
 pub fn content_hash(said: &str) -> String {
-    Sha256::digest(said)[..16].iter().map(|byte| format!("{byte:02x}")).collect()
+    hex(&Sha256::digest(said)[..16])
 }
 
 /// The subset of `names` that is recorded as applied.

@@ -11,8 +11,10 @@
 //! A refusal ends the import, and committed data stays. Importing the same archive again resumes from that point
 //! and produces the same logs as an uninterrupted import.
 
-use std::collections::{HashMap, HashSet};
-use std::sync::Arc;
+use std::{
+    collections::{HashMap, HashSet},
+    sync::Arc,
+};
 
 use futures_util::future::BoxFuture;
 use hubbub_actors::Hub;
@@ -22,7 +24,7 @@ use hubbub_protocol::{
     names::shows_nothing,
     room::{Parent, RoomKind},
 };
-use hubbub_storage::facts::Community;
+use hubbub_storage::{claims::Claim, facts::Community};
 use tokio::sync::mpsc;
 
 use super::{
@@ -64,7 +66,18 @@ pub struct Importer {
     pub(super) progress: Progress,
     pub(super) left_out: SkipReasons,
     pub(super) deferred_changes: Vec<room_change::Change>,
-    files: ImportedFiles,
+    pub(super) files: ImportedFiles,
+    /// Names in the archive of people who are known here by another.
+    pub(super) aliases: HashMap<String, String>,
+    /// The same for names that were removed here, by their hashes.
+    pub(super) removed_names: HashMap<String, String>,
+    /// Members of this community whom its own export names.
+    pub(super) local_people: HashMap<String, UserId>,
+    /// The names in the current batch whose accounts are bots.
+    pub(super) bots: HashSet<String>,
+    pub(super) claims: Vec<Claim>,
+    /// The archive's names of conversations.
+    pub(super) conversations: HashSet<String>,
 }
 
 impl Importer {
@@ -76,7 +89,7 @@ impl Importer {
         let community = community::find_or_make(&hub, community).await?;
         let known = NameCache::of(&**hub.store(), community.id).await?;
         let (progress, left_out) = (Progress::default(), SkipReasons::default());
-        Ok(Self {
+        let mut importer = Self {
             hub,
             community,
             known,
@@ -84,7 +97,14 @@ impl Importer {
             left_out,
             deferred_changes: Vec::new(),
             files: ImportedFiles::default(),
-        })
+            aliases: HashMap::new(),
+            removed_names: HashMap::new(),
+            local_people: HashMap::new(),
+            bots: HashSet::new(),
+            claims: Vec::new(),
+            conversations: HashSet::new(),
+        };
+        importer.load_people().await.map(|()| importer)
     }
 
     /// The community.
@@ -172,6 +192,15 @@ impl Importer {
     async fn import_batch(&mut self, batch: Batch) -> Result<(), Refusal> {
         self.progress.bytes = batch.bytes;
         self.progress.lines += batch.entries.len() as u64;
+        let mut people = Vec::new();
+        for entry in &batch.entries {
+            match &entry.content {
+                Entry::Content(piece) => self.files.add_content(piece).await?,
+                Entry::Person(person) => people.push((**person).clone()),
+                _ => {}
+            }
+        }
+        self.describe_people(people).await?;
         // A private room has to be private before messages go into it.
         let rooms = batch.entries.iter().filter_map(|entry| match &entry.content {
             Entry::Room(room) => Some((entry.number, (**room).clone())),
@@ -193,9 +222,11 @@ impl Importer {
                 Entry::Title(title) if !title.title.is_empty() && shows_nothing(&title.title) => {
                     self.left_out.add(SkipReason::Title, number);
                 }
+                Entry::Title(title) if self.conversations.contains(&title.room) => {}
                 Entry::Title(title) => titles.push(title),
-                Entry::Content(piece) => self.files.add_content(piece).await?,
-                Entry::Room(_) => {}
+                Entry::Emoji(emoji) => self.add_emoji(number, &emoji).await?,
+                Entry::Community(line) => self.describe_community(*line).await?,
+                Entry::Room(_) | Entry::Content(_) | Entry::Person(_) => {}
             }
         }
         self.import_run(lines, titles).await
@@ -203,6 +234,7 @@ impl Importer {
 
     /// Imports messages, then the titles that follow them.
     async fn import_run(&mut self, mut lines: Vec<Incoming>, titles: Vec<Title>) -> Result<(), Refusal> {
+        self.resolve_references(&mut lines).await?;
         while !lines.is_empty() {
             lines = self.import_messages(lines).await?;
         }

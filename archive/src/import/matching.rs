@@ -13,7 +13,7 @@ use hubbub_protocol::{
 use sha2::{Digest, Sha256};
 
 use super::message_state::ArchivedState;
-use crate::{line::Line, seen_ids::SeenBefore};
+use crate::{line::Line, names::hex, seen_ids::SeenBefore};
 
 /// A line to import.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,11 +67,7 @@ pub enum Verdict {
 #[must_use]
 pub fn distinct_names(line: &Line, home: Option<RoomId>) -> Vec<String> {
     let ms = Timestamp::parse(&line.ts).unwrap_or_default();
-    let hashed = |text: String| {
-        let hash = Sha256::digest(text);
-        let hash: String = hash[..16].iter().map(|byte| format!("{byte:02x}")).collect();
-        format!("{}\n{hash}", line.id)
-    };
+    let hashed = |text: String| format!("{}\n{}", line.id, hex(&Sha256::digest(text)[..16]));
     let by_room = home.map(|home| in_room(&line.id, home));
     let by_author = hashed(format!("{ms}\n{}", line.user));
     let own = hashed(format!("{ms}\n{}\n{}\n{}", line.user, line.room, line.text));

@@ -39,6 +39,8 @@ pub struct NameCache {
     used_rooms: HashSet<RoomId>,
     /// Rooms mapped to an archive name other than their own, so their own name no longer resolves to them.
     spoken_for: HashSet<RoomId>,
+    /// Names of new rooms that were another room's in an earlier archive.
+    apart: HashSet<String>,
 }
 
 /// The names in a batch that are not resolved yet.
@@ -85,6 +87,7 @@ impl NameCache {
             threads,
             used_rooms: HashSet::new(),
             spoken_for: HashSet::new(),
+            apart: HashSet::new(),
         })
     }
 
@@ -113,12 +116,20 @@ impl NameCache {
         // A room that was renamed here still maps to the same room in the archive.
         let recorded: Vec<String> = missing.iter().map(|name| room_name(name)).collect();
         let recorded = convert_ids(self.imported(store, ImportKind::Thread, &recorded).await?, RoomId::from_raw);
+        let conversations =
+            convert_ids(self.imported(store, ImportKind::Conversation, &missing).await?, RoomId::from_raw);
         let existing: HashSet<RoomId> = self.local_rooms.values().copied().collect();
         let mut unknown = Vec::new();
         for name in missing {
             let recorded = recorded.get(&room_name(&name)).filter(|room| existing.contains(room));
             let same_name = self.local_rooms.get(&name).filter(|room| !self.spoken_for.contains(room));
-            match recorded.or(same_name).copied() {
+            match conversations
+                .get(&name)
+                .or(recorded)
+                .or(same_name)
+                .copied()
+                .filter(|_| !self.apart.contains(&name))
+            {
                 Some(room) => _ = self.rooms.insert(name, room),
                 None => unknown.push(name),
             }
@@ -153,6 +164,12 @@ impl NameCache {
     /// Adds another name that the archive has for a room.
     pub fn learn_room(&mut self, name: String, room: RoomId) {
         self.rooms.insert(name, room);
+    }
+
+    /// Makes `name` stand for a room that is yet to be created, whichever room had it before.
+    pub fn set_apart(&mut self, name: &str) {
+        self.rooms.remove(name);
+        self.apart.insert(name.to_owned());
     }
 
     /// Reserves a name for a new room: `name`, with a number appended if another room's name looks the same.

@@ -34,10 +34,17 @@ pub(super) fn new_room(
 }
 
 /// The account of an archive's author: nobody can sign in to it.
-pub(super) fn imported_account(community: &Community, id: UserId, name: &str, now: Timestamp) -> [Effect; 3] {
+pub(super) fn imported_account(
+    community: &Community,
+    id: UserId,
+    name: &str,
+    bot: bool,
+    now: Timestamp,
+) -> [Effect; 3] {
     let user = facts::User {
         display: if shows_nothing(name) { names::account_name(name, id) } else { name.to_owned() },
         imported: true,
+        bot,
         ..facts::User::new(id, names::account_name(name, id), now)
     };
     let member = facts::Member::new(community.id, id, now);

@@ -16,7 +16,7 @@ use hubbub_protocol::{
     rest::UpdateRoom,
     room::RoomKind,
 };
-use hubbub_storage::{Effect, StoreError, effect::ImportKind, facts::Room, refusal::store_refusal};
+use hubbub_storage::{Effect, effect::ImportKind, facts::Room};
 
 use super::{
     finding::Messages,
@@ -28,18 +28,16 @@ use super::{
     room_change::Change,
 };
 use crate::{
+    export_names,
     left_out::SkipReason,
     line::RoomLine,
     names::{room_name, thread_name},
+    refusals::or_unavailable,
     room_names::FIRST,
 };
 
 /// Members read at once.
 const PAGE: usize = 1_000;
-
-fn or_unavailable<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
-    result.map_err(|error| store_refusal(&error))
-}
 
 /// The settings in which `line` differs from `room`.
 fn difference(line: &RoomLine, room: &Room) -> Option<UpdateRoom> {
@@ -69,8 +67,14 @@ impl Importer {
     }
 
     /// Applies settings of rooms, unless they were applied before.
-    pub(super) async fn describe_rooms(&mut self, lines: Vec<(u64, RoomLine)>) -> Result<(), Refusal> {
+    pub(super) async fn describe_rooms(&mut self, mut lines: Vec<(u64, RoomLine)>) -> Result<(), Refusal> {
         let store = self.hub.store().clone();
+        for (_, line) in &mut lines {
+            line.members.retain(|name| !self.local_people.contains_key(name));
+            line.members.iter_mut().for_each(|name| self.unalias(name));
+            self.conversations.extend(line.is_conversation().then(|| line.room.clone()));
+        }
+        self.identify_rooms(&lines).await?;
         let hash = |line: &RoomLine| import_notes::content_hash(&format!("room\n{}", serde_json::json!(line)));
         let names: Vec<String> = lines.iter().map(|(_, line)| hash(line)).collect();
         let before = import_notes::recorded(&*store, self.community.id, &names).await?;
@@ -82,8 +86,41 @@ impl Importer {
         Ok(())
     }
 
+    /// Finds rooms by their ids on their platform: one that has another name now, and one that has taken an old name.
+    async fn identify_rooms(&mut self, lines: &[(u64, RoomLine)]) -> Result<(), Refusal> {
+        let (store, id) = (self.hub.store().clone(), self.community.id);
+        for (number, line) in lines.iter().filter(|(_, line)| !line.is_conversation()) {
+            let Some(source) = &line.source_id else { continue };
+            let found = or_unavailable(store.imported(id, ImportKind::RoomId, std::slice::from_ref(source)).await)?;
+            let room = found.get(source).map(|(room, _)| *room).or_else(|| export_names::parse_source(source));
+            let room = or_unavailable(store.rooms(room.map(RoomId::from_raw).as_slice()).await)?.pop();
+            let is_unknown =
+                !self.known.look_up_rooms(&*store, std::iter::once(line.room.as_str())).await?.is_empty();
+            match (room.filter(|room| room.community == Some(id)), self.known.room(&line.room)) {
+                (Some(room), _) if is_unknown => self.rename_room(room.id, line.room.clone(), *number).await?,
+                (Some(room), _) => self.known.learn_room(line.room.clone(), room.id),
+                (None, Some(other))
+                    if !or_unavailable(store.imported_names(id, ImportKind::RoomId, &[other.raw()]).await)?
+                        .is_empty() =>
+                {
+                    self.known.set_apart(&line.room);
+                }
+                (None, _) => {}
+            }
+        }
+        Ok(())
+    }
+
     async fn describe_room(&mut self, number: u64, line: RoomLine, name: String) -> Result<(), Refusal> {
         let store = self.hub.store().clone();
+        if line.is_conversation() {
+            let users =
+                self.known.look_up_users(&*store, distinct(line.members.iter().map(String::as_str))).await?;
+            self.make_rooms(Vec::new(), users).await?;
+            let room = self.make_conversation(&line).await?;
+            self.set_members(room, &line).await?;
+            return or_unavailable(store.apply(&[import_notes::state(self.community.id, name, room)]).await);
+        }
         let unknown = self.known.look_up_rooms(&*store, std::iter::once(line.room.as_str())).await?;
         if !unknown.is_empty() && !line.private && line.kind.is_none_or(|kind| kind == RoomKind::Text) {
             self.adopt_first_room(&line.room).await?;
@@ -98,8 +135,14 @@ impl Importer {
             existing => existing,
         };
         let users = self.known.look_up_users(&*store, distinct(line.members.iter().map(String::as_str))).await?;
-        let community = self.community.id;
-        let note = |room| import_notes::state(community, name, room);
+        let community = self.community.clone();
+        let note = |room: RoomId| {
+            let source = line
+                .source_id
+                .clone()
+                .map(|source| import_record(&community, ImportKind::RoomId, source, room.raw()));
+            source.into_iter().chain([import_notes::state(community.id, name, room)]).collect::<Vec<Effect>>()
+        };
         let Some(room) = existing else {
             let mut room =
                 new_room(&self.hub, &self.community, line.kind.unwrap_or(RoomKind::Text), String::new(), None);
@@ -111,12 +154,10 @@ impl Importer {
             let (id, note) = (room.id, note(room.id));
             self.make_rooms(vec![(line.room.clone(), room)], users).await?;
             self.set_members(id, &line).await?;
-            return or_unavailable(store.apply(&[note]).await);
+            return or_unavailable(store.apply(&note).await);
         };
-        let records = vec![
-            note(room.id),
-            import_record(&self.community, ImportKind::Thread, room_name(&line.room), room.id.raw()),
-        ];
+        let mut records = note(room.id);
+        records.push(import_record(&self.community, ImportKind::Thread, room_name(&line.room), room.id.raw()));
         self.make_rooms(Vec::new(), users).await?;
         // An archive from before a room became private must not expose its messages to everyone.
         let wanted = RoomLine { private: line.private || room.private, ..line.clone() };
@@ -174,11 +215,13 @@ impl Importer {
     }
 
     /// Sets a private room's members to those listed in the archive. Members who were not imported stay.
-    async fn set_members(&self, room: RoomId, line: &RoomLine) -> Result<(), Refusal> {
+    async fn set_members(&mut self, room: RoomId, line: &RoomLine) -> Result<(), Refusal> {
         if !line.private {
             return Ok(());
         }
-        let wanted: HashSet<UserId> = line.members.iter().filter_map(|name| self.known.user(name)).collect();
+        let mut wanted: HashSet<UserId> = line.members.iter().filter_map(|name| self.known.user(name)).collect();
+        self.hub.communities().move_claimants(room, &wanted, &mut self.claims).await?;
+        self.claims.iter().for_each(|claim| _ = wanted.remove(&claim.person.user));
         let store = self.hub.store();
         let (mut members, mut after) = (Vec::new(), None);
         loop {

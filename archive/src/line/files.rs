@@ -4,6 +4,9 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use hubbub_protocol::attachment::Attachment;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
 
+/// The bytes of one content line: 1 MiB in base64.
+pub(crate) const PIECE_BYTES: u64 = 768 * 1024;
+
 /// A file of a message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

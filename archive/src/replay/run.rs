@@ -174,7 +174,10 @@ impl Replay {
         let mut waits = false;
         for ArchiveLine { number, id_seen, content } in batch.entries {
             match content {
-                Entry::Message(line) => {
+                Entry::Message(mut line) => {
+                    for entry in std::mem::take(&mut line.mentions) {
+                        line.text = line.text.replace(&format!("<{entry}>"), &entry);
+                    }
                     waits |= id_seen != SeenBefore::Not;
                     asked.push(ReplayLine::Message { number, id_seen, line: line.clone() });
                     lines.push((number, id_seen, line));
@@ -183,6 +186,8 @@ impl Replay {
                     waits |= self.sender.store_title(&title)?;
                     asked.push(ReplayLine::Title(title));
                 }
+                // No client can set these for others.
+                Entry::Person(_) | Entry::Emoji(_) | Entry::Community(_) => {}
                 Entry::Content(piece) => self.sender.files.add_content(&piece).await?,
                 Entry::Room(room) => {
                     self.rooms.push((number, room.clone()));

@@ -115,7 +115,7 @@ async fn list(link: &AdminLink, json: bool) -> Result<(), Failure> {
 }
 
 /// Finds a community by exact name, by a unique case-insensitive match, or by id.
-async fn find_community(link: &AdminLink, text: &str) -> Result<CommunityId, Failure> {
+pub(super) async fn find_community(link: &AdminLink, text: &str) -> Result<CommunityId, Failure> {
     let mut found = communities(link, Some(text)).await?;
     if found.is_empty() && text.parse::<CommunityId>().is_err() {
         found = communities(link, None).await?;

@@ -55,11 +55,14 @@ Examples:
   hubbub token create --role voter --ttl 1h     one that lets a node join the cluster";
 
 pub(super) const IMPORT: &str = "\
-Example:
+Examples:
+  hubbub import slack-export.zip --preview
+  hubbub import slack-export.zip --community Lab
   hubbub import jsonl chat.jsonl.gz --community Lab --direct";
 
 pub(super) const EXPORT: &str = "\
-Example:
+Examples:
+  hubbub export --community Lab -o lab.zip
   hubbub export jsonl --community Lab -o lab.jsonl";
 
 pub(super) const STORE: &str = "\

@@ -1,20 +1,61 @@
-//! `hubbub export jsonl --community NAME`: a community into an archive.
+//! `hubbub export --community NAME -o FILE`: all that a community owns; and `hubbub export jsonl`: its archive alone.
 
+pub(super) mod download;
 pub mod outfile;
 
-use std::{
-    io,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
-use axum::{body::Body, http::Method};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt;
 use hubbub::{config::NodeConfig, failure::Failure};
-use tokio::io::{AsyncWrite, AsyncWriteExt};
 
-use self::outfile::OutFile;
-use super::{interrupted::interrupted, node_link::Access, target::NodeTarget};
+use self::download::{to_file, to_zip_or_folder};
+use super::{node_link::Access, target::NodeTarget};
+
+/// Options of `export`, or the subcommand for archives.
+#[derive(Debug, Args)]
+#[command(subcommand_negates_reqs = true, arg_required_else_help = true)]
+pub struct Export {
+    /// The form for archives.
+    #[command(subcommand)]
+    pub command: Option<ExportCommand>,
+    /// Name of the community.
+    #[arg(long, value_name = "NAME", required = true)]
+    pub community: Option<String>,
+    /// A name that ends with `.zip`, or a new folder; `-` writes the zip file to standard output.
+    #[arg(short, long, value_name = "FILE", required = true)]
+    pub output: Option<PathBuf>,
+    /// Leave out private rooms, settings and the audit log, for an export that anybody may see.
+    #[arg(long, conflicts_with = "conversations")]
+    pub open_only: bool,
+    /// Include the direct and group conversations that were imported with the community.
+    #[arg(long)]
+    pub conversations: bool,
+    /// Which node.
+    #[command(flatten)]
+    pub reach: NodeTarget,
+}
+
+impl Export {
+    /// Runs the command.
+    ///
+    /// # Errors
+    /// The documented failures.
+    pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
+        if let Some(command) = self.command {
+            return command.run(data_dir, config).await;
+        }
+        let link = self.reach.link_for(Access::Read, data_dir, config).await?;
+        let query = [
+            ("community", self.community.unwrap_or_default()),
+            ("open_only", self.open_only.to_string()),
+            ("conversations", self.conversations.to_string()),
+        ];
+        let path = format!("/v1/admin/export/zip?{}", serde_urlencoded::to_string(query).unwrap_or_default());
+        let done = to_zip_or_folder(&link.link, &path, &self.output.unwrap_or_default()).await;
+        link.close(done).await
+    }
+}
 
 /// Forms of archives.
 #[derive(Debug, Subcommand)]
@@ -52,39 +93,7 @@ impl ExportCommand {
         let private = if options.private { "true" } else { "false" };
         let query = [("community", options.community.as_str()), ("private", private)];
         let path = format!("/v1/admin/export?{}", serde_urlencoded::to_string(query).unwrap_or_default());
-        let done = async {
-            let file = OutFile::open(options.output.as_deref().unwrap_or(Path::new("-"))).await?;
-            let lines = link.link.stream(Method::GET, &path, Body::empty()).await?;
-            copy(lines, file.writer()?).await?;
-            file.finish()
-        };
-        // Dropping the file removes what was written.
-        let done = tokio::select! {
-            done = done => done,
-            () = interrupted() => Err(Failure::Failed("interrupted: the archive is not whole".to_owned())),
-        };
+        let done = to_file(&link.link, &path, options.output.as_deref().unwrap_or(Path::new("-"))).await;
         link.close(done).await
-    }
-}
-
-async fn copy(lines: Body, mut out: impl AsyncWrite + Unpin) -> Result<(), Failure> {
-    let mut chunks = lines.into_data_stream();
-    while let Some(chunk) = chunks.next().await {
-        let cut =
-            |_| Failure::Failed("the node could not go on, its log says why: the archive is not whole".to_owned());
-        let chunk = chunk.map_err(cut)?;
-        if !has_reader(out.write_all(&chunk).await)? {
-            return Ok(());
-        }
-    }
-    has_reader(out.flush().await).map(drop)
-}
-
-/// Whether the reader is still there. One that closes a pipe, such as `head`, has read all it wanted.
-fn has_reader(result: io::Result<()>) -> Result<bool, Failure> {
-    match result {
-        Ok(()) => Ok(true),
-        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(false),
-        Err(error) => Err(Failure::Failed(format!("cannot write the archive: {error}"))),
     }
 }

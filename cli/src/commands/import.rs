@@ -1,31 +1,34 @@
-//! `hubbub import jsonl FILE… --community NAME`: imports archives into a community, by replaying them through
-//! clients or, with `--direct`, by storing them directly.
+//! `hubbub import FILE`, for any format, and `hubbub import jsonl FILE… --community NAME`, which imports archives by
+//! replaying them through clients or, with `--direct`, by storing them directly.
 
+mod any_format;
+mod preview;
 mod replay_link;
+mod reports;
 
 use std::{
     io::ErrorKind,
     path::{Path, PathBuf},
 };
 
-use axum::{
-    body::{Body, Bytes},
-    http::Method,
-};
+use axum::{body::Body, http::Method};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt;
 use hubbub::{config::NodeConfig, failure::Failure, output};
 use hubbub_archive::{
-    progress::{Progress, Report},
+    progress::Progress,
     replay::{pace::Speed, run::Replay, tally::Tally},
     source::SourceError,
 };
-use hubbub_protocol::error::ErrorCode;
 use serde::Serialize;
 use tokio::io::AsyncRead;
 use tokio_util::io::ReaderStream;
 
-use self::replay_link::ReplayLink;
+use self::{
+    any_format::AnyFormat,
+    replay_link::ReplayLink,
+    reports::{follow, import_path, sum},
+};
 use super::{bar::Bar, target::NodeTarget};
 use crate::admin_link::AdminLink;
 
@@ -33,8 +36,6 @@ use crate::admin_link::AdminLink;
 const START_HINT: &str = "start it with `hubbub serve` to replay through clients, or import with --direct";
 /// Bytes of a file sent at once.
 const CHUNK_BYTES: usize = 64 * 1024;
-/// Maximum length of a report line, in bytes; ours are about 200.
-const REPORT_BYTES_MAX: usize = 64 * 1024;
 
 /// The format and what a replay keeps, for `--help`.
 const REPLAY_HELP: &str = "\
@@ -42,7 +43,7 @@ An archive has one message a line, sorted by time:
 {\"id\":\"1\",\"room\":\"general\",\"user\":\"ana\",\"ts\":\"2024-03-30T10:00:00Z\",\"text\":\"Hello\"}
 `thread` (any name that its messages share) and `reply_to` (an id) may be added. Every member can read a room unless a \
 line such as {\"room\":\"staff\",\"private\":true} comes before its messages.
-Exports of Slack, Mattermost and Discord have other formats, and have to be converted to this one.
+Exports of Slack, Mattermost and Discord are imported without `jsonl`.
 
 Without --direct the archive is replayed through WebSocket clients, as its people would have written it now; \
 the node must be running.
@@ -54,6 +55,31 @@ people without names and answers to other rooms are left out. All that is counte
 With --direct everything is kept, and an export gives the archive back to the byte.
 A message keeps its key however often it is replayed, and a replay after an import with --direct finds its messages \
 there. The other way round is not so: --direct into a replayed community stores the messages a second time.";
+
+/// An export in any format, or the subcommand for archives.
+#[derive(Debug, Args)]
+#[command(subcommand_negates_reqs = true, arg_required_else_help = true)]
+pub struct Import {
+    /// The form for archives, which can also replay them.
+    #[command(subcommand)]
+    pub command: Option<ImportCommand>,
+    /// The options of the form for any format.
+    #[command(flatten)]
+    pub any: AnyFormat,
+}
+
+impl Import {
+    /// Runs the command.
+    ///
+    /// # Errors
+    /// The documented failures.
+    pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
+        match self.command {
+            Some(command) => command.run(data_dir, config).await,
+            None => Box::pin(self.any.run(data_dir, config)).await,
+        }
+    }
+}
 
 /// Forms of archives.
 #[derive(Debug, Subcommand)]
@@ -170,8 +196,7 @@ impl Jsonl {
     }
 
     async fn store(&self, link: &AdminLink) -> Result<(), Failure> {
-        let query = serde_urlencoded::to_string([("community", &self.community)]).unwrap_or_default();
-        let path = format!("/v1/admin/import?{query}");
+        let path = import_path(&self.community);
         let mut bar = Bar::begin(total_bytes(&self.files));
         let mut all = Progress::default();
         for file in &self.files {
@@ -214,49 +239,6 @@ fn total_bytes(files: &[PathBuf]) -> Option<u64> {
 
 async fn body(file: &Path) -> Result<Body, Failure> {
     Ok(Body::from_stream(ReaderStream::with_capacity(reader(file).await?, CHUNK_BYTES)))
-}
-
-/// Reads an import's reports until the final one.
-async fn follow(answer: Body, mut show: impl FnMut(&Progress)) -> Result<Progress, Failure> {
-    let cut =
-        || Failure::Failed("the node went away before the end: import again, and it goes on there".to_owned());
-    let mut chunks = answer.into_data_stream();
-    let mut text: Vec<u8> = Vec::new();
-    loop {
-        while let Some(end) = text.iter().position(|&byte| byte == b'\n') {
-            let line: Vec<u8> = text.drain(..=end).collect();
-            match serde_json::from_slice(&line) {
-                Ok(Report::Progress(progress)) => show(&progress),
-                Ok(Report::Done(progress)) => return Ok(progress),
-                // An unreadable line is a fault in the archive, not a usage error.
-                Ok(Report::Error(refusal)) if refusal.code == ErrorCode::BadRequest => {
-                    return Err(Failure::Failed(refusal.message));
-                }
-                Ok(Report::Error(refusal)) => return Err(refusal.into()),
-                Err(_) => return Err(cut()),
-            }
-        }
-        let chunk: Bytes = chunks.next().await.and_then(Result::ok).ok_or_else(cut)?;
-        text.extend_from_slice(&chunk);
-        if text.len() > REPORT_BYTES_MAX {
-            return Err(cut());
-        }
-    }
-}
-
-fn sum(one: &Progress, other: &Progress) -> Progress {
-    Progress {
-        bytes: one.bytes + other.bytes,
-        lines: one.lines + other.lines,
-        messages: one.messages + other.messages,
-        skipped: one.skipped + other.skipped,
-        changed: one.changed + other.changed,
-        titles: one.titles + other.titles,
-        users: one.users + other.users,
-        rooms: one.rooms + other.rooms,
-        threads: one.threads + other.threads,
-        left_out: one.left_out.iter().chain(&other.left_out).cloned().collect(),
-    }
 }
 
 /// An archive's bytes; `-` is standard input.

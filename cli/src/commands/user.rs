@@ -3,6 +3,7 @@
 pub mod changes;
 pub(super) mod find;
 mod password;
+mod personal_data;
 
 use std::path::{Path, PathBuf};
 
@@ -18,6 +19,7 @@ use hubbub_protocol::rest::Page;
 use self::{
     changes::{AccountName, Reset, WithSuccessor},
     password::read_password,
+    personal_data::{Erase, ExportData},
 };
 use super::{node_link::Access, target::NodeTarget, token::AccountToken};
 use crate::admin_link::AdminLink;
@@ -47,7 +49,7 @@ impl User {
         let access = match self.command {
             // This lets the first account be created before the first start.
             UserCommand::Create(_) => Access::Create,
-            UserCommand::List(_) => Access::Read,
+            UserCommand::List(_) | UserCommand::Export(_) => Access::Read,
             _ => Access::Change,
         };
         let link = self.reach.link_for(access, data_dir, config).await?;
@@ -75,6 +77,10 @@ pub enum UserCommand {
     ResetPassword(Reset),
     /// Make an API token of an account; the same as `hubbub token NAME`.
     Token(AccountToken),
+    /// Write everything that an account has written, uploaded and chosen into a zip file or a folder.
+    Export(ExportData),
+    /// Erase an account: its name, address, picture, settings and sessions. This cannot be undone.
+    Erase(Erase),
 }
 
 /// Options of `user create`.
@@ -125,6 +131,8 @@ impl UserCommand {
             Self::Promote(account) => changes::post_change(&account, link, ("promote", "promoted")).await,
             Self::Demote(options) => changes::post_with_successor(options, link, ("demote", "demoted")).await,
             Self::ResetPassword(options) => changes::reset_password(options, link).await,
+            Self::Export(options) => options.run(link).await,
+            Self::Erase(options) => options.run(link).await,
             Self::Token(options) => options.begin(link).await,
         }
     }

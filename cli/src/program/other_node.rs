@@ -31,8 +31,13 @@ fn is_for_data_dir(command: &Command) -> bool {
         Command::Token(command) => &command.reach,
         Command::Search(command) => &command.reach,
         Command::LogLevel(command) => &command.reach,
-        Command::Import(ImportCommand::Jsonl(command)) => &command.reach,
-        Command::Export(ExportCommand::Jsonl(command)) => &command.reach,
+        Command::Import(import) => {
+            import.command.as_ref().map_or(&import.any.reach, |ImportCommand::Jsonl(jsonl)| &jsonl.reach)
+        }
+        Command::People(command) => &command.reach,
+        Command::Export(export) => {
+            export.command.as_ref().map_or(&export.reach, |ExportCommand::Jsonl(jsonl)| &jsonl.reach)
+        }
         // The other commands need no running node, or choose one themselves.
         _ => return false,
     };

@@ -156,7 +156,7 @@ impl Auth {
         Ok(accounts.map_err(unavailable)? == 0)
     }
 
-    async fn make(&self, account: NewAccount, inherits: bool) -> Result<User, Refusal> {
+    pub(super) async fn make(&self, account: NewAccount, inherits: bool) -> Result<User, Refusal> {
         self.check_name_free(&account).await?;
         let display = account.display.as_deref().unwrap_or(&account.name);
         let user = User {

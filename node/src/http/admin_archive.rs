@@ -5,9 +5,11 @@
 
 pub mod backup;
 pub mod create_backup;
+mod from_browser;
 mod replay_lines;
 mod streaming;
 mod upload;
+mod whole_export;
 
 use std::sync::Arc;
 
@@ -45,7 +47,10 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     let uploads = OpenApiRouter::new().routes(routes!(import)).merge(replay_lines::routes());
     let uploads = uploads.route_layer(axum::middleware::from_fn(upload::read_to_end));
     let own = uploads.routes(routes!(names)).routes(routes!(export));
-    own.merge(backup::routes()).merge(create_backup::routes())
+    own.merge(backup::routes())
+        .merge(from_browser::routes())
+        .merge(whole_export::routes())
+        .merge(create_backup::routes())
 }
 
 /// `POST /v1/admin/import/names`: names that an archive uses.

@@ -50,13 +50,13 @@ pub(super) fn rare_routes() -> OpenApiRouter<App> {
 }
 
 /// The device that sent a request, under its self-reported name.
-fn device(headers: &HeaderMap, peer: Peer) -> Device<'_> {
+pub(super) fn device(headers: &HeaderMap, peer: Peer) -> Device<'_> {
     let agent = headers.get(header::USER_AGENT);
     Device { name: agent.and_then(|agent| agent.to_str().ok()).unwrap_or(""), address: peer.0 }
 }
 
 /// The response to a sign-in. Our own web client gets cookies, and no refresh token in the body.
-fn signed_in(app: &App, parts: &Parts, status: StatusCode, mut signed: rest::SignedIn) -> Response {
+pub(super) fn signed_in(app: &App, parts: &Parts, status: StatusCode, mut signed: rest::SignedIn) -> Response {
     let config = app.auth.config();
     let mut response_headers = HeaderMap::new();
     if from_our_page(&parts.headers) {

@@ -21,6 +21,18 @@ pub struct ApiJson<T>(pub T);
 #[derive(Debug)]
 pub struct MaybeJson<T>(pub T);
 
+/// A body of any type, within the same limit.
+#[derive(Debug)]
+pub struct RawBody(pub Bytes);
+
+impl<S: Send + Sync> FromRequest<S> for RawBody {
+    type Rejection = ApiError;
+
+    async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
+        read(request, state).await.map(Self)
+    }
+}
+
 /// The field a message of serde's is about, when the path leads only to its parent.
 fn missing_field(message: &str) -> Option<&str> {
     message.strip_prefix("missing field `")?.split('`').next()

@@ -30,11 +30,26 @@ use crate::{limits::Decision, meters::routes::OTHER, state::App};
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
 /// Changes below these paths commit first, and then update caches and subscriptions on every node. Stopping in
 /// between would leave a right in force that the store no longer grants.
-const NEVER_CANCELLED: [&str; 5] =
-    ["/v1/communities", "/v1/rooms", "/v1/dms", "/v1/users", "/v1/admin/communities"];
-/// Routes whose time depends on the size or number of files, and the longest that they may take.
-const LONG_ROUTES: [&str; 3] =
-    ["/v1/files/{id}/parts/{number}", "/v1/admin/files/remove-unused", "/v1/admin/files/{id}/scan"];
+const NEVER_CANCELLED: [&str; 7] = [
+    "/v1/claims",
+    "/v1/admin/users",
+    "/v1/communities",
+    "/v1/rooms",
+    "/v1/dms",
+    "/v1/users",
+    "/v1/admin/communities",
+];
+/// Routes whose time depends on the size or number of files or messages, and the longest that they may take.
+const LONG_ROUTES: [&str; 8] = [
+    "/v1/admin/import/upload/content",
+    "/v1/users/@me/erase",
+    "/v1/admin/users/{id}/erase",
+    "/v1/communities/{c}/people/{u}/remove",
+    "/v1/admin/communities/{c}/people/{u}/remove",
+    "/v1/files/{id}/parts/{number}",
+    "/v1/admin/files/remove-unused",
+    "/v1/admin/files/{id}/scan",
+];
 const LONG_REQUEST_TIME_MAX: Duration = Duration::from_secs(6 * 3_600);
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");

@@ -9,8 +9,11 @@ use axum::{
     extract::FromRequestParts,
     http::{HeaderMap, Method, header, request::Parts},
 };
-use hubbub_actors::caller::Caller;
-use hubbub_protocol::error::{ErrorCode, Refusal};
+use hubbub_actors::{caller::Caller, communities::Action};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::CommunityId,
+};
 use hubbub_storage::{
     BatchLoadError,
     refusal::{store_refusal, store_unavailable},
@@ -39,6 +42,14 @@ pub enum Operator {
 /// Marks requests received on the node's own socket.
 #[derive(Debug, Clone, Copy)]
 pub struct OverSocket;
+
+impl SignedIn {
+    /// This user acting in a community, without a reason.
+    #[must_use]
+    pub const fn in_community(self, community: CommunityId) -> Action {
+        Action { by: self.0.user, community, reason: None }
+    }
+}
 
 impl VerifyError {
     /// The refusal sent to the client.

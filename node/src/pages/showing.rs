@@ -1,6 +1,6 @@
 //! Prepares messages for display: their threads, what they reply to, and the names in them.
 
-use std::collections::HashMap;
+use std::{collections::HashMap, sync::Arc};
 
 use hubbub_protocol::{
     error::Refusal,
@@ -8,6 +8,7 @@ use hubbub_protocol::{
     markdown::{Inline, visit},
     message::MessageState,
 };
+use hubbub_storage::facts::User;
 
 use super::{
     facts::read,
@@ -85,9 +86,18 @@ impl Source<'_> {
             });
         }
         let people = distinct(people);
+        let written = self.facts.users(self.directory(), &people).await?;
+        let shown_as = |(id, account): (&UserId, &Option<Arc<User>>)| {
+            (*id, account.as_ref().and_then(|user| user.claimed_by).unwrap_or(*id))
+        };
+        let shown_as: Vec<(UserId, UserId)> = people.iter().zip(&written).map(shown_as).collect();
+        let people = distinct(shown_as.iter().map(|(_, shown)| *shown).collect());
         let accounts = self.facts.users(self.directory(), &people).await?;
         let shared = self.shared_names(place.community.id).await?;
-        let mut names = Names { people: named(&people, &accounts, &shared), rooms: HashMap::new() };
+        let shown = named(&people, &accounts, &shared);
+        let people =
+            shown_as.into_iter().filter_map(|(id, shown_as)| Some((id, shown.get(&shown_as)?.clone()))).collect();
+        let mut names = Names { people, rooms: HashMap::new() };
         for id in distinct(rooms) {
             if let Some(Place { room, path, .. }) = self.published(id).await? {
                 names.rooms.insert(id, (room.name.clone(), path));

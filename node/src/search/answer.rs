@@ -20,7 +20,7 @@ use hubbub_search::{
 use hubbub_storage::refusal::store_refusal;
 
 use super::{
-    SearchService,
+    SearchService, claimed,
     question::Question,
     reader::{Reader, may_read},
 };
@@ -88,6 +88,7 @@ impl SearchService {
         let Some((query, scope)) = search.filter(|(query, _)| !query.is_empty()) else {
             return Ok(SearchAnswer { complete: true, hints: question.hints, ..SearchAnswer::default() });
         };
+        let query = claimed::widen(&**self.hub.store(), query).await?;
         let query = Query { aliases: reader.rooms_named_in(&query), ..query };
         let page = self.page(&reader, &question, &query, scope).await?;
         self.shown(page, &question).await
@@ -166,8 +167,9 @@ impl SearchService {
     }
 
     async fn shown(&self, page: Page, question: &Question) -> Result<SearchAnswer, Refusal> {
-        let Page { messages, highlights, gone, found, next } = page;
-        let Found { total, counts, corrections, complete, indexed_through, hits: _ } = found;
+        let Page { mut messages, highlights, gone, found, next } = page;
+        let Found { total, mut counts, corrections, complete, indexed_through, hits: _ } = found;
+        claimed::credit(self.hub.directory(), &mut messages, counts.as_mut()).await;
         let threads = self.threads_of(&messages).await?;
         let users = self.people_of(&messages, counts.as_ref()).await;
         let best = messages.first().map_or(0.0, |(hit, _)| hit.score);

@@ -12,12 +12,13 @@ use crate::{
 
 /// The tasks.
 #[derive(Debug)]
-pub(super) struct Background([JoinHandle<()>; 7]);
+pub(super) struct Background([JoinHandle<()>; 8]);
 
 impl Background {
     /// Starts them. They end when `edge` stops.
     pub(super) fn start(app: &App, edge: &Arc<Edge>, startup: &Startup) -> Self {
         node_status::publish(app, edge.clone());
+        app.uploaded_export.remove_leftovers();
         let stopping = &edge.stopping;
         Self([
             tokio::spawn(Disk::of(&startup.data_dir, &startup.config.store).watch(stopping.clone())),
@@ -26,6 +27,7 @@ impl Background {
             tokio::spawn(search::follow(app.search.clone(), startup.data_dir.join("search"), stopping.clone())),
             tokio::spawn(notify(app.clone(), stopping.clone())),
             tokio::spawn(continue_files(app.clone(), stopping.clone())),
+            tokio::spawn(send_webhooks(app.clone(), stopping.clone())),
             tokio::spawn(stay_connected(app.clone(), stopping.clone())),
         ])
     }
@@ -69,4 +71,8 @@ async fn notify(app: App, stopping: CancellationToken) {
 
 async fn continue_files(app: App, stopping: CancellationToken) {
     stopping.run_until_cancelled(Box::pin(app.files.run())).await;
+}
+
+async fn send_webhooks(app: App, stopping: CancellationToken) {
+    stopping.run_until_cancelled(Box::pin(app.webhooks.run())).await;
 }

@@ -42,6 +42,9 @@ pub struct Imported {
     /// The archive's names for the emoji of its reactions, in order; empty when all were written literally.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub emoji: Vec<String>,
+    /// Whether the archive's names in its text were replaced with mentions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mentions: bool,
 }
 
 impl Imported {

@@ -20,6 +20,9 @@ pub struct User {
     pub avatar: Option<String>,
     /// When it was made.
     pub created_at: Timestamp,
+    /// Whether it is a bot or a webhook.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub bot: bool,
 }
 
 /// One's own account.

@@ -8,7 +8,7 @@ use std::{
 };
 
 use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, MessageKey, RoomId, Seq, SessionId, ShardSeq, UserId},
+    ids::{CommunityId, DeviceId, EntryId, MessageKey, RoomId, Seq, SessionId, ShardSeq, UserId},
     notification::Cause,
     rest::{NotificationSettings, RoomPreference},
     room::THREAD_NAME,
@@ -16,13 +16,14 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::file_facts::FileFacts;
-use super::moderation_facts::ModerationFacts;
+use super::{file_facts::FileFacts, moderation_facts::ModerationFacts};
 use crate::{
+    claims::{Claim, ClaimLink, ClaimRequest},
     effect::{Effect, but_for},
     error::StoreError,
     facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, SanctionKind, Session, User},
     inbox::Notification,
+    integrations::{Delivery, Integration},
     moderation::ModerationEffect,
     notifications::ChosenLevel,
     push::PushSubscription,
@@ -74,6 +75,12 @@ pub(super) struct Facts {
     pub(super) moderation: BTreeMap<CommunityId, ModerationFacts>,
     pub(super) blocks: BTreeSet<(UserId, UserId)>,
     pub(super) files: FileFacts,
+    pub(super) claims: BTreeMap<UserId, Claim>,
+    pub(super) claim_links: BTreeMap<UserId, ClaimLink>,
+    pub(super) claim_requests: BTreeMap<EntryId, ClaimRequest>,
+    pub(super) integrations: BTreeMap<EntryId, Integration>,
+    pub(super) deliveries: BTreeMap<EntryId, Delivery>,
+    pub(super) webhook_positions: BTreeMap<ShardId, ShardSeq>,
 }
 
 impl Facts {
@@ -139,6 +146,19 @@ impl Facts {
                 self.invites.insert(invite.code.clone(), (**invite).clone());
             }
             Effect::File(effect) => self.files.apply(*effect),
+            Effect::PutClaim(claim) => self.set_claim(claim.person.user, Some(claim)),
+            Effect::DeleteClaim(person) => self.set_claim(*person, None),
+            Effect::EraseUser(user) => self.erase_user(*user),
+            Effect::PutIntegration(integration) => {
+                _ = self.integrations.insert(integration.id, (**integration).clone())
+            }
+            Effect::DeleteIntegration(id) => {
+                self.integrations.remove(id);
+                self.deliveries.retain(|_, delivery| delivery.webhook != *id);
+            }
+            Effect::DeleteImported { community, kind, ext } => {
+                _ = self.imported.remove(&(*community, *kind as u8, ext.clone()))
+            }
             Effect::DeleteInvite(code) => {
                 self.invites.remove(code);
             }
@@ -187,10 +207,37 @@ impl Facts {
 
     pub(super) fn put_user(&mut self, user: &User) {
         let invisible = self.users.get(&user.id).is_some_and(|known| known.invisible);
-        if let Some(old) = self.users.insert(user.id, User { invisible, ..user.clone() }) {
+        let claimed_by = self.claims.get(&user.id).map(|claim| claim.user);
+        if let Some(old) = self.users.insert(user.id, User { invisible, claimed_by, ..user.clone() }) {
             self.names.remove(&old.name);
         }
         self.names.insert(user.name.clone(), user.id);
+    }
+
+    fn set_claim(&mut self, person: UserId, claim: Option<&Claim>) {
+        self.claim_links.remove(&person);
+        self.claim_requests.retain(|_, request| request.person != person);
+        self.claims.remove(&person);
+        self.claims.extend(claim.map(|claim| (person, claim.clone())));
+        self.users.entry(person).and_modify(|user| user.claimed_by = claim.map(|claim| claim.user));
+    }
+
+    fn erase_user(&mut self, user: UserId) {
+        self.password_hashes.remove(&user);
+        self.push_subscriptions
+            .retain(|device, _| self.sessions.get(device).is_none_or(|session| session.user != user));
+        self.sessions.retain(|_, session| session.user != user);
+        self.resume_states.retain(|_, state| state.user != user);
+        self.markers.retain(|(of, _), _| *of != user);
+        self.mentions.retain(|(.., of)| *of != Some(user));
+        self.notification_levels.retain(|(of, _), _| *of != user);
+        self.notification_settings.remove(&user);
+        self.room_preferences.retain(|(of, _), _| *of != user);
+        self.follows.retain(|(_, of), _| *of != user);
+        self.saved.retain(|(of, ..), _| *of != user);
+        self.scheduled.retain(|(of, _), _| *of != user);
+        self.blocks.retain(|(of, _)| *of != user);
+        self.claim_requests.retain(|_, request| request.user != user);
     }
 
     fn rename(&mut self, room: RoomId, from: &str, to: &str) {
@@ -204,6 +251,10 @@ impl Facts {
         self.moderation.remove(&id);
         self.members.retain(|&(community, _), _| community != id);
         self.invites.retain(|_, invite| invite.community != id);
+        self.claim_links.retain(|_, link| link.community != id);
+        self.claim_requests.retain(|_, request| request.community != id);
+        self.integrations.retain(|_, integration| integration.community != id);
+        self.deliveries.retain(|_, delivery| self.integrations.contains_key(&delivery.webhook));
         for room in self.rooms_in(id) {
             self.delete_room(room);
         }

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::{CommunityId, Seq};
+use hubbub_protocol::ids::{CommunityId, RoomId, Seq};
 
 use super::MemStore;
 use crate::{effect::ImportKind, error::StoreError, imports::ImportStore};
@@ -36,5 +36,22 @@ impl ImportStore for MemStore {
         let here = rows.take_while(|((of, is, _), _)| *of == community && *is == kind as u8);
         let wanted = here.filter(|(_, (id, _))| ids.contains(id));
         Ok(wanted.map(|((_, _, ext), &(id, _))| (id, ext.clone())).collect())
+    }
+
+    async fn all_imported(
+        &self,
+        community: CommunityId,
+        kind: ImportKind,
+    ) -> Result<Vec<(String, u64)>, StoreError> {
+        let rows = &self.read("imported names").await?.facts.imported;
+        let here = rows.iter().filter(|((of, is, _), _)| *of == community && *is == kind as u8);
+        Ok(here.map(|((_, _, ext), (id, _))| (ext.clone(), *id)).collect())
+    }
+
+    async fn find_imported(&self, ext: &str) -> Result<Vec<(RoomId, Seq)>, StoreError> {
+        let facts = &self.read("imported names").await?.facts;
+        let name = |community: &CommunityId| (*community, ImportKind::Message as u8, ext.to_owned());
+        let found = facts.communities.keys().rev().filter_map(|community| facts.imported.get(&name(community)));
+        Ok(found.map(|(room, seq)| (RoomId::from_raw(*room), *seq)).collect())
     }
 }

@@ -15,6 +15,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0006_moderation.sql"),
     include_str!("schema/0007_notifications.sql"),
     include_str!("schema/0008_files.sql"),
+    include_str!("schema/0009_claims_webhooks.sql"),
 ];
 
 /// The schema this program writes.

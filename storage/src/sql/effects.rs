@@ -5,10 +5,11 @@ use hubbub_protocol::{
     room::{Parent, THREAD_NAME},
 };
 
-use super::{file_effects, moderation_effects, rows, statement::Statement};
+use super::{claim_effects, file_effects, moderation_effects, rows, statement::Statement};
 use crate::{
     effect::Effect,
     facts::{Community, Invite, Member, Room, User},
+    integrations::Integration,
 };
 
 /// What the error reports as taken when an account name is already in use.
@@ -25,6 +26,19 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
         Effect::PutMember(member) => return put_member(member),
         Effect::Moderation(community, effect) => return moderation_effects::statements(*community, effect),
         Effect::File(effect) => return file_effects::statements(*effect),
+        Effect::PutClaim(claim) => return claim_effects::put_claim(claim),
+        Effect::DeleteClaim(person) => return claim_effects::delete_claim(*person),
+        Effect::EraseUser(user) => return claim_effects::erase_user(*user),
+        Effect::PutIntegration(integration) => put_integration(integration),
+        Effect::DeleteIntegration(id) => {
+            let texts =
+                ["DELETE FROM webhook_delivery WHERE webhook_id = $1", "DELETE FROM integration WHERE id = $1"];
+            return texts.map(|sql| Statement::of(sql).bind(id.to_sql())).to_vec();
+        }
+        Effect::DeleteImported { community, kind, ext } => {
+            let sql = "DELETE FROM imported WHERE community_id = $1 AND kind = $2 AND ext = $3";
+            Statement::of(sql).bind(community.to_sql()).bind(i64::from(*kind as u8)).bind(ext.as_str())
+        }
         Effect::RemoveMember { community, user } => return remove_member(*community, *user),
         Effect::PutRoomMember { room, user } => {
             pair("INSERT INTO room_member (room_id, user_id) VALUES ($1, $2) ON CONFLICT DO NOTHING", *room, *user)
@@ -96,15 +110,15 @@ fn pair(sql: &'static str, room: RoomId, user: UserId) -> Statement {
 /// Creates an account, which must not exist yet.
 pub(crate) fn insert_user(user: &User) -> Statement {
     let sql = "INSERT INTO user_account \
-               (id, name, display, email, avatar, is_owner, disabled, imported, created_at, unnamed_on_web) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)";
+               (id, name, display, email, avatar, is_owner, disabled, imported, created_at, unnamed_on_web, is_bot) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
     with_user(Statement::of(sql), user)
 }
 
 fn put_user(user: &User) -> Statement {
     let sql = "INSERT INTO user_account \
-               (id, name, display, email, avatar, is_owner, disabled, imported, created_at, unnamed_on_web) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (id) DO UPDATE SET name = excluded.name, \
+               (id, name, display, email, avatar, is_owner, disabled, imported, created_at, unnamed_on_web, is_bot) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) ON CONFLICT (id) DO UPDATE SET name = excluded.name, \
                display = excluded.display, email = excluded.email, avatar = excluded.avatar, \
                is_owner = excluded.is_owner, disabled = excluded.disabled, imported = excluded.imported, \
                created_at = excluded.created_at, unnamed_on_web = excluded.unnamed_on_web";
@@ -114,7 +128,12 @@ fn put_user(user: &User) -> Statement {
 fn with_user(statement: Statement, user: &User) -> Statement {
     let statement = statement.bind(user.id.to_sql()).bind(user.name.as_str()).bind(user.display.as_str());
     let statement = statement.bind(&user.email).bind(&user.avatar).bind(user.owner).bind(user.disabled);
-    statement.bind(user.imported).bind(user.created_at.0).bind(user.unnamed_on_web).or_taken(USERS_NAME)
+    statement
+        .bind(user.imported)
+        .bind(user.created_at.0)
+        .bind(user.unnamed_on_web)
+        .bind(user.bot)
+        .or_taken(USERS_NAME)
 }
 
 fn put_community(community: &Community) -> Statement {
@@ -145,6 +164,10 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
         "DELETE FROM sanction WHERE community_id = $1",
         "DELETE FROM audit_entry WHERE community_id = $1",
         "DELETE FROM report WHERE community_id = $1",
+        "DELETE FROM claim_link WHERE community_id = $1",
+        "DELETE FROM claim_request WHERE community_id = $1",
+        "DELETE FROM webhook_delivery WHERE webhook_id IN (SELECT id FROM integration WHERE community_id = $1)",
+        "DELETE FROM integration WHERE community_id = $1",
         "DELETE FROM community WHERE id = $1",
     ];
     texts.map(|sql| Statement::of(sql).bind(community.to_sql())).to_vec()
@@ -218,4 +241,11 @@ fn put_invite(invite: &Invite) -> Statement {
     let statement = statement.bind(invite.by.to_sql()).bind(invite.max_uses.map(i64::from));
     let statement = statement.bind(i64::from(invite.uses)).bind(invite.expires_at.map(|at| at.0));
     statement.bind(invite.created_at.0).bind(&rows::roles_text(&invite.roles))
+}
+
+fn put_integration(integration: &Integration) -> Statement {
+    let sql = "INSERT INTO integration (id, community_id, is_sending, body) VALUES ($1, $2, $3, $4) \
+               ON CONFLICT (id) DO UPDATE SET is_sending = excluded.is_sending, body = excluded.body";
+    let statement = Statement::of(sql).bind(integration.id.to_sql()).bind(integration.community.to_sql());
+    statement.bind(integration.sending().is_some()).bind(serde_json::json!(integration).to_string().as_str())
 }

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::{CommunityId, Seq};
+use hubbub_protocol::ids::{CommunityId, RoomId, Seq};
 
 use super::{Database, ListOf, columns::Columns as _, select::numbers, statement::Statement};
 use crate::{effect::ImportKind, error::StoreError, imports::ImportStore};
@@ -42,5 +42,23 @@ impl<D: Database> ImportStore for D {
         let ids = numbers(ids.iter().map(|id| id.cast_signed()));
         let found = self.read("names of an archive", names.bind(ids)).await?;
         Ok(found.iter().map(|row| (row.number(0).cast_unsigned(), row.text(1))).collect())
+    }
+
+    async fn all_imported(
+        &self,
+        community: CommunityId,
+        kind: ImportKind,
+    ) -> Result<Vec<(String, u64)>, StoreError> {
+        let sql = "SELECT ext, id FROM imported WHERE community_id = $1 AND kind = $2 ORDER BY ext";
+        let all = Statement::of(sql).bind(community.to_sql()).bind(i64::from(kind as u8));
+        let found = self.read("names of an archive", all).await?;
+        Ok(found.iter().map(|row| (row.text(0), row.number(1).cast_unsigned())).collect())
+    }
+
+    async fn find_imported(&self, ext: &str) -> Result<Vec<(RoomId, Seq)>, StoreError> {
+        let sql = "SELECT i.id, i.seq FROM community c CROSS JOIN imported i \
+                   WHERE i.community_id = c.id AND i.kind = 1 AND i.ext = $1 ORDER BY c.id DESC";
+        let found = self.read("names of an archive", Statement::of(sql).bind(ext)).await?;
+        Ok(found.iter().map(|row| (RoomId::from_sql(row.number(0)), Seq::from_sql(row.number(1)))).collect())
     }
 }

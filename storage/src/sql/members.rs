@@ -25,7 +25,7 @@ use crate::{
 const BEGINS: &str = "($4 = '%' OR lower(u.name) LIKE $4 ESCAPE '\\' OR lower(u.display) LIKE $4 ESCAPE '\\')";
 
 /// A pattern for `LIKE … ESCAPE '\'` that matches `prefix` literally, in ASCII lower case.
-fn beginning(prefix: Option<&str>) -> String {
+pub(super) fn beginning(prefix: Option<&str>) -> String {
     let prefix = prefix.unwrap_or_default().to_ascii_lowercase();
     let escaped = prefix.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_");
     format!("{escaped}%")

@@ -13,7 +13,7 @@ use crate::facts::{Community, Invite, Member, ResumeState, Room, Session, User};
 
 /// Columns of an account, in the order of [`user`].
 pub(crate) const USER: &str = "u.id, u.name, u.display, u.email, u.avatar, u.is_owner, u.disabled, u.imported, u.created_at, \
-     u.unnamed_on_web, u.invisible";
+     u.unnamed_on_web, u.invisible, u.is_bot, u.claimed_by";
 /// Columns of a signed-in device, in the order of [`session`].
 pub(crate) const SESSION: &str = "id, user_id, device, refresh_hash, previous_hash, previous_at, created_at, used_at, expires_at, ended_at, \
      address, is_token";
@@ -48,6 +48,8 @@ pub(crate) fn user(row: &impl Columns, at: usize) -> User {
         created_at: Timestamp(row.number(at + 8)),
         unnamed_on_web: row.flag(at + 9),
         invisible: row.flag(at + 10),
+        bot: row.flag(at + 11),
+        claimed_by: row.maybe_number(at + 12).map(UserId::from_sql),
     }
 }
 

@@ -12,6 +12,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0008_moderation.sql"),
     include_str!("schema/0009_notifications.sql"),
     include_str!("schema/0010_files.sql"),
+    include_str!("schema/0011_claims_webhooks.sql"),
 ];
 
 /// The schema this program writes.

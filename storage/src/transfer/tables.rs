@@ -66,6 +66,8 @@ pub(super) const TABLES: &[Table] = &[
             ("created_at", Number),
             ("unnamed_on_web", Flag),
             ("invisible", Flag),
+            ("is_bot", Flag),
+            ("claimed_by", Number),
         ],
     ),
     table("user_password", &[("user_id", Number), ("hash", Text)]),
@@ -296,6 +298,36 @@ pub(super) const TABLES: &[Table] = &[
         ],
     ),
     table("file_removal", &[("sha256", Text)]),
+    table("claim", &[("person", Number), ("community_id", Number), ("user_id", Number), ("body", Text)]),
+    table("claim_link", &[("person", Number), ("community_id", Number), ("hash", Text), ("expires_at", Number)]),
+    table(
+        "claim_request",
+        &[
+            ("id", Number),
+            ("community_id", Number),
+            ("person", Number),
+            ("user_id", Number),
+            ("note", Text),
+            ("created_at", Number),
+        ],
+    ),
+    table("integration", &[("id", Number), ("community_id", Number), ("is_sending", Flag), ("body", Text)]),
+    table(
+        "webhook_delivery",
+        &[
+            ("id", Number),
+            ("webhook_id", Number),
+            ("room_id", Number),
+            ("seq", Number),
+            ("event", Text),
+            ("created_at", Number),
+            ("attempts", Number),
+            ("due_at", Number),
+            ("status", Number),
+            ("error", Text),
+        ],
+    ),
+    table("webhook_position", &[("shard_id", Number), ("shard_seq", Number)]),
 ];
 
 /// A row that can also return its UUID keys.

@@ -22,7 +22,7 @@ const NODE: [&[&str]; 7] = [
         "store",
         "store_cluster",
     ],
-    &["auth", "backup", "files", "member", "push", "search", "startup", "store_upgrade"],
+    &["auth", "backup", "files", "imports", "member", "push", "search", "startup", "store_upgrade", "webhooks"],
     &["state"],
     &["backup_runs", "doctor", "edge", "health", "http", "metrics", "node_status", "pages", "web"],
     &["node", "serve", "lib"],

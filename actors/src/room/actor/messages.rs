@@ -15,7 +15,8 @@ use serde_json::json;
 use super::{QueuedRequest, RoomMessage, RoomState, posting::Accepted};
 use crate::{
     answer::unavailable,
-    directory::Access,
+    claims::Claims,
+    directory::{Access, Directory},
     room::{
         change::{self, Verdict},
         core::apply_to_pins,
@@ -32,7 +33,8 @@ impl RoomState {
     pub(super) fn about_message(&mut self, seq: Seq, waiting: QueuedRequest) {
         let is_pin = matches!(waiting.1.request, RoomRequest::Change { change: Change::Pin, .. });
         let lacks_pins = is_pin && self.core.as_ref().is_some_and(|core| !core.has_pins());
-        if self.messages.contains_key(&seq) && !lacks_pins {
+        // A claim may have been made or undone since an imported message was read.
+        if self.messages.contains_key(&seq) && !lacks_pins && !self.claims.contains_key(&seq) {
             self.change_message(seq, waiting);
             return;
         }
@@ -45,7 +47,8 @@ impl RoomState {
         tokio::spawn(async move {
             let read = async {
                 let message = deps.env.store.message(room, seq).await?;
-                Ok((message, deps.env.store.pins(room).await?))
+                let claims = claims_in(&deps.directory, message.as_ref()).await;
+                Ok((message, deps.env.store.pins(room).await?, claims))
             };
             let _ = me.cast(RoomMessage::MessageRead { seq, read: Box::new(read.await) });
         });
@@ -54,7 +57,7 @@ impl RoomState {
     pub(super) fn message_read(&mut self, seq: Seq, read: Result<MessageRead, StoreError>) {
         let waiting = self.waiting_for_message.remove(&seq).unwrap_or_default();
         match read {
-            Ok((Some(mut message), pins)) => {
+            Ok((Some(mut message), pins, claims)) => {
                 let in_flight = self.in_flight.iter().map(|in_flight| &in_flight.event);
                 let in_flight: Vec<&Event> = in_flight.filter(|event| event.seq > seq).collect();
                 in_flight.iter().for_each(|event| message.apply(event));
@@ -63,10 +66,14 @@ impl RoomState {
                     in_flight.iter().for_each(|event| apply_to_pins(&mut pins, &event.body));
                     core.set_pins(pins);
                 }
-                self.remember(seq, message);
+                // A cached state may be newer than the one that was read.
+                if !self.messages.contains_key(&seq) {
+                    self.remember(seq, message);
+                }
+                self.claims.extend(claims.map(|claims| (seq, claims)));
                 waiting.into_iter().for_each(|waiting| self.change_message(seq, waiting));
             }
-            Ok((None, _)) => {
+            Ok((None, ..)) => {
                 waiting.into_iter().for_each(|(_, pending)| pending.refuse(Refusal::not_found("message")));
             }
             Err(error) => {
@@ -82,6 +89,7 @@ impl RoomState {
             let changing: BTreeSet<Seq> =
                 self.in_flight.iter().filter_map(|flying| flying.event.target()).collect();
             self.messages.retain(|seq, _| changing.contains(seq));
+            self.claims.retain(|seq, _| changing.contains(seq));
         }
         self.messages.insert(seq, message);
     }
@@ -105,15 +113,19 @@ impl RoomState {
                     self.read_access_for_change(author, (permit, pending));
                     return;
                 };
-                match change::decide(change, author, access.permissions, message, core.pins(), now) {
+                let acting =
+                    self.claims.get(&seq).map_or(author, |claims| claims.acting_as(author, change, message));
+                match change::decide(change, acting, access.permissions, message, core.pins(), now) {
                     Ok(Verdict::Store(body)) => {
                         if let (Some(screening), Change::Edit(text)) = (&access.screening, change)
                             && let Err(refusal) = self.screen(screening, seq, text, 1)
                         {
                             return pending.refuse(refusal);
                         }
-                        let audited = self.audit_deletion(&access, author, change, message);
-                        let event = core.event(author, None, body, now);
+                        let audited = self.audit_deletion(&access, acting, change, message);
+                        // A reaction is taken back in the name that it was made in.
+                        let by = if matches!(change, Change::Unreact(_)) { acting } else { author };
+                        let event = core.event(by, None, body, now);
                         let reply = Some((pending.answer, RoomReply::Changed(Some(event.seq))));
                         self.append(permit.since(), vec![Accepted { event, reply }], audited.into_iter().collect());
                     }
@@ -186,4 +198,11 @@ impl RoomState {
             }
         });
     }
+}
+
+/// The claims in a message, unless its author is known not to be an imported person.
+async fn claims_in(directory: &Directory, message: Option<&MessageState>) -> Option<Claims> {
+    let message = message?;
+    let is_imported = directory.user(message.by).await.map_or(true, |user| user.is_some_and(|user| user.imported));
+    if is_imported { Some(Claims::in_messages(directory, std::slice::from_ref(message)).await) } else { None }
 }

@@ -1,6 +1,6 @@
 //! The store traits of [`EndlessStore`]: it answers the calls that search makes, and fails all others by name.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use async_trait::async_trait;
 use hubbub_protocol::{
@@ -19,6 +19,7 @@ use hubbub_storage::{
     Effect, EffectStore, ImportStore, InviteStore, LogStore, MemberStore, MessagePage, ModerationStore,
     NewestMessage, NotificationStore, ReadStateStore, RecentKey, ResumeStore, RoomStore, SecretStore, SessionStore,
     StoreError, StoredEvent, Window,
+    claims::{Claim, ClaimLink, ClaimRequest, ClaimStore},
     effect::ImportKind,
     facts::{
         Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind,
@@ -26,6 +27,7 @@ use hubbub_storage::{
     },
     files::{File, FileFilter, FileStore, FileUse},
     inbox::{Decisions, InboxPlace, InboxStore, Notification},
+    integrations::{Delivery, Integration, IntegrationStore},
     members::Grants,
     notifications::ChosenLevel,
     preferences::PreferenceStore,
@@ -179,6 +181,8 @@ part! {
     ImportStore {}
     imported(CommunityId, ImportKind, &[String]) -> HashMap<String, (u64, Seq)>;
     imported_names(CommunityId, ImportKind, &[u64]) -> HashMap<u64, String>;
+    all_imported(CommunityId, ImportKind) -> Vec<(String, u64)>;
+    find_imported(&str) -> Vec<(RoomId, Seq)>;
 }
 
 part! {
@@ -195,6 +199,7 @@ part! {
 
 part! {
     ModerationStore {}
+    written_by(ShardId, UserId, ShardSeq, ShardSeq) -> Vec<StoredEvent>;
     policies(&[CommunityId]) -> Vec<(CommunityId, Policy)>;
     sanctions_of(CommunityId, UserId) -> Vec<Sanction>;
     sanctions(CommunityId, SanctionKind, Timestamp, Option<UserId>, usize) -> Vec<Sanction>;
@@ -291,4 +296,31 @@ part! {
     file_bytes_of_community(CommunityId) -> u64;
     file_removals(&str, usize) -> Vec<String>;
     note_file_removal(&str, bool) -> ();
+}
+
+part! {
+    ClaimStore {}
+    imported_people(CommunityId, &str, Option<UserId>, usize) -> Vec<(String, User)>;
+    claim(UserId) -> Option<Claim>;
+    claims(CommunityId, Option<UserId>, usize) -> Vec<Claim>;
+    claims_of(UserId) -> Vec<Claim>;
+    put_claim_links(&[ClaimLink]) -> ();
+    claim_link(&str) -> Option<ClaimLink>;
+    put_claim_request(&ClaimRequest) -> ();
+    claim_requests(CommunityId, Option<UserId>, Option<EntryId>, usize) -> Vec<ClaimRequest>;
+    delete_claim_request(CommunityId, Option<UserId>, EntryId) -> bool;
+}
+
+part! {
+    IntegrationStore {}
+    integration(EntryId) -> Option<Integration>;
+    integrations(CommunityId) -> Vec<Integration>;
+    sending_communities() -> BTreeSet<CommunityId>;
+    webhook_positions() -> BTreeMap<ShardId, ShardSeq>;
+    add_deliveries(&[Delivery], &[(ShardId, ShardSeq)]) -> ();
+    lease_deliveries(Timestamp, Timestamp, usize) -> Vec<Delivery>;
+    update_deliveries(&[Delivery]) -> ();
+    deliveries(EntryId, Option<EntryId>, usize) -> Vec<Delivery>;
+    pending_deliveries(EntryId) -> u64;
+    forget_deliveries(Timestamp, usize) -> u64;
 }

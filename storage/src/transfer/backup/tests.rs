@@ -194,6 +194,12 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         "file",
         "file_use",
         "file_removal",
+        "claim",
+        "claim_link",
+        "claim_request",
+        "integration",
+        "webhook_delivery",
+        "webhook_position",
     ];
     let without = newer.map(|name| shapes.iter().position(|shape| shape.name == name).expect("a table"));
     let earlier = changed(&whole, &without, |header| {
@@ -203,6 +209,8 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         for table in tables {
             // What later releases added.
             let added = [
+                "is_bot",
+                "claimed_by",
                 "address",
                 "is_token",
                 "published",

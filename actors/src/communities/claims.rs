@@ -1,0 +1,195 @@
+//! Makes and undoes claims of imported people.
+//!
+//! The claimant takes the imported person's place in private rooms and conversations, and the person stops being a
+//! member. Roles are not handed over. [`crate::claims`] does the rest when messages are read.
+//!
+//! # Invariants
+//!
+//! * Only a member can be claimed, and the claim ends that membership, so two claims of one person cannot both succeed.
+
+use std::collections::{BTreeSet, HashSet};
+
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, RoomId, UserId},
+};
+use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, facts};
+use serde_json::{Map, json};
+
+use super::{
+    Action, Communities,
+    governing::{Audience, Decision, State},
+};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+
+fn conflict(message: &str) -> Refusal {
+    Refusal::new(ErrorCode::Conflict, message)
+}
+
+fn decision(state: &State, claim: &Claim, action: &str, effects: Vec<Effect>) -> Decision {
+    let (person, user) = (claim.person.user, claim.user);
+    let undone = action == UNDONE;
+    let changed = Map::from_iter([("claim".to_owned(), json!({"person": person, "user": user, "undone": undone}))]);
+    Decision {
+        body: EventBody::CommunityUpdated { changed },
+        audit: Some(state.audit(action).about_user(user).with_values(&json!({"person": person}))),
+        effects,
+        audience: Audience::Member(user),
+    }
+}
+
+const UNDONE: &str = "claim.undone";
+
+impl Communities {
+    /// Checks that the community's owner acts. Claims open private conversations, so no role is enough.
+    pub(super) async fn require_owner(&self, action: &Action) -> Result<(), Refusal> {
+        if self.context(action.by, action.community).await?.is_owner() {
+            return Ok(());
+        }
+        Err(Refusal::new(ErrorCode::Forbidden, "only the community's owner manages imported people"))
+    }
+
+    /// An imported person of the community, with their name in the archive.
+    pub(super) async fn imported_person(
+        &self,
+        id: CommunityId,
+        person: UserId,
+    ) -> Result<(String, facts::User), Refusal> {
+        let store = &self.deps.env.store;
+        let mut names = store.imported_names(id, ImportKind::User, &[person.raw()]).await.or_unavailable()?;
+        let user = store.user(person).await.or_unavailable()?.filter(|user| user.imported);
+        names.remove(&person.raw()).zip(user).ok_or_else(|| Refusal::not_found("imported person"))
+    }
+
+    /// The owner gives an imported person's history to a member.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `conflict`, `unavailable`.
+    pub async fn assign_claim(&self, action: &Action, person: UserId, user: UserId) -> Result<(), Refusal> {
+        self.require_owner(action).await?;
+        self.deps.directory.member(action.community, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
+        self.make_claim(action, person, user, false).await
+    }
+
+    /// Gives a person's history to `user`, who is a member.
+    pub(super) async fn make_claim(
+        &self,
+        action: &Action,
+        person: UserId,
+        user: UserId,
+        joined: bool,
+    ) -> Result<(), Refusal> {
+        let store = &self.deps.env.store;
+        if self.imported_person(action.community, person).await?.1.claimed_by == Some(user) {
+            return Ok(());
+        }
+        if store.user(user).await.or_unavailable()?.is_none_or(|user| user.imported || user.bot || user.disabled) {
+            return Err(conflict("only somebody who can sign in may claim an imported person"));
+        }
+        let ids = |rooms: Vec<facts::Room>| rooms.iter().map(|room| room.id).collect::<BTreeSet<RoomId>>();
+        let rooms = ids(store.own_rooms(person).await.or_unavailable()?);
+        let gained = &rooms - &ids(store.own_rooms(user).await.or_unavailable()?);
+        let decide = |state: &State| {
+            let gone = || conflict("this person has been claimed already, or was removed from the community");
+            let person = (**state.subject.member.as_ref().ok_or_else(gone)?).clone();
+            let mut effects: Vec<Effect> =
+                rooms.iter().map(|&room| Effect::RemoveRoomMember { room, user: person.user }).collect();
+            effects.extend(gained.iter().map(|&room| Effect::PutRoomMember { room, user }));
+            effects.push(Effect::RemoveMember { community: state.id(), user: person.user });
+            let claim = Claim { person, user, rooms: rooms.clone(), gained: gained.clone(), joined };
+            effects.push(Effect::PutClaim(Box::new(claim.clone())));
+            Ok(Some(decision(state, &claim, "claim.made", effects)))
+        };
+        self.govern(action, person, &decide).await.map(drop)
+    }
+
+    /// Undoes a claim. The claimant keeps what they wrote themselves, and loses what the claim gave them.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn undo_claim(&self, action: &Action, person: UserId) -> Result<(), Refusal> {
+        self.require_owner(action).await?;
+        let store = &self.deps.env.store;
+        let claim =
+            store.claim(person).await.or_unavailable()?.filter(|claim| claim.person.community == action.community);
+        let claim = claim.ok_or_else(|| Refusal::not_found("claim"))?;
+        let mut others = store.claims_of(claim.user).await.or_unavailable()?;
+        others.retain(|other| other.person.community == action.community && other.person.user != person);
+        // What another claim of the same member also gives passes to that claim.
+        let mut lost = claim.gained.clone();
+        for other in &mut others {
+            other.gained.extend(&(&lost & &other.rooms));
+            other.joined |= claim.joined;
+            lost = &lost - &other.rooms;
+        }
+        let rooms = store.rooms(&claim.rooms.iter().copied().collect::<Vec<_>>()).await.or_unavailable()?;
+        let decide = |state: &State| {
+            if state.subject.member.is_some() {
+                return Err(Refusal::not_found("claim"));
+            }
+            let mut effects = vec![Effect::DeleteClaim(person), Effect::PutMember(claim.person.clone())];
+            effects.extend(rooms.iter().map(|room| Effect::PutRoomMember { room: room.id, user: person }));
+            effects.extend(lost.iter().map(|&room| Effect::RemoveRoomMember { room, user: claim.user }));
+            effects.extend(others.iter().cloned().map(Box::new).map(Effect::PutClaim));
+            Ok(Some(decision(state, &claim, UNDONE, effects)))
+        };
+        let state = self.govern(action, person, &decide).await?;
+        let conversations = rooms.iter().filter(|room| room.community.is_none() && lost.contains(&room.id));
+        self.deps.invalidator.revoke(vec![claim.user], conversations.map(|room| room.id).collect(), None).await;
+        if !claim.joined || !others.is_empty() || claim.user == state.actor.community.owner {
+            return Ok(());
+        }
+        let (owner, reason) = (Caller::without_device(action.by), Some("the claim was undone".to_owned()));
+        match self.remove_member(owner, action.community, claim.user, reason).await {
+            Err(refusal) if refusal.code == ErrorCode::NotFound => Ok(()),
+            removed => removed,
+        }
+    }
+
+    /// Makes a later archive's list of a room's members hold for the people who have been claimed. `wanted` are the
+    /// imported people on that list, and `claims` all those of the community.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn move_claimants(
+        &self,
+        room: RoomId,
+        wanted: &HashSet<UserId>,
+        claims: &mut [Claim],
+    ) -> Result<(), Refusal> {
+        let store = &self.deps.env.store;
+        let is_wanted = |claim: &Claim| wanted.contains(&claim.person.user);
+        let staying: HashSet<UserId> =
+            claims.iter().filter(|claim| is_wanted(claim)).map(|claim| claim.user).collect();
+        for known in claims.iter_mut().filter(|claim| is_wanted(claim) != claim.rooms.contains(&room)) {
+            // The claim may have been undone since the list was read.
+            let Some(mut claim) = store.claim(known.person.user).await.or_unavailable()? else { continue };
+            let (user, community) = (claim.user, claim.person.community);
+            let change = if is_wanted(&claim) {
+                claim.rooms.insert(room);
+                let is_member = self.deps.directory.member(community, user).await?.is_some();
+                let is_new = is_member && !self.deps.directory.room_member(room, user).await?;
+                (is_new && claim.gained.insert(room)).then_some(Effect::PutRoomMember { room, user })
+            } else {
+                claim.rooms.remove(&room);
+                (claim.gained.remove(&room) && !staying.contains(&user))
+                    .then_some(Effect::RemoveRoomMember { room, user })
+            };
+            let lost = if matches!(change, Some(Effect::RemoveRoomMember { .. })) {
+                self.with_threads(room).await?
+            } else {
+                Vec::new()
+            };
+            let effects: Vec<Effect> =
+                change.into_iter().chain([Effect::PutClaim(Box::new(claim.clone()))]).collect();
+            store.apply(&effects).await.or_unavailable()?;
+            let facts = vec![Fact::RoomMember { room, user }];
+            self.deps.invalidator.facts_changed(facts.clone()).await;
+            self.deps.invalidator.revoke(vec![user], lost, None).await;
+            self.push_rooms_of(&facts).await;
+            *known = claim;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,151 @@
+//! Removes a person's name and messages: an imported person's at the owner's word, an account's at its own.
+//!
+//! Every step can be repeated, so an interrupted removal is finished by asking for it again.
+
+use std::collections::BTreeMap;
+
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::{EventBody, EventKind},
+    ids::{CommunityId, RoomId, Seq, UserId},
+    rest,
+};
+use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, facts};
+use serde_json::{Map, json};
+
+use super::{
+    Action, Communities,
+    governing::{Audience, Decision, State},
+};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact, secrets, written::Written};
+
+/// What is shown in place of a removed name.
+const FORMER: &str = "Former member";
+
+/// The account without anything that identifies its person.
+fn nameless(user: facts::User) -> facts::User {
+    let name = format!("former-{}", user.id.to_string().to_ascii_lowercase());
+    let (display, email, avatar) = (FORMER.to_owned(), None, None);
+    facts::User { name, display, email, avatar, owner: false, disabled: true, unnamed_on_web: true, ..user }
+}
+
+/// The effects that remove an imported person's name. Its hash stays, so that a later archive does not bring it back.
+fn without_name(community: CommunityId, name: String, user: facts::User) -> Vec<Effect> {
+    let user = nameless(user);
+    if name == user.name {
+        return Vec::new();
+    }
+    let record = |kind, ext| Effect::PutImported { community, kind, ext, id: user.id.raw(), seq: Seq(0) };
+    vec![
+        record(ImportKind::RemovedName, secrets::hash(&name)),
+        record(ImportKind::User, user.name.clone()),
+        Effect::DeleteImported { community, kind: ImportKind::User, ext: name },
+        Effect::PutUser(Box::new(user)),
+    ]
+}
+
+impl Communities {
+    /// Begins a search for everything that `user` has written.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn written_by(&self, user: UserId) -> Result<Written, Refusal> {
+        Written::begin(&self.deps.env, user).await
+    }
+
+    async fn delete_messages_of(&self, by: UserId, user: UserId) -> Result<u64, Refusal> {
+        let (mut written, mut count) = (self.written_by(user).await?, 0);
+        while let Some(events) = written.next().await? {
+            let mut rooms: BTreeMap<RoomId, Vec<Seq>> = BTreeMap::new();
+            for event in events.iter().rev().filter(|event| event.kind == EventKind::MessageCreated) {
+                rooms.entry(event.room).or_default().push(event.seq);
+            }
+            for (room, seqs) in rooms {
+                count += self.purge_room(by, user, room, seqs).await?;
+            }
+        }
+        Ok(count)
+    }
+
+    /// Removes the name or the messages of an imported person whom nobody has claimed.
+    ///
+    /// # Errors
+    /// `bad_request`, `forbidden`, `not_found`, `conflict`, `unavailable`.
+    pub async fn remove_person(
+        &self,
+        action: &Action,
+        person: UserId,
+        what: rest::RemovePerson,
+    ) -> Result<rest::Erased, Refusal> {
+        self.require_owner(action).await?;
+        if !what.name && !what.messages {
+            return Err(Refusal::field("name", "say what to remove: the `name`, the `messages`, or both"));
+        }
+        let (name, user) = self.imported_person(action.community, person).await?;
+        if user.claimed_by.is_some() {
+            return Err(Refusal::new(ErrorCode::Conflict, "this person has been claimed: undo that first"));
+        }
+        let mut effects = vec![];
+        if what.name {
+            effects = without_name(action.community, name, user);
+            effects.push(Effect::DeleteClaim(person));
+        }
+        let decide = |state: &State| {
+            let changed = Map::from_iter([("person_removed".to_owned(), json!(person))]);
+            let audit = Some(state.audit("person.removed").about_user(person).with_values(&json!(what)));
+            Ok(Some(Decision {
+                body: EventBody::CommunityUpdated { changed },
+                audit,
+                effects: effects.clone(),
+                audience: Audience::Nobody,
+            }))
+        };
+        self.govern(action, person, &decide).await?;
+        let messages = if what.messages { self.delete_messages_of(action.by, person).await? } else { 0 };
+        Ok(rest::Erased { messages })
+    }
+
+    /// The first part of erasing an account: deletes its `messages` if asked to, removes the names of the people that
+    /// it has claimed, and leaves its communities.
+    ///
+    /// # Errors
+    /// `conflict` while it owns a community, `unavailable`.
+    pub async fn erase_activity(&self, user: UserId, messages: bool) -> Result<rest::Erased, Refusal> {
+        let store = &self.deps.env.store;
+        if let Some(owned) = store.owned_by(user, 1).await.or_unavailable()?.first() {
+            let message =
+                format!("this account owns `{}`: hand that community over or delete it first", owned.name);
+            return Err(Refusal::new(ErrorCode::Conflict, message));
+        }
+        let mut people = vec![user];
+        for Claim { person, .. } in store.claims_of(user).await.or_unavailable()? {
+            let (name, account) = self.imported_person(person.community, person.user).await?;
+            let effects = without_name(person.community, name, account);
+            if !effects.is_empty() {
+                store.apply(&effects).await.or_unavailable()?;
+            }
+            self.deps.invalidator.facts_changed(vec![Fact::User(person.user)]).await;
+            people.push(person.user);
+        }
+        let mut erased = rest::Erased { messages: 0 };
+        for person in people.into_iter().filter(|_| messages) {
+            erased.messages += self.delete_messages_of(user, person).await?;
+        }
+        for community in store.communities_of(user).await.or_unavailable()? {
+            self.remove_member(Caller::without_device(user), community.id, user, None).await?;
+        }
+        Ok(erased)
+    }
+
+    /// The last part of erasing an account, once its sessions have ended.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn erase_account(&self, user: facts::User) -> Result<(), Refusal> {
+        let id = user.id;
+        let effects = [Effect::PutUser(Box::new(nameless(user))), Effect::EraseUser(id)];
+        self.deps.env.store.apply(&effects).await.or_unavailable()?;
+        self.deps.invalidator.facts_changed(vec![Fact::User(id)]).await;
+        Ok(())
+    }
+}

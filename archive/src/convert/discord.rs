@@ -1,0 +1,255 @@
+//! The JSON of DiscordChatExporter: a file for each channel and thread, and perhaps a folder of media.
+//!
+//! The files say nothing about permissions, so a channel is open unless the operator names it as private.
+
+use std::collections::HashSet;
+
+use hubbub_protocol::room::RoomKind;
+use serde_json::Value;
+
+use super::{
+    input::{ConvertError, split_name},
+    json::{Fields as _, JsonReader},
+    output::{Output, UNREADABLE, digest, reactions, time_of},
+    text::{Mentioned, bold, link, outside_code, quoted, replace_after, replace_words, stacked, until},
+};
+use crate::line::{Line, PersonLine, RoomLine};
+
+const NO_PERMISSIONS: &str = "the export does not say which rooms were private: every member will see all of them, unless you name them as private";
+/// Types of messages that Discord writes itself.
+const NOTICES: [&str; 12] = [
+    "RecipientAdd",
+    "RecipientRemove",
+    "Call",
+    "ChannelNameChange",
+    "ChannelIconChange",
+    "ChannelPinnedMessage",
+    "ThreadCreated",
+    "8",
+    "9",
+    "10",
+    "11",
+    "21",
+];
+
+/// A channel or a thread.
+#[derive(Debug, Default)]
+struct Place {
+    /// The folder of its file, against which the paths of media are read.
+    folder: String,
+    room: String,
+    thread: Option<String>,
+}
+
+/// A path that the exporter wrote, as a name in the export.
+fn media(folder: &str, path: &str) -> String {
+    format!("{folder}{}", path.replace('\\', "/").trim_start_matches("./"))
+}
+
+fn person(out: &mut Output<'_>, folder: &str, user: &Value) -> String {
+    // A webhook has one id, and any name for each message.
+    let is_webhook = user.flag("isBot") && user.text("discriminator") == "0000" && user.list("roles").is_empty();
+    let suffix = if is_webhook { format!("/{}", digest(user.text("name"))) } else { String::new() };
+    out.person(&format!("discord:{}{suffix}", user.id("id")), |out| PersonLine {
+        person: user.text("name").to_owned(),
+        display: Some(user.text("nickname").to_owned()),
+        bot: user.flag("isBot"),
+        avatar: out.picture(&media(folder, user.text("avatarUrl"))),
+        ..PersonLine::default()
+    })
+}
+
+/// Converts what Discord writes differently. `mention` gives the text for `@ID` or `#ID`, if that is known.
+pub fn text(content: &str, mention: &mut dyn FnMut(&str) -> Option<String>) -> String {
+    let mut tag = |after: &str| {
+        let inner = until(after, ">")?;
+        let parts: Vec<&str> = inner.split(':').collect();
+        let with = match parts[..] {
+            ["" | "a", name, _] => format!(":{name}:"),
+            ["t", seconds] | ["t", seconds, _] => {
+                let time = Some(time_of(seconds.parse::<i64>().ok()?.checked_mul(1_000)))
+                    .filter(|time| time.len() > 16)?;
+                format!("{} UTC", time[..16].replace('T', " "))
+            }
+            ["http" | "https", ..] if !inner.contains(' ') => inner.to_owned(),
+            _ => mention(&inner.replacen("@!", "@", 1))?,
+        };
+        Some((inner.len() + 1, with))
+    };
+    let content =
+        outside_code(content, &mut |part| replace_after(part, '<', false, &mut tag).replace("\n-# ", "\n"));
+    let content = content.strip_prefix("-# ").unwrap_or(&content);
+    // Discord takes a code block that begins and ends on the lines of its code; here the fences stand alone.
+    let (mut parts, mut rest) = (Vec::new(), content);
+    while let Some((before, (block, after))) =
+        rest.split_once("```").and_then(|(before, after)| Some((before, after.split_once("```")?)))
+    {
+        let is_language = |(first, _): &(&str, &str)| {
+            first.chars().all(|char| char.is_ascii_alphanumeric() || "+#-".contains(char))
+        };
+        let (language, code) = block.split_once('\n').filter(is_language).unwrap_or(("", block));
+        parts
+            .extend([before.trim_end().to_owned(), format!("```{language}\n{}\n```", code.trim_end_matches('\n'))]);
+        rest = after.trim_start();
+    }
+    let last = rest.strip_prefix(">>> ").map(|quote| ("", quote)).or_else(|| rest.split_once("\n>>> "));
+    parts.extend(
+        last.map_or_else(|| [rest.to_owned(), String::new()], |(before, quote)| [before.to_owned(), quoted(quote)]),
+    );
+    stacked(parts)
+}
+
+/// An embed as a quote. Exports and incoming webhooks share this.
+#[must_use]
+pub fn embed(embed: &Value) -> String {
+    let plain = |content: &str| text(content, &mut |_| None);
+    let mut parts = vec![
+        embed["author"].text("name").to_owned(),
+        bold(&link(embed.text("title"), embed.text("url"))),
+        plain(embed.text("description")),
+    ];
+    parts.extend(
+        embed
+            .list("fields")
+            .iter()
+            .map(|field| format!("{} {}", bold(field.text("name")), plain(&field.id("value")))),
+    );
+    parts.extend(
+        Some(embed["image"].any_text(&["canonicalUrl", "url"]).to_owned()).filter(|url| url.starts_with("http")),
+    );
+    parts.push(embed["footer"].text("text").to_owned());
+    quoted(&stacked(parts))
+}
+
+/// The exporter writes mentions as `@nickname` and `#name`, unless it was told to keep the tags.
+fn content(out: &mut Output<'_>, place: &Place, message: &Value, mentioned: &mut Mentioned) -> String {
+    let named = |user: &Value| (user.any_text(&["nickname", "name"]).to_owned(), person(out, &place.folder, user));
+    let mut people: Vec<(String, String)> = message.list("mentions").iter().map(named).collect();
+    people.sort_by_key(|(shown, _)| std::cmp::Reverse(shown.len()));
+    let text = text(message.text("content"), &mut |target| match target.split_at_checked(1)? {
+        ("@", id) => Some(mentioned.person(out.person_name(&format!("discord:{id}"))?)),
+        ("#", id) => Some(mentioned.room(out.room_called(out.room_name(&format!("discord:{id}"))?)?)),
+        _ => None,
+    });
+    outside_code(&text, &mut |part| {
+        let part = replace_after(part, '@', true, &mut |after| {
+            let (shown, name) =
+                people.iter().find(|(shown, _)| !shown.is_empty() && after.starts_with(shown.as_str()))?;
+            Some((shown.len(), mentioned.person(name)))
+        });
+        replace_words(&part, '#', &mut |name| Some(mentioned.room(out.room_called(name)?)))
+    })
+}
+
+fn custom_emoji(out: &mut Output<'_>, place: &Place, emoji: &Value) -> Result<(), ConvertError> {
+    if emoji.id("id").is_empty() {
+        Ok(())
+    } else {
+        out.custom_emoji(emoji.text("name"), &media(&place.folder, emoji.text("imageUrl")))
+    }
+}
+
+fn message(
+    out: &mut Output<'_>,
+    place: &Place,
+    threads: &HashSet<String>,
+    message: &Value,
+) -> Result<(), ConvertError> {
+    let (id, kind) = (format!("discord:{}", message.id("id")), message.id("type"));
+    let (user, mut mentioned) = (person(out, &place.folder, &message["author"]), Mentioned::default());
+    let mut parts =
+        vec![content(out, place, message, &mut mentioned), quoted(message["forwardedMessage"].text("content"))];
+    let is_preview =
+        |embed: &Value| !embed.text("url").is_empty() && message.text("content").contains(embed.text("url"));
+    parts.extend(message.list("embeds").iter().filter(|one| !is_preview(one)).map(embed));
+    parts.extend(message.list("stickers").iter().map(|sticker| format!("(sticker: {})", sticker.text("name"))));
+    let target = Some(message["reference"].id("messageId")).filter(|target| kind == "Reply" && !target.is_empty());
+    let mut line = Line {
+        room: place.room.clone(),
+        user,
+        ts: message.text("timestamp").to_owned(),
+        text: stacked(parts),
+        reply_to: target.map(|target| format!("discord:{target}")),
+        // A thread has the id of the message that it was started from.
+        thread: place.thread.clone().or_else(|| threads.get(&id).cloned()),
+        kind: if kind == "GuildMemberJoin" {
+            Some("join")
+        } else {
+            NOTICES.contains(&kind.as_str()).then_some("system")
+        }
+        .map(str::to_owned),
+        bot: message["author"].flag("isBot"),
+        edited: message["timestampEdited"].is_string(),
+        pinned: message.flag("isPinned"),
+        mentions: mentioned.0,
+        id,
+        ..Line::default()
+    };
+    message.list("inlineEmojis").iter().try_for_each(|emoji| custom_emoji(out, place, emoji))?;
+    for reaction in message.list("reactions") {
+        custom_emoji(out, place, &reaction["emoji"])?;
+        let users = reaction.list("users").iter().map(|user| person(out, &place.folder, user)).collect();
+        line.reactions.extend(reactions(reaction["emoji"].text("name"), users, reaction["count"].as_u64()));
+    }
+    for file in message.list("attachments") {
+        out.attach(
+            &mut line,
+            Some(&media(&place.folder, file.text("url"))),
+            file.text("fileName"),
+            file.text("url"),
+        );
+    }
+    out.message(line)
+}
+
+fn place(out: &mut Output<'_>, file: &str, channel: &Value) -> Result<Place, ConvertError> {
+    let (id, kind, name) = (format!("discord:{}", channel.id("id")), channel.text("type"), channel.text("name"));
+    let line = RoomLine {
+        room: name.to_owned(),
+        kind: ["GuildNews", "GuildAnnouncement"].contains(&kind).then_some(RoomKind::Announcement),
+        topic: channel.text("topic").to_owned(),
+        category: Some(channel.text("category").to_owned()),
+        ..RoomLine::default()
+    };
+    let (room, thread) = match kind {
+        "DirectTextChat" | "DirectGroupTextChat" => (out.conversation(&id, Vec::new()), None),
+        // A thread here is as open as its room.
+        "GuildPrivateThread" => (out.room(&id, RoomLine { private: true, ..line }), None),
+        _ if kind.ends_with("Thread") => {
+            let parent = RoomLine { room: channel.text("category").to_owned(), ..RoomLine::default() };
+            let room = out.room(&format!("discord:{}", channel.id("categoryId")), parent);
+            out.title(&room, &id, name)?;
+            (room, Some(id))
+        }
+        _ => (out.room(&id, line), None),
+    };
+    Ok(Place { folder: split_name(file).0.to_owned(), room, thread })
+}
+
+/// Converts these files.
+pub(super) fn convert(out: &mut Output<'_>, names: &[&str]) -> Result<(), ConvertError> {
+    let (files, mut heads) = (out.files, Vec::new());
+    for name in names {
+        heads.push((*name, JsonReader::open(files, name)?.head("messages")?));
+    }
+    heads.sort_by_key(|(_, head)| head["channel"].text("type").ends_with("Thread"));
+    let mut places = Vec::new();
+    for (name, head) in &heads {
+        places.push((*name, place(out, name, &head["channel"])?));
+    }
+    heads.iter().take(1).for_each(|(_, head)| head["guild"].text("name").clone_into(&mut out.preview.name));
+    if out.options.private.is_empty() {
+        out.preview.warn(NO_PERMISSIONS);
+    }
+    let threads: HashSet<String> = places.iter().filter_map(|(_, place)| place.thread.clone()).collect();
+    for (name, place) in &places {
+        JsonReader::open(files, name)?.items_of("messages", &mut |one| {
+            if one.is_object() {
+                return message(out, place, &threads, &one);
+            }
+            out.preview.leave_out(UNREADABLE, name);
+            Ok(())
+        })?;
+    }
+    Ok(())
+}

@@ -1,0 +1,211 @@
+//! A room as Element exports it in JSON: its events, and in a zip also its attachments.
+//!
+//! Edits, reactions and redactions are events of their own, so the file is read twice. A room is private unless its
+//! events show that it was public.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use serde_json::Value;
+
+use super::{
+    input::{ConvertError, ExportFiles, below, split_name, stem_of},
+    json::{Fields as _, JsonReader},
+    output::{Output, reactions, time_of},
+    text::{Mentioned, literal, unescaped, until},
+};
+use crate::line::{Line, PersonLine, RoomLine};
+
+/// What later events say about a room and its messages.
+#[derive(Debug, Default)]
+struct Room {
+    id: String,
+    is_public: bool,
+    /// Whether each person is in the room at the end.
+    members: BTreeMap<String, bool>,
+    displays: HashMap<String, String>,
+    /// The newest content of edited messages, by message and sender.
+    edits: HashMap<(String, String), Value>,
+    /// The id, the emoji and the sender of each reaction, by message.
+    reactions: HashMap<String, Vec<[String; 3]>>,
+    redacted: HashSet<String>,
+    threads: HashSet<String>,
+    pins: Vec<Value>,
+}
+
+fn id_of(event: &str) -> String {
+    format!("matrix:{event}")
+}
+
+impl Room {
+    fn learn(&mut self, event: &Value) {
+        let (content, sender) = (&event["content"], event.text("sender").to_owned());
+        let (relation, target) =
+            (content["m.relates_to"].text("rel_type"), content["m.relates_to"].text("event_id").to_owned());
+        if self.id.is_empty() {
+            event.text("room_id").clone_into(&mut self.id);
+        }
+        match (event.text("type"), relation) {
+            ("m.room.join_rules", _) => self.is_public = content.text("join_rule") == "public",
+            ("m.room.pinned_events", _) => self.pins = content.list("pinned").to_vec(),
+            ("m.room.redaction", _) => {
+                _ = self.redacted.insert(
+                    [event, content]
+                        .map(|one| one.text("redacts"))
+                        .into_iter()
+                        .max()
+                        .unwrap_or_default()
+                        .to_owned(),
+                )
+            }
+            ("m.room.member", _) => {
+                let user = event.text("state_key").to_owned();
+                self.displays.extend(content["displayname"].as_str().map(|name| (user.clone(), name.to_owned())));
+                self.members.insert(user, content.text("membership") == "join");
+                return;
+            }
+            ("m.reaction", _) => self
+                .reactions
+                .entry(target)
+                .or_default()
+                .push([event.text("event_id"), content["m.relates_to"].text("key"), &sender].map(str::to_owned)),
+            (_, "m.replace") => _ = self.edits.insert((target, sender.clone()), content["m.new_content"].clone()),
+            (_, "m.thread") => _ = self.threads.insert(target),
+            _ => {}
+        }
+        if !sender.is_empty() {
+            self.members.entry(sender).or_insert(true);
+        }
+    }
+
+    fn person(&self, out: &mut Output<'_>, user: &str) -> String {
+        let name = user.trim_start_matches('@').split(':').next().unwrap_or_default();
+        out.person(&id_of(user), |_| PersonLine {
+            person: name.to_owned(),
+            display: self.displays.get(user).cloned(),
+            ..PersonLine::default()
+        })
+    }
+
+    /// `body` is what was typed. Only the HTML beside it says which of its words are mentions.
+    fn text(&self, out: &mut Output<'_>, content: &Value, is_reply: bool, mentioned: &mut Mentioned) -> String {
+        let mut text = content.text("body");
+        if let Some((_, answer)) = text.split_once("\n\n").filter(|_| is_reply && text.starts_with("> <")) {
+            text = answer;
+        }
+        let html = content.text("formatted_body");
+        if html.is_empty() {
+            return literal(text).replace("@room", "@everyone");
+        }
+        let mut text = text.replace("@room", "@everyone");
+        for pill in
+            html.rsplit("</mx-reply>").next().unwrap_or_default().split("href=\"https://matrix.to/#/").skip(1)
+        {
+            let user = until(pill, "\"").unwrap_or_default().replace("%40", "@").replace("%3A", ":");
+            let words =
+                pill.split_once('>').and_then(|(_, rest)| until(rest, "</a>")).map(unescaped).unwrap_or_default();
+            let start = text.match_indices(&words).map(|(at, _)| at).find(|at| !text[..*at].ends_with("<@"));
+            if let Some(start) = start.filter(|_| user.starts_with('@') && !words.is_empty()) {
+                text.replace_range(start..start + words.len(), &mentioned.person(&self.person(out, &user)));
+            }
+        }
+        text
+    }
+
+    fn message(&self, out: &mut Output<'_>, folder: &str, room: &str, event: &Value) -> Result<(), ConvertError> {
+        let (id, sender, original) = (event.text("event_id"), event.text("sender"), &event["content"]);
+        let (relation, mut mentioned) = (&original["m.relates_to"], Mentioned::default());
+        let bundled = &event["unsigned"]["m.relations"]["m.replace"];
+        let edit = self.edits.get(&(id.to_owned(), sender.to_owned())).or(bundled["content"].get("m.new_content"));
+        let content = edit.unwrap_or(original);
+        let reply_to = relation["m.in_reply_to"]["event_id"].as_str().filter(|_| !relation.flag("is_falling_back"));
+        let is_joining =
+            content.text("membership") == "join" && event["unsigned"]["prev_content"].text("membership") != "join";
+        let is_redacted = self.redacted.contains(id) || event["unsigned"]["redacted_because"].is_object();
+        let (kind, text) = match event.text("type") {
+            "m.room.message" if relation.text("rel_type") == "m.replace" => return Ok(()),
+            "m.room.message" | "m.sticker" | "m.room.encrypted" if is_redacted => (Some("deleted"), String::new()),
+            "m.room.message" | "m.sticker" if content.text("msgtype") != "m.bad.encrypted" => (
+                (content.text("msgtype") == "m.emote").then_some("action"),
+                self.text(out, content, reply_to.is_some(), &mut mentioned),
+            ),
+            "m.room.member" if is_joining => (Some("join"), "has joined".to_owned()),
+            "m.room.member" if content.text("membership") == "leave" && event.text("state_key") == sender => {
+                (Some("system"), "has left".to_owned())
+            }
+            "m.reaction" | "m.room.redaction" => return Ok(()),
+            _ if event["state_key"].is_string() => return Ok(()),
+            kind => {
+                let is_encrypted = matches!(kind, "m.room.message" | "m.room.encrypted");
+                out.preview.leave_out(
+                    if is_encrypted {
+                        "messages that were not decrypted for the export"
+                    } else {
+                        "events other than messages, such as polls and calls"
+                    },
+                    id,
+                );
+                return Ok(());
+            }
+        };
+        let first = if relation.text("rel_type") == "m.thread" {
+            relation["event_id"].as_str()
+        } else {
+            self.threads.get(id).map(String::as_str)
+        };
+        let mut line = Line {
+            id: id_of(id),
+            room: room.to_owned(),
+            user: self.person(out, sender),
+            ts: time_of(event["origin_server_ts"].as_i64()),
+            text,
+            reply_to: reply_to.map(id_of),
+            thread: first.map(id_of),
+            kind: kind.map(str::to_owned),
+            bot: content.text("msgtype") == "m.notice",
+            edited: edit.is_some() || bundled.is_object(),
+            pinned: self.pins.iter().any(|pin| pin == id),
+            mentions: mentioned.0,
+            ..Line::default()
+        };
+        for [_, emoji, user] in
+            self.reactions.get(id).into_iter().flatten().filter(|[id, ..]| !self.redacted.contains(id))
+        {
+            line.reactions.extend(reactions(emoji, vec![self.person(out, user)], None));
+        }
+        if !is_redacted && ["m.image", "m.file", "m.video", "m.audio"].contains(&content.text("msgtype")) {
+            let name = content.any_text(&["filename", "body"]);
+            if name == content.text("body") {
+                line.text.clear();
+            }
+            out.attach(&mut line, attachment(out.files, folder, name, content["info"]["size"].as_u64()), name, "");
+        }
+        out.message(line)
+    }
+}
+
+/// Element adds the local time to a file's name, so a file is found by the beginning of its name and its size.
+fn attachment<'a>(files: &'a dyn ExportFiles, folder: &str, name: &str, size: Option<u64>) -> Option<&'a str> {
+    let named = ["images", "files", "videos", "audio"]
+        .iter()
+        .flat_map(|kind| below(files, &format!("{folder}{kind}/{}", stem_of(name))));
+    named.map(String::as_str).find(|file| size.is_none() || files.size(file) == size)
+}
+
+/// Converts the file `name`.
+pub(super) fn convert(out: &mut Output<'_>, name: &str) -> Result<(), ConvertError> {
+    let (head, mut room) = (JsonReader::open(out.files, name)?.head("messages")?, Room::default());
+    JsonReader::open(out.files, name)?.items_of("messages", &mut |event| {
+        room.learn(&event);
+        Ok(())
+    })?;
+    let line = RoomLine {
+        room: head.text("room_name").to_owned(),
+        topic: head.text("topic").to_owned(),
+        private: !room.is_public,
+        members: room.members.iter().filter(|(_, is_in)| **is_in).map(|(user, _)| room.person(out, user)).collect(),
+        ..RoomLine::default()
+    };
+    let here = out.room(&id_of(if room.id.is_empty() { head.text("room_name") } else { &room.id }), line);
+    JsonReader::open(out.files, name)?
+        .items_of("messages", &mut |event| room.message(out, split_name(name).0, &here, &event))
+}

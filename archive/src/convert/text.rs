@@ -1,0 +1,173 @@
+//! What the converters share for turning a platform's text into Hubbub's Markdown.
+
+use hubbub_protocol::{
+    emoji::by_name,
+    markdown::{emoji_named, plain_text},
+};
+
+/// The people and rooms that one message mentions.
+#[derive(Debug, Default)]
+pub(super) struct Mentioned(pub(super) Vec<String>);
+
+impl Mentioned {
+    fn add(&mut self, entry: String) -> String {
+        let token = format!("<{entry}>");
+        if !self.0.contains(&entry) {
+            self.0.push(entry);
+        }
+        token
+    }
+
+    /// The text that mentions the person of this name.
+    pub(super) fn person(&mut self, name: &str) -> String {
+        self.add(format!("@{name}"))
+    }
+
+    /// The text that refers to the room of this name.
+    pub(super) fn room(&mut self, name: &str) -> String {
+        self.add(format!("#{name}"))
+    }
+}
+
+/// Applies `convert` to the parts of a text that are not code.
+pub(super) fn outside_code(text: &str, convert: &mut dyn FnMut(&str) -> String) -> String {
+    let (mut out, mut rest, mut from) = (String::with_capacity(text.len()), text, 0);
+    let mut unclosed = Vec::new();
+    while let Some(open) = rest[from..].find('`').map(|at| from + at) {
+        let length = rest[open..].bytes().take_while(|byte| *byte == b'`').count();
+        from = open + length;
+        let close = if unclosed.contains(&length) { None } else { rest[from..].find(&rest[open..from]) };
+        let Some(close) = close else {
+            unclosed.push(length);
+            continue;
+        };
+        let end = from + close + length;
+        out.push_str(&convert(&rest[..open]));
+        out.push_str(&rest[open..end]);
+        (rest, from) = (&rest[end..], 0);
+    }
+    out + &convert(rest)
+}
+
+/// Replaces what begins with `sign`. `replace` gets the text after the sign, and returns how much of it to replace, and
+/// with what. With `at_word_start`, a sign inside a word or an address is left alone.
+pub(super) fn replace_after(
+    text: &str,
+    sign: char,
+    at_word_start: bool,
+    replace: &mut dyn FnMut(&str) -> Option<(usize, String)>,
+) -> String {
+    let (mut out, mut rest) = (String::with_capacity(text.len()), text);
+    while let Some((before, after)) = rest.split_once(sign) {
+        out.push_str(before);
+        let is_inside =
+            at_word_start && out.ends_with(|last: char| last.is_ascii_alphanumeric() || "/<=".contains(last));
+        let (length, with) = if is_inside { None } else { replace(after) }.unwrap_or_else(|| (0, sign.to_string()));
+        out.push_str(&with);
+        rest = &after[length..];
+    }
+    out + rest
+}
+
+/// The text before `end`, if that comes soon and on the same line.
+pub(super) fn until<'a>(text: &'a str, end: &str) -> Option<&'a str> {
+    let near = &text[..text.floor_char_boundary(4_096)];
+    near.split_once(end).map(|(inner, _)| inner).filter(|inner| !inner.contains('\n'))
+}
+
+/// Replaces words that begin with `sign`, such as `@ana`. A full stop after the word is not part of it.
+pub(super) fn replace_words(text: &str, sign: char, replace: &mut dyn FnMut(&str) -> Option<String>) -> String {
+    replace_after(text, sign, true, &mut |after| {
+        let end = after.find(|char: char| !char.is_alphanumeric() && !"._-".contains(char)).unwrap_or(after.len());
+        let whole = &after[..end];
+        [whole, whole.trim_end_matches(['.', '-', '_'])]
+            .into_iter()
+            .find_map(|word| Some((word.len(), replace(word)?)))
+    })
+}
+
+/// Replaces the names of emoji that Hubbub's Markdown does not know, such as `:+1::skin-tone-3:`, with the emoji.
+pub(super) fn with_known_emoji(text: &str) -> String {
+    replace_after(text, ':', true, &mut |after| {
+        let name = until(after, ":").filter(|name| name.len() <= 64 && !name.contains(' '))?;
+        let tone = after[name.len()..].strip_prefix("::skin-tone-").and_then(|rest| until(rest, ":"));
+        let whole = &after[..name.len() + tone.map_or(0, |tone| "::skin-tone-".len() + tone.len())];
+        let emoji = if tone.is_none() && emoji_named(name).is_some() {
+            format!(":{name}:")
+        } else {
+            by_name(whole)?.to_owned()
+        };
+        Some((whole.len() + 1, emoji))
+    })
+}
+
+/// Doubles single marks around words: `*bold*` and `~struck~` on platforms that write them so.
+pub(super) fn doubled_marks(text: &str) -> String {
+    let double = |text: &str, mark: char| {
+        let (mut out, mut rest) = (String::with_capacity(text.len()), text);
+        let binds = |char: char| char.is_ascii_alphanumeric() || char == mark || "/\\".contains(char);
+        while let Some((before, after)) = rest.split_once(mark) {
+            out.push_str(before);
+            let inner = until(after, mark.encode_utf8(&mut [0; 4]))
+                .filter(|inner| !inner.is_empty() && inner.trim() == *inner);
+            let inner = inner.filter(|inner| !out.ends_with(binds) && !after[inner.len() + 1..].starts_with(binds));
+            out.push_str(
+                &inner.map_or_else(|| mark.to_string(), |inner| format!("{mark}{mark}{inner}{mark}{mark}")),
+            );
+            rest = &after[inner.map_or(0, |inner| inner.len() + 1)..];
+        }
+        out + rest
+    };
+    double(&double(text, '*'), '~')
+}
+
+/// A text from a platform without formatting, escaped only if it would otherwise be read as Markdown.
+pub(super) fn literal(text: &str) -> String {
+    if !text.contains(['*', '_', '~', '`', '|', '[', '#', '>', '\\']) || plain_text(text, |_| None) == text.trim() {
+        return text.to_owned();
+    }
+    let escape = |word: &str| -> String {
+        let is_markup = |char: char| !word.contains("://") && "*_~`|[#>\\".contains(char);
+        word.chars().flat_map(|char| is_markup(char).then_some('\\').into_iter().chain([char])).collect()
+    };
+    let escaped: String = text.split_inclusive(' ').map(escape).collect();
+    if plain_text(&escaped, |_| None) == text.trim() { escaped } else { text.to_owned() }
+}
+
+/// A link with words, or the bare address if the words add nothing.
+pub(super) fn link(words: &str, address: &str) -> String {
+    let bare = address.split_once(':').map_or(address, |(_, rest)| rest.trim_start_matches("//"));
+    if address.is_empty() {
+        words.to_owned()
+    } else if address.starts_with("http") && (words.is_empty() || words == address || words == bare) {
+        address.to_owned()
+    } else {
+        let words = if words.is_empty() { bare } else { words }.replace('[', "\\[").replace(']', "\\]");
+        format!("[{words}]({})", address.replace('(', "%28").replace(')', "%29").replace(' ', "%20"))
+    }
+}
+
+/// The parts that are not empty, one below the other.
+pub(super) fn stacked(parts: impl IntoIterator<Item = String>) -> String {
+    parts.into_iter().filter(|part| !part.trim().is_empty()).collect::<Vec<_>>().join("\n")
+}
+
+pub(super) fn quoted(text: &str) -> String {
+    text.lines().map(|line| format!("> {line}")).collect::<Vec<_>>().join("\n")
+}
+
+pub(super) fn bold(text: &str) -> String {
+    if text.trim().is_empty() { String::new() } else { format!("**{}**", text.trim()) }
+}
+
+/// Decodes the entities that chat exports use.
+pub(super) fn unescaped(html: &str) -> String {
+    if !html.contains('&') {
+        return html.to_owned();
+    }
+    html.replace("&lt;", "<")
+        .replace("&gt;", ">")
+        .replace("&quot;", "\"")
+        .replace("&#39;", "'")
+        .replace("&amp;", "&")
+}

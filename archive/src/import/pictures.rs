@@ -1,0 +1,51 @@
+//! Custom emoji, and the community's description and picture. What the community has already is kept.
+
+use hubbub_actors::{Caller, communities::Action};
+use hubbub_protocol::{
+    error::Refusal,
+    rest::{CreateEmoji, UpdateCommunity},
+};
+use hubbub_storage::facts::Community;
+
+use super::{import_notes, importer::Importer};
+use crate::{
+    left_out::SkipReason,
+    line::{CommunityLine, EmojiLine},
+    refusals::or_unavailable,
+};
+
+impl Importer {
+    pub(super) async fn add_emoji(&mut self, number: u64, line: &EmojiLine) -> Result<(), Refusal> {
+        let (store, Community { id, owner, .. }) = (self.hub.store().clone(), self.community.clone());
+        // An emoji that was deleted here does not come back.
+        let note = import_notes::content_hash(&format!("emoji\n{}", line.emoji));
+        let is_there =
+            self.hub.directory().policy(id).await?.policy.emoji.iter().any(|emoji| emoji.name == line.emoji);
+        if is_there || !import_notes::recorded(&*store, id, std::slice::from_ref(&note)).await?.is_empty() {
+            return Ok(());
+        }
+        let image = self.files.picture(line.image.as_ref(), owner, id.raw(), &*store).await?;
+        if image.is_none() && line.image.is_some() {
+            self.left_out.add(SkipReason::Emoji, number);
+            return Ok(());
+        }
+        let action = Action { by: owner, community: id, reason: Some("imported".to_owned()) };
+        match self.hub.communities().create_emoji(&action, CreateEmoji { name: line.emoji.clone(), image }).await {
+            Ok(_) => or_unavailable(store.apply(&[import_notes::state(id, note, id.log())]).await),
+            Err(refusal) if refusal.retryable => Err(refusal),
+            Err(_) => {
+                self.left_out.add(SkipReason::Emoji, number);
+                Ok(())
+            }
+        }
+    }
+
+    pub(super) async fn describe_community(&mut self, line: CommunityLine) -> Result<(), Refusal> {
+        let Community { id, owner, description, avatar, .. } = self.community.clone();
+        let picture = line.avatar.as_ref().filter(|_| avatar.is_none());
+        let avatar = self.files.picture(picture, owner, id.raw(), &**self.hub.store()).await?;
+        let description = Some(line.description).filter(|text| description.is_empty() && !text.is_empty());
+        let change = UpdateCommunity { name: None, description, public: None, avatar };
+        self.hub.communities().update(Caller::without_device(owner), id, change).await.map(drop)
+    }
+}

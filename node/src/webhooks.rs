@@ -1,0 +1,88 @@
+//! Webhooks and slash commands: everything about them that needs HTTP. `actors` decides who may have them.
+//!
+//! | file | job |
+//! |---|---|
+//! | `incoming` | turns Slack's and Discord's bodies into messages |
+//! | `following` | turns the events of this node's shards into deliveries |
+//! | `delivering` | sends deliveries, and repeats those that fail |
+//! | `signing` | signs and sends one request |
+//! | `commands` | takes a slash command to its bot, and the answer back |
+//!
+//! # Invariants
+//!
+//! * A delivery is stored together with the position of its event, so a webhook gets each event at least once.
+//! * An event is sent only if the webhook's creator can read it at the time of sending.
+
+pub mod commands;
+mod delivering;
+mod following;
+pub mod incoming;
+mod signing;
+
+use std::sync::Arc;
+
+use hubbub_actors::{Hub, communities::Action};
+use hubbub_protocol::{error::Refusal, ids::RoomId, permissions::Permissions, ports::Placement};
+use hubbub_storage::{StoreError, integrations::Integration, refusal::store_refusal};
+use tokio::sync::{Notify, OnceCell};
+
+use crate::outgoing::OutgoingClient;
+
+/// A node's webhooks.
+#[derive(Debug)]
+pub struct Webhooks {
+    hub: Hub,
+    placement: Arc<dyn Placement>,
+    client: OutgoingClient,
+    /// Signalled when there are new deliveries.
+    due: Notify,
+    /// Signs the addresses for answers to commands.
+    answer_key: OnceCell<Vec<u8>>,
+}
+
+fn stored<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
+    result.map_err(|error| store_refusal(&error))
+}
+
+/// Whether a refusal means "no", and not "cannot tell now".
+fn is_allowed(asked: Result<bool, Refusal>) -> Result<bool, Refusal> {
+    asked.or_else(|refusal| if refusal.retryable { Err(refusal) } else { Ok(false) })
+}
+
+impl Webhooks {
+    /// Sends through `client`.
+    #[must_use]
+    pub fn new(hub: Hub, placement: Arc<dyn Placement>, client: OutgoingClient) -> Self {
+        Self { hub, placement, client, due: Notify::new(), answer_key: OnceCell::new() }
+    }
+
+    /// Checks an address that a member has given.
+    ///
+    /// # Errors
+    /// `bad_request` for `url`.
+    pub async fn check_url(&self, url: Option<&str>) -> Result<(), Refusal> {
+        let Some(url) = url else { return Ok(()) };
+        self.client.check(url).await.map_err(|error| Refusal::field("url", error.to_string()))
+    }
+
+    /// Whether the creator of a webhook still manages webhooks, and can read `room`.
+    async fn may_send(&self, webhook: &Integration, room: RoomId) -> Result<bool, Refusal> {
+        let directory = self.hub.directory();
+        let asked = async {
+            let manages = directory.rights(webhook.by, webhook.community).await?.has(Permissions::MANAGE_WEBHOOKS);
+            Ok(manages && directory.access(webhook.by, room).await?.permissions.has(Permissions::HISTORY))
+        };
+        is_allowed(asked.await)
+    }
+
+    /// Pauses a webhook in the name of its creator.
+    async fn pause(&self, webhook: &Integration, why: &str) -> Result<(), Refusal> {
+        let action = Action { by: webhook.by, community: webhook.community, reason: Some(why.to_owned()) };
+        self.hub.communities().pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
+    }
+
+    /// Follows the logs and sends deliveries. It never returns, and may be dropped at any time.
+    pub async fn run(&self) {
+        tokio::join!(self.follow(), self.deliver(), self.forget_old());
+    }
+}

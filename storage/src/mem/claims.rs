@@ -1,0 +1,103 @@
+//! [`ClaimStore`] in memory.
+
+use async_trait::async_trait;
+use hubbub_protocol::ids::{CommunityId, EntryId, UserId};
+
+use super::MemStore;
+use crate::{
+    ClaimStore,
+    claims::{Claim, ClaimLink, ClaimRequest},
+    effect::ImportKind,
+    error::StoreError,
+    facts::User,
+};
+
+#[async_trait]
+impl ClaimStore for MemStore {
+    async fn imported_people(
+        &self,
+        community: CommunityId,
+        part: &str,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<(String, User)>, StoreError> {
+        let facts = &self.read("imported people").await?.facts;
+        let has_part = |name: &str| name.to_ascii_lowercase().contains(&part.to_ascii_lowercase());
+        let here =
+            facts.imported.iter().filter(|((of, kind, _), _)| *of == community && *kind == ImportKind::User as u8);
+        let mut people: Vec<(String, User)> = here
+            .filter_map(|((_, _, name), (id, _))| {
+                Some((name.clone(), facts.users.get(&UserId::from_raw(*id))?.clone()))
+            })
+            .filter(|(name, user)| {
+                user.imported && Some(user.id) > after && (has_part(name) || has_part(&user.display))
+            })
+            .collect();
+        people.sort_by_key(|(_, user)| user.id);
+        people.truncate(limit);
+        Ok(people)
+    }
+
+    async fn claim(&self, person: UserId) -> Result<Option<Claim>, StoreError> {
+        Ok(self.read("claims").await?.facts.claims.get(&person).cloned())
+    }
+
+    async fn claims(
+        &self,
+        community: CommunityId,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<Claim>, StoreError> {
+        let all = &self.read("claims").await?.facts.claims;
+        let here =
+            all.values().filter(|claim| claim.person.community == community && Some(claim.person.user) > after);
+        Ok(here.take(limit).cloned().collect())
+    }
+
+    async fn claims_of(&self, user: UserId) -> Result<Vec<Claim>, StoreError> {
+        Ok(self.read("claims").await?.facts.claims.values().filter(|claim| claim.user == user).cloned().collect())
+    }
+
+    async fn put_claim_links(&self, links: &[ClaimLink]) -> Result<(), StoreError> {
+        let all = &mut self.write("claim links").await?.facts.claim_links;
+        all.extend(links.iter().map(|link| (link.person, link.clone())));
+        Ok(())
+    }
+
+    async fn claim_link(&self, hash: &str) -> Result<Option<ClaimLink>, StoreError> {
+        Ok(self.read("a claim link").await?.facts.claim_links.values().find(|link| link.hash == hash).cloned())
+    }
+
+    async fn put_claim_request(&self, request: &ClaimRequest) -> Result<(), StoreError> {
+        let all = &mut self.write("a claim request").await?.facts.claim_requests;
+        all.retain(|_, other| (other.person, other.user) != (request.person, request.user));
+        all.insert(request.id, request.clone());
+        Ok(())
+    }
+
+    async fn claim_requests(
+        &self,
+        community: CommunityId,
+        user: Option<UserId>,
+        after: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<ClaimRequest>, StoreError> {
+        let all = &self.read("claim requests").await?.facts.claim_requests;
+        let found = all.values().filter(|request| is_of(request, community, user) && Some(request.id) > after);
+        Ok(found.take(limit).cloned().collect())
+    }
+
+    async fn delete_claim_request(
+        &self,
+        community: CommunityId,
+        user: Option<UserId>,
+        id: EntryId,
+    ) -> Result<bool, StoreError> {
+        let all = &mut self.write("a claim request").await?.facts.claim_requests;
+        Ok(all.get(&id).is_some_and(|request| is_of(request, community, user)) && all.remove(&id).is_some())
+    }
+}
+
+fn is_of(request: &ClaimRequest, community: CommunityId, user: Option<UserId>) -> bool {
+    request.community == community && user.is_none_or(|user| user == request.user)
+}
