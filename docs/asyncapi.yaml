@@ -128,6 +128,8 @@ channels:
       ReadPush: {$ref: "#/components/messages/ReadPush"}
       NotificationLevelPush: {$ref: "#/components/messages/NotificationLevelPush"}
       FilePush: {$ref: "#/components/messages/FilePush"}
+      CommandAnswerPush: {$ref: "#/components/messages/CommandAnswerPush"}
+      CommandPush: {$ref: "#/components/messages/CommandPush"}
       ThreadPush: {$ref: "#/components/messages/ThreadPush"}
       ReminderPush: {$ref: "#/components/messages/ReminderPush"}
       UserPush: {$ref: "#/components/messages/UserPush"}
@@ -378,6 +380,8 @@ operations:
       - {$ref: "#/channels/socket/messages/ReadPush"}
       - {$ref: "#/channels/socket/messages/NotificationLevelPush"}
       - {$ref: "#/channels/socket/messages/FilePush"}
+      - {$ref: "#/channels/socket/messages/CommandAnswerPush"}
+      - {$ref: "#/channels/socket/messages/CommandPush"}
       - {$ref: "#/channels/socket/messages/ThreadPush"}
       - {$ref: "#/channels/socket/messages/ReminderPush"}
       - {$ref: "#/channels/socket/messages/UserPush"}
@@ -940,6 +944,27 @@ components:
         properties:
           ev: {const: file}
           file: {"$ref": "#/components/schemas/File"}
+    CommandPush:
+      name: CommandPush
+      summary: "Somebody has used a slash command; sent to its bot."
+      payload:
+        type: object
+        required: [ev, command]
+        properties:
+          ev: {const: command}
+          command: {type: object, required: [community, room, user, name, text, response_path], properties: {community: {"$ref": "#/components/schemas/CommunityId"}, room: {"$ref": "#/components/schemas/RoomId"}, user: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, text: {type: string}, response_path: {type: string}}}
+    CommandAnswerPush:
+      name: CommandAnswerPush
+      summary: "A bot's answer to a slash command; sent only to the user who asked, and not stored."
+      payload:
+        type: object
+        required: [ev, room, bot, name, text]
+        properties:
+          ev: {const: command_answer}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          bot: {"$ref": "#/components/schemas/UserId"}
+          name: {type: string}
+          text: {type: string}
     ThreadPush:
       name: ThreadPush
       summary: "Somebody else has written in a thread that the user follows."
@@ -1421,7 +1446,7 @@ components:
     Emoji: {type: string, description: "One Unicode emoji, or `:custom_name:`."}
     Cursors: {type: object, description: "The last seq that was handled, by room.", additionalProperties: {"$ref": "#/components/schemas/Seq"}}
     Mentions: {type: object, required: [users, roles, everyone], properties: {users: {type: array, items: {"$ref": "#/components/schemas/UserId"}}, roles: {type: array, items: {type: string}}, everyone: {type: boolean}, here: {type: boolean}}}
-    User: {type: object, required: [id, name, display, avatar, created_at], properties: {id: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, display: {type: string}, avatar: {type: [string, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}}}
+    User: {type: object, required: [id, name, display, avatar, created_at], properties: {id: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, display: {type: string}, avatar: {type: [string, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}, bot: {type: boolean}}}
     Community: {type: object, required: [id, name, description, owner, public, created_at, permissions], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, avatar: {type: string}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0, description: "Absent in the answer to `identify`."}, permissions: {type: string, description: "The user's own rights in the community, as the decimal sum of their bits."}}}
     RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}, parent: {"$ref": "#/components/schemas/Parent"}}}
     Parent: {type: object, required: [room, seq], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}}}
@@ -1434,7 +1459,7 @@ components:
     Attachment: {type: object, required: [id, name, type, size], properties: {id: {type: string}, name: {type: string, description: "For display; never a path."}, type: {type: string, description: "The media type."}, size: {type: integer, minimum: 0, description: "In bytes."}, width: {type: integer, minimum: 0}, height: {type: integer, minimum: 0}, description: {type: string}, placeholder: {type: string, description: "A ThumbHash in base64."}, animated: {type: boolean}, state: {"$ref": "#/components/schemas/FileState"}}}
     FileState: {enum: [uploading, checking, scanning, quarantined, processing, ready, rejected]}
     File: {type: object, required: [id, by, name, type, size, state, reason, description, width, height, created_at], properties: {id: {type: string}, by: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, type: {type: string}, size: {type: integer, minimum: 0}, state: {"$ref": "#/components/schemas/FileState"}, reason: {type: [string, "null"]}, description: {type: [string, "null"]}, width: {type: [integer, "null"]}, height: {type: [integer, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}}}
-    Imported: {type: object, description: "Where a message of an archive came from.", required: [id, ts], properties: {id: {type: string}, ts: {type: string}, user: {type: string}, kind: {type: string}, reply_to: {type: string}, thread: {type: string}, bot: {type: boolean}, edited: {type: boolean}, emoji: {type: array, items: {type: string}}}}
+    Imported: {type: object, description: "Where a message of an archive came from.", required: [id, ts], properties: {id: {type: string}, ts: {type: string}, user: {type: string}, kind: {type: string}, reply_to: {type: string}, thread: {type: string}, bot: {type: boolean}, edited: {type: boolean}, emoji: {type: array, items: {type: string}}, mentions: {type: array, items: {type: string}}}}
     Hit: {type: object, required: [room, seq, ts, by, text, highlights, score], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}, ts: {"$ref": "#/components/schemas/Time"}, by: {"$ref": "#/components/schemas/UserId"}, text: {type: string}, highlights: {type: array, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}, score: {type: number, minimum: 0, maximum: 1}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}}}
     Error: {type: object, required: [code, message, retryable], properties: {code: {"$ref": "#/components/schemas/ErrorCode"}, message: {type: string, description: "For people; it may change."}, retryable: {type: boolean}, retry_after_ms: {type: integer, minimum: 0}, field: {type: string, description: "The field that was refused."}, at: {type: array, description: "The place in that field.", items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}}
     ErrorCode:

@@ -23,6 +23,7 @@ pub mod preview;
 pub(crate) mod rocket_chat;
 pub mod slack;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod text;
+mod values;
 mod zulip;

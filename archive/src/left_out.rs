@@ -42,6 +42,8 @@ pub enum SkipReason {
     File,
     /// A custom emoji cannot be made.
     Emoji,
+    /// Its picture is rejected.
+    EmojiPicture,
 }
 
 impl SkipReason {
@@ -61,9 +63,11 @@ impl SkipReason {
             Self::File => {
                 "a file is missing from the archive, damaged, infected or beyond a limit: the message is here without it"
             }
-            Self::Emoji => {
-                "the picture of a custom emoji is unusable, its name is not allowed, or there are too many"
+            Self::Emoji => "the name of a custom emoji is not allowed, or the community has too many",
+            Self::EmojiPicture => {
+                "the picture of a custom emoji is damaged or too large: the emoji is here without it"
             }
+
             Self::RoomName => "its room was given another name here, and keeps it",
             Self::RoomSettings => "the settings of the room are not ones that a room can have",
             Self::RoomPrivate => "the room is private here and stays so: open it in its settings",

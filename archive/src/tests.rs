@@ -1,6 +1,8 @@
 //! Tests the guarantees of import and export against the in-memory store.
 
 mod again;
+mod moving;
+mod packing;
 mod round_trip;
 mod told;
 mod world;

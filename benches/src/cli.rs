@@ -73,6 +73,31 @@ pub(crate) enum Command {
     Files(FilesArgs),
     /// Time what nodes speak by, beside plain TCP: round trips, and frames on one lane
     Transport(TransportArgs),
+    /// Time the import of generated exports of every format into a running node, beside people who write
+    ImportFormats {
+        /// Messages in each export
+        #[arg(long, default_value_t = 100_000)]
+        messages: u64,
+        /// Formats, separated by commas; all by default
+        #[arg(long, value_delimiter = ',')]
+        formats: Vec<String>,
+        /// Bytes of fields that no import keeps, in each message that is JSON
+        #[arg(long, default_value_t = 0)]
+        padding: usize,
+        #[command(flatten)]
+        node: NodeArgs,
+        /// Print JSON lines instead of a table
+        #[arg(long)]
+        json: bool,
+    },
+    /// Rehearse a move: import an export, claim people, search, publish, export and compare
+    MovingDay {
+        /// The export
+        #[arg(long)]
+        file: PathBuf,
+        #[command(flatten)]
+        node: NodeArgs,
+    },
     /// Time a bulk import into a stopped node and watch its memory
     Import {
         /// JSON lines, plain or .gz

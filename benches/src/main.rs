@@ -18,6 +18,7 @@ mod ledger;
 mod limits;
 mod link;
 mod load;
+mod moving;
 mod observers;
 mod output;
 mod pacer;
@@ -91,6 +92,12 @@ fn main() -> Result<()> {
         Command::Files(args) => run(files::measure(args)),
         Command::Pages(args) => run(pages::measure(args)),
         Command::Transport(args) => transport::measure(&args),
+        Command::ImportFormats { messages, formats, padding, node, json } => {
+            two_threads()?.block_on(moving::formats::measure(&node.binary()?, messages, &formats, padding, json))
+        }
+        Command::MovingDay { file, node } => {
+            two_threads()?.block_on(moving::drill::rehearse(&node.binary()?, &file))
+        }
         Command::Import { file, node, json } => {
             let report = import::import(&node.binary()?, &file)?;
             if json {

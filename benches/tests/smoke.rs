@@ -166,3 +166,25 @@ fn files_are_moved_beside_nginx() {
     let figures = measured("files", &["files", "--size", "1", "--largest", "9", "--messages", "5"]);
     assert!(figures.len() == 9 && figures.iter().all(|figure| number(figure, "measured") > 0.0), "{figures:?}");
 }
+
+#[test]
+fn an_export_of_every_format_is_imported_beside_a_writer() {
+    let figures = measured("import-format", &["import-formats", "--messages", "200"]);
+    assert_eq!(figures.len(), 8, "{figures:?}");
+    assert!(figures.iter().all(|figure| number(figure, "messages_per_s") > 0.0), "{figures:?}");
+}
+
+#[test]
+fn the_drill_of_a_move_loses_nothing() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let log = folder.path().join("tides.log");
+    let lines = "2024-03-01 09:00 <ada> the water is rising\n2024-03-01 09:01 <bob> ada: which harbour is it\n";
+    std::fs::write(&log, lines).expect("written");
+    let mut drill = Command::new(env!("CARGO_BIN_EXE_hubbub-benches"));
+    let done = drill.args(["moving-day", "--file"]).arg(log).arg("--hubbub").arg(program()).output().expect("run");
+    let said = String::from_utf8_lossy(&done.stdout);
+    assert!(done.status.success(), "{said}{}", String::from_utf8_lossy(&done.stderr));
+    for line in ["claims     2; 2 of these", "published  tides", "lost       nothing"] {
+        assert!(said.contains(line), "{said}");
+    }
+}

@@ -11,6 +11,7 @@
 
 pub mod accounts;
 pub mod append;
+pub mod claims;
 pub mod communities;
 pub mod deleted;
 pub mod feed;
@@ -20,6 +21,7 @@ mod fixtures;
 pub mod fold;
 pub mod history;
 pub mod inbox;
+pub mod integrations;
 pub mod invites;
 pub mod keys;
 pub mod markers;
@@ -190,6 +192,13 @@ macro_rules! conformance_tests {
                 a_subscription_lasts_as_long_as_its_session_and_its_browser,
                 settings_are_found_by_user_and_by_time,
             ;
+            claims:
+                a_claim_marks_its_person_and_ends_links_and_requests,
+                imported_people_and_messages_are_found_by_name,
+            ;
+            integrations:
+                a_delivery_is_added_once_leased_once_and_forgotten_when_finished,
+            ;
             files:
                 a_file_advances_once_from_each_state_and_one_node_gets_its_lease,
                 a_file_stays_and_counts_while_a_message_has_it,
@@ -258,6 +267,8 @@ mod tests {
         ("inbox", include_str!("conformance/inbox.rs")),
         ("personal", include_str!("conformance/personal.rs")),
         ("files", include_str!("conformance/files.rs")),
+        ("claims", include_str!("conformance/claims.rs")),
+        ("integrations", include_str!("conformance/integrations.rs")),
         ("member_search", include_str!("conformance/member_search.rs")),
         ("feed", include_str!("conformance/feed.rs")),
         ("moderation", include_str!("conformance/moderation.rs")),

@@ -6,13 +6,14 @@ import { until } from "./node.mjs";
 export const composer = (page) => page.getByRole("main").getByRole("textbox", { name: /^Message / });
 export const article = (page, text) => page.getByRole("article").filter({ hasText: text });
 export const sees = (page, text) => article(page, text).first().waitFor();
-/** To the newest message of #general, past the line above those that are new to this person. */
+
 /** Waits until a field has a value: a draft that the page changes is drawn a frame later. */
 export async function holds(field, value) {
     await until(async () => (await field.inputValue()) === value).catch(() => {});
     assert.equal(await field.inputValue(), value);
 }
 
+/** To the newest message of #general, past the line above those that are new to this person. */
 export async function toEnd(page) {
     await page.getByRole("article").first().waitFor();
     await page.getByRole("main").getByRole("log").press("End");

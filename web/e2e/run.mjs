@@ -17,6 +17,8 @@ import { startNode } from "./node.mjs";
 /** The journeys of `tests/run`: the most fragile features, in under a minute. */
 const SHORT = [
     "files",
+    "moving",
+    "webhooks",
     "forum",
     "inbox",
     "polls",

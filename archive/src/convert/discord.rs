@@ -10,8 +10,9 @@ use serde_json::Value;
 use super::{
     input::{ConvertError, split_name},
     json::{Fields as _, JsonReader},
-    output::{Output, UNREADABLE, digest, reactions, time_of},
+    output::{Output, UNREADABLE},
     text::{Mentioned, bold, link, outside_code, quoted, replace_after, replace_words, stacked, until},
+    values::{digest, reactions, time_of},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

@@ -15,8 +15,9 @@ use time::{Date, Duration, PrimitiveDateTime, Time};
 use self::line::{LogLine, Said};
 use super::{
     input::{ConvertError, decoded, split_name, text_of},
-    output::{Output, digest, time_of},
+    output::Output,
     text::literal,
+    values::{digest, time_of},
 };
 use crate::line::{Line, RoomLine};
 

@@ -10,8 +10,9 @@ use serde_json::Value;
 use super::{
     input::{ConvertError, ExportFiles, below, split_name, stem_of},
     json::{Fields as _, JsonReader},
-    output::{Output, reactions, time_of},
+    output::Output,
     text::{Mentioned, literal, unescaped, until},
+    values::{reactions, time_of},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

@@ -2,16 +2,17 @@
 //!
 //! Posts have no ids there, so they are known by their channel and time. Several teams become categories.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use serde_json::{Value, json};
 
 use super::{
     input::{ConvertError, split_name},
     json::{Fields as _, JsonReader},
-    output::{Output, UNREADABLE, digest, reactions, time_of},
+    output::{Output, UNREADABLE},
     slack,
     text::{Mentioned, outside_code, replace_words, stacked, with_known_emoji},
+    values::{digest, reactions, time_of},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
@@ -144,14 +145,15 @@ fn read_server(out: &mut Output<'_>, name: &str) -> Result<Server, ConvertError>
     let mut server = Server { folder: split_name(name).0.to_owned(), people: HashMap::new() };
     let (mut teams, mut channels, mut members) =
         (BTreeMap::new(), Vec::new(), HashMap::<String, Vec<String>>::new());
-    let mut conversations = Vec::new();
+    let (mut conversations, mut open_teams) = (Vec::new(), HashSet::new());
     JsonReader::open(out.files, name)?.all(&mut |mut line| {
         let kind = line.text("type").to_owned();
         let object = line.get_mut(&kind).map(Value::take).unwrap_or_default();
         match kind.as_str() {
             "team" => {
-                _ = teams
-                    .insert(object.text("name").to_owned(), object.any_text(&["display_name", "name"]).to_owned())
+                let name = object.text("name");
+                teams.insert(name.to_owned(), object.any_text(&["display_name", "name"]).to_owned());
+                open_teams.extend(object.flag("allow_open_invite").then(|| name.to_owned()));
             }
             "channel" => channels.push(object),
             "direct_channel" => conversations.push(object),
@@ -172,7 +174,8 @@ fn read_server(out: &mut Output<'_>, name: &str) -> Result<Server, ConvertError>
         Ok(())
     })?;
     if teams.len() > 1 {
-        out.preview.warn("the export has several teams: their channels become private rooms for their members, in a category for each team");
+        out.preview
+            .warn("each team becomes a category; the channels of a team that was not open to all are private");
     } else {
         out.preview.name = teams.values().next().cloned().unwrap_or_default();
     }
@@ -183,8 +186,8 @@ fn read_server(out: &mut Output<'_>, name: &str) -> Result<Server, ConvertError>
             topic: channel.any_text(&["purpose", "header"]).to_owned(),
             category: teams.get(channel.text("team")).filter(|_| teams.len() > 1).cloned(),
             archived: channel["deleted_at"].as_i64() > Some(0),
-            // An open channel was open to its own team only.
-            private: channel.text("type") != "O" || teams.len() > 1,
+            // An open channel was as open as its team.
+            private: channel.text("type") != "O" || teams.len() > 1 && !open_teams.contains(channel.text("team")),
             members: members.remove(&id).unwrap_or_default(),
             ..RoomLine::default()
         };

@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 use super::{
     input::{ConvertError, ExportFiles, text_of},
     jsonl::Objects,
-    output::{Output, hash_of},
+    output::Output,
     preview::{Counter, Preview},
+    values::hash_of,
 };
 use crate::line::Entry;
 

@@ -12,8 +12,9 @@ use super::{
     bson::documents,
     input::{ConvertError, ExportFiles, split_name},
     json::{EachItem, Fields as _},
-    output::{Output, UNREADABLE, reactions, time_of},
+    output::{Output, UNREADABLE},
     text::{Mentioned, doubled_marks, outside_code, replace_words, stacked, with_known_emoji},
+    values::{reactions, time_of},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

@@ -12,8 +12,9 @@ use serde_json::{Value, json};
 use super::{
     input::{ConvertError, below, split_name},
     json::{EachItem, Fields as _, JsonReader},
-    output::{Output, UNREADABLE, digest, reactions},
+    output::{Output, UNREADABLE},
     text::Mentioned,
+    values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

@@ -1,1 +1,394 @@
-//! Tests of the converters.
+//! Each converter on a small export, and all of them on damaged ones.
+
+pub(crate) mod samples;
+
+use std::{collections::BTreeMap, io};
+
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
+use serde_json::{Value, json};
+
+use super::{
+    detect::{detect, unknown},
+    discord,
+    input::{ConvertError, ExportFiles},
+    links::imported_ids,
+    output::{Options, Output, Spool},
+    preview::Preview,
+    slack,
+};
+use crate::line::Entry;
+use samples::Sample;
+
+struct InMemory(Vec<String>, BTreeMap<String, Vec<u8>>);
+
+impl ExportFiles for InMemory {
+    fn names(&self) -> &[String] {
+        &self.0
+    }
+
+    fn size(&self, name: &str) -> Option<u64> {
+        self.1.get(name).map(|bytes| bytes.len() as u64)
+    }
+
+    fn open(&self, name: &str) -> io::Result<Box<dyn io::Read>> {
+        Ok(Box::new(io::Cursor::new(self.1.get(name).ok_or(io::ErrorKind::NotFound)?.clone())))
+    }
+}
+
+impl Spool for BTreeMap<Vec<u8>, Value> {
+    fn line(&mut self, key: Vec<u8>, line: Vec<u8>) -> io::Result<()> {
+        Entry::read(line.trim_ascii_end()).expect("an import reads what a converter writes");
+        self.insert(key, serde_json::from_slice(&line)?);
+        Ok(())
+    }
+
+    fn content(&mut self, key: Vec<u8>, _: &str, file: &str) -> io::Result<()> {
+        self.insert([&key[..], b"\0", file.as_bytes()].concat(), json!({"content": file}));
+        Ok(())
+    }
+}
+
+struct Converted(Preview, Vec<Value>);
+
+impl Converted {
+    /// These fields of each line that has the first of them.
+    fn columns(&self, fields: &[&str]) -> Value {
+        let lines = self.1.iter().filter(|line| !line[fields[0]].is_null());
+        lines.map(|line| fields.iter().map(|field| line[field].clone()).collect::<Value>()).collect()
+    }
+
+    fn left_out(&self) -> Vec<(u64, &str)> {
+        self.0.left_out.iter().map(|one| (one.count, one.places[0].as_str())).collect()
+    }
+}
+
+fn convert_with(sample: Sample, options: &Options) -> Result<Converted, ConvertError> {
+    let files: BTreeMap<String, Vec<u8>> =
+        sample.into_iter().map(|(name, bytes)| (name.to_owned(), bytes)).collect();
+    let (files, mut lines) = (InMemory(files.keys().cloned().collect(), files), BTreeMap::new());
+    let (preview, _) =
+        detect(&files).ok_or_else(|| unknown(&files))?.convert(Output::new(&files, options, &mut lines))?;
+    Ok(Converted(preview, lines.into_values().collect()))
+}
+
+fn convert(sample: Sample) -> Converted {
+    convert_with(sample, &Options::default()).expect("the export is whole")
+}
+
+const NO: Value = Value::Null;
+
+#[test]
+fn slack_brings_threads_reactions_private_rooms_and_conversations() {
+    let slack = convert(samples::slack());
+    assert_eq!(
+        slack.columns(&["text", "user", "thread", "kind"]),
+        json!([
+            ["<@ana> has joined the channel", "ana", NO, "join"],
+            [
+                "**Hello** <@bob>, see <#general> & [the map](https://example.org/map)",
+                "ana",
+                "slack:C1:1700000001.000200",
+                NO
+            ],
+            ["A picture", "bob", "slack:C1:1700000001.000200", NO],
+            ["> **Build 7**\n> **State** passed", "ci", NO, NO],
+            ["Secret plans\n[plan.pdf](https://old.slack.com/files/F2)", "ana", NO, NO],
+            ["Just us", "bob", NO, NO],
+        ])
+    );
+    assert_eq!(
+        slack.columns(&["reactions", "pinned", "edited"]),
+        json!([[[{"emoji": "+1::skin-tone-4", "user": "bob"}, {"emoji": "+1::skin-tone-4", "count": 2}], true, true]])
+    );
+    assert_eq!(
+        slack.columns(&["private", "kind", "members"]),
+        json!([[true, "dm", ["ana", "bob"]], [true, NO, ["ana"]]])
+    );
+    assert_eq!(
+        slack.columns(&["person", "display", "bot", "disabled"]),
+        json!([["ci", NO, true, NO], ["ana", "Ana Lima", NO, NO], ["bob", NO, NO, NO], ["cleo", NO, NO, true]])
+    );
+    assert_eq!(slack.columns(&["title"]), json!([["Hello @bob, see #general & the map"]]));
+    assert_eq!(slack.left_out(), [(1, "plan.pdf in staff")]);
+    assert_eq!((slack.0.messages, slack.0.reactions, slack.0.files, slack.0.days), (6, 3, 1, 1));
+    let position = |field: &str| slack.1.iter().position(|line| !line[field].is_null());
+    assert_eq!(position("content").map(|at| at + 1), position("files"), "a file comes just before its message");
+    assert!(!json!(slack.1).to_string().contains("xoxe"), "the workspace's token is not kept");
+}
+
+#[test]
+fn a_room_of_which_half_an_export_says_nothing_is_private() {
+    let mut days = samples::slack();
+    days.retain(|(name, _)| name.starts_with("general/"));
+    let slack = convert(days);
+    assert_eq!(slack.columns(&["private", "room", "members"]), json!([[true, "general", ["U1", "U2", "ci"]]]));
+    assert_eq!(slack.0.warnings.len(), 2);
+}
+
+#[test]
+fn slack_text_becomes_markdown() {
+    for (mrkdwn, markdown) in [
+        ("*bold* _italic_ ~struck~ 2*3*4 a~b~c", "**bold** _italic_ ~~struck~~ 2*3*4 a~b~c"),
+        ("`*code* &lt;b&gt;` <https://a.example/*x*_y_>", "`*code* <b>` https://a.example/*x*_y_"),
+        ("see```let a = <https://a.example>;```done", "see\n```\nlet a = https://a.example;\n```\ndone"),
+        ("&gt;quoted\n# no heading\n&gt;&gt;&gt; all\nthis", "> quoted\n\\# no heading\n> all\n> this"),
+        ("<!channel> <!here|here> <!subteam^S1|@ops> <@U9|gone> <#C9|old>", "@everyone @here @ops @gone #old"),
+        (
+            "<mailto:a@b.example|a@b.example> <http://b.example|b.example>",
+            "[a@b.example](mailto:a@b.example) http://b.example",
+        ),
+        (":wave: :wave::skin-tone-6: :own: 12:30:45 a < b > c", ":wave: 👋🏿 :own: 12:30:45 a < b > c"),
+        ("これは*太字*です", "これは**太字**です"),
+    ] {
+        assert_eq!(slack::markup::text(mrkdwn, &mut |_| None), markdown);
+    }
+}
+
+#[test]
+fn discord_text_becomes_markdown() {
+    for (content, markdown) in [
+        (
+            "<:party:123> <t:1700000000:R> <https://a.example> `<:x:1>`",
+            ":party: 2023-11-14 22:13 UTC https://a.example `<:x:1>`",
+        ),
+        ("```rust\nfn a() {}``` and ```b c```", "```rust\nfn a() {}\n```\nand\n```\nb c\n```"),
+        ("-# small\n>>> all\nthis", "small\n> all\n> this"),
+    ] {
+        assert_eq!(discord::text(content, &mut |_| None), markdown);
+    }
+}
+
+#[test]
+fn discord_brings_threads_replies_emoji_and_media_and_asks_what_is_private() {
+    let discord = convert(samples::discord());
+    assert_eq!(
+        discord.columns(&["text", "room", "thread", "reply_to"]),
+        json!([
+            ["Hi <@bob> :party_time: in <#general>", "general", "discord:20", NO],
+            ["Yes", "general", NO, "discord:20"],
+            ["In the thread", "general", "discord:20", NO],
+        ])
+    );
+    assert_eq!(discord.columns(&["title"]), json!([["Plans"]]));
+    assert_eq!(
+        (discord.0.name.as_str(), discord.0.files, discord.0.emoji, discord.0.warnings.len()),
+        ("Harbour", 1, 1, 1)
+    );
+    let private =
+        |name: &str| convert_with(samples::discord(), &Options { private: vec![name.to_owned()], date: None });
+    assert_eq!(
+        private("text channels").expect("a category").columns(&["private", "members"]),
+        json!([[true, ["ana", "bob"]]])
+    );
+    assert!(private("staf").is_err_and(|error| error.0.contains("no room or category `staf`")));
+}
+
+#[test]
+fn mattermost_keeps_the_channels_of_a_closed_team_closed() {
+    let mattermost = convert(samples::mattermost());
+    assert_eq!(
+        mattermost.columns(&["source_id", "room", "private", "members"])[2],
+        json!(["mattermost:b/town", "Town (2)", true, ["bob"]])
+    );
+    assert_eq!(
+        mattermost.columns(&["text", "ts", "reply_to"]).as_array().expect("lines")[..2],
+        [
+            json!(["Hi <@bob>. See <#Town> `@bob`", "2023-11-14T22:13:20.000Z", NO]),
+            json!(["Dated before its thread", "2023-11-14T22:13:20.000Z", NO]),
+        ]
+    );
+    assert_eq!((mattermost.0.messages, mattermost.0.conversations, mattermost.0.files), (3, 1, 1));
+    assert_eq!(mattermost.left_out(), [(1, "line 10")]);
+}
+
+#[test]
+fn zulip_topics_become_threads() {
+    let zulip = convert(samples::zulip());
+    assert_eq!(
+        zulip.columns(&["text", "thread", "kind"]),
+        json!([
+            ["<@Bob B> said:\n> it is `late`\nmap.png", "plans", NO],
+            ["waves", "plans", "action"],
+            ["Just us", NO, NO],
+        ])
+    );
+    assert_eq!(zulip.columns(&["title"]), json!([["Plans"]]));
+    assert_eq!(zulip.columns(&["reactions"]), json!([[[{"emoji": "👍", "user": "Bob B"}]]]));
+    assert_eq!(zulip.columns(&["private", "members"]), json!([[true, ["Ana A", "Bob B"]], [true, ["Ana A"]]]));
+    assert_eq!(zulip.0.files, 1);
+}
+
+#[test]
+fn rocket_chat_keeps_a_public_channel_of_a_private_team_private() {
+    let rocket = convert(samples::rocket_chat());
+    assert_eq!(
+        rocket.columns(&["private", "room", "members"]),
+        json!([[true, "inner", ["ana"]], [true, "team", ["ana"]]])
+    );
+    assert_eq!(
+        rocket.columns(&["text", "thread", "kind"]),
+        json!([["has joined", NO, "join"], ["**Hi** <@ana>", "rocketchat:m2", NO], ["Yes", "rocketchat:m2", NO]])
+    );
+    assert_eq!(rocket.left_out(), [(1, "rocketchat:m5")]);
+}
+
+#[test]
+fn matrix_applies_edits_reactions_and_redactions() {
+    let matrix = convert(samples::matrix());
+    assert_eq!(
+        matrix.columns(&["text", "kind", "edited", "reply_to"]),
+        json!([
+            ["has joined", "join", NO, NO],
+            ["Hello <@ana>", NO, true, NO],
+            ["Hi", NO, NO, "matrix:$2"],
+            ["", "deleted", NO, NO],
+        ])
+    );
+    assert_eq!(matrix.columns(&["reactions"]), json!([[[{"emoji": "🎉", "user": "ana"}]]]));
+    assert_eq!(matrix.columns(&["private", "members"]), json!([[true, ["ana", "bob"]]]));
+    assert_eq!(matrix.left_out(), [(1, "$9")]);
+}
+
+#[test]
+fn gitter_names_its_room_after_the_file() {
+    assert_eq!(
+        convert(samples::gitter()).columns(&["text", "room", "user"]),
+        json!([["First", "lobby", "bob"], ["Hi <@bob>", "lobby", "ana"]])
+    );
+}
+
+#[test]
+fn the_logs_of_irc_clients_read_alike() {
+    for (name, log) in [
+        (
+            "#tea-2024-03-30.log",
+            "[23:59] <@ana> hi\n[00:01]  * bob waves\n=== cleo [~c@host.example]  has joined #tea\n",
+        ),
+        (
+            "irssi/#tea.log",
+            "--- Log opened Sat Mar 30 23:00:00 2024\n23:59 <@ana> hi\n--- Day changed Sun Mar 31 2024\n00:01  * bob waves\n00:01 -!- cleo [c@host.example] has joined #tea\n",
+        ),
+        (
+            "irc.net.#tea.weechatlog",
+            "2024-03-30 23:59:00\t@ana\thi\n2024-03-31 00:01:00\t *\tbob waves\n2024-03-31 00:01:00\t-->\tcleo (c@host.example) has joined #tea\n",
+        ),
+        (
+            "tea.log",
+            "**** BEGIN LOGGING AT Sat Mar 30 23:00:00 2024\n\nMar 30 23:59:00 <ana>\t\u{3}04hi\u{f}\nMar 31 00:01:00 *\tbob waves\nMar 31 00:01:00 *\tcleo (c@host.example) has joined\n",
+        ),
+        (
+            "#tea/2024-03-30.log",
+            "[23:59:00] <ana> hi\r\n[00:01:00] * bob waves\r\n[00:01:00] *** Joins: cleo (c@host.example)\r\n",
+        ),
+        (
+            "tea.txt",
+            "[2024-03-30T23:59:00.000Z] <ana> hi\n[2024-03-31T00:01:00.000Z] * bob waves\n[2024-03-31T00:01:00.000Z] *** cleo (c@host.example) joined\n",
+        ),
+    ] {
+        assert_eq!(
+            convert(vec![(name, log.into())]).columns(&["text", "user", "room", "ts", "kind"]),
+            json!([
+                ["hi", "ana", "tea", "2024-03-30T23:59:00.000Z", NO],
+                ["waves", "bob", "tea", "2024-03-31T00:01:00.000Z", "action"],
+                ["has joined", "cleo", "tea", "2024-03-31T00:01:00.000Z", "join"],
+            ]),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn a_log_without_a_date_asks_for_one_and_its_text_stays_text() {
+    let log =
+        || vec![("tea.log", b"[12:59] <ana> caf\xe9 rm *.a *b*\n[01:00] <ana> ok\n[01:00] <ana> ok\n".to_vec())];
+    assert!(convert_with(log(), &Options::default()).is_err_and(|error| error.0.contains("`--date`")));
+    let irc =
+        convert_with(log(), &Options { date: Some("2024-03-30".to_owned()), private: Vec::new() }).expect("a log");
+    let lines = irc.columns(&["text", "ts", "id"]);
+    assert_eq!(
+        hubbub_protocol::markdown::plain_text(lines[0][0].as_str().expect("a text"), |_| None),
+        "café rm *.a *b*"
+    );
+    assert_eq!(lines[1][1], "2024-03-30T13:00:00.000Z", "the clock has twelve hours");
+    assert_ne!(lines[1][2], lines[2][2], "what is said twice is two messages");
+}
+
+#[test]
+fn other_encodings_and_half_emoji_are_read() {
+    let text =
+        r#"[{"id":"1","sent":"2024-03-30T10:00:00Z","text":"café \ud83d","fromUser":{"id":"1","username":"ana"}}]"#;
+    let utf16: Vec<u8> = "\u{feff}".encode_utf16().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
+    for bytes in [text.as_bytes().to_vec(), utf16, encoding_rs::WINDOWS_1252.encode(text).0.into_owned()] {
+        assert_eq!(convert(vec![("a.json", bytes)]).columns(&["text"]), json!([["café \u{fffd}"]]));
+    }
+}
+
+#[test]
+fn what_is_no_export_or_is_cut_off_gets_one_sentence_with_a_way_on() {
+    let error = |sample| convert_with(sample, &Options::default()).err().expect("an error").0;
+    assert!(error(vec![("channels.json", b"name,size\na,1\n".to_vec())]).contains("no export that Hubbub knows"));
+    assert!(error(vec![("export.json", Vec::new())]).contains("empty"));
+    assert!(
+        error(vec![("2024-03-30.json", br#"[{"type":"message","ts":"1"}]"#.to_vec())])
+            .contains("the whole zip file")
+    );
+    for mut sample in samples::all() {
+        let (name, bytes) = sample.iter_mut().max_by_key(|(_, bytes)| bytes.len()).expect("a file");
+        bytes.truncate(bytes.len() - 9);
+        let expected = format!("`{name}` is cut off or damaged");
+        assert!(error(sample).starts_with(&expected), "{expected}");
+    }
+}
+
+#[test]
+fn no_damage_makes_a_converter_panic_or_write_what_cannot_be_imported() {
+    let mut dice = StdRng::seed_from_u64(26);
+    let pieces: [&[u8]; 14] = [
+        b"\"",
+        b"\\",
+        b"{",
+        b"]",
+        b"null",
+        b"<@",
+        b">",
+        b"```",
+        b"*",
+        b":",
+        "é".as_bytes(),
+        b"\\u0000",
+        b"\xff",
+        b"99999999999999999999",
+    ];
+    let irc = vec![(
+        "#a-2024-03-30.log",
+        "[10:00] <ana> *hi* \u{3}4,5x\nMar 30 10:01:00 *\tbob (b@c) has quit\n--- Day changed Sun Mar 31 2024\n"
+            .into(),
+    )];
+    let mut read = 0;
+    for sample in samples::all().into_iter().chain([irc]) {
+        for _ in 0..300 {
+            let mut damaged = sample.clone();
+            let file = dice.random_range(0..damaged.len());
+            let bytes = &mut damaged[file].1;
+            let at = dice.random_range(0..bytes.len());
+            let end = bytes.len().min(at + dice.random_range(0..4));
+            bytes.splice(at..end, pieces[dice.random_range(0..pieces.len())].iter().copied());
+            read += usize::from(convert_with(damaged, &Options::default()).is_ok());
+        }
+    }
+    assert!(read > 800, "much of the damage is of a kind that is read past: {read}");
+}
+
+#[test]
+fn old_links_name_imported_messages() {
+    for (link, ids) in [
+        ("https://old.slack.com/archives/C1/p1700000001000200?thread_ts=1.2", &["slack:C1:1700000001.000200"][..]),
+        ("/channels/1/2/20", &["discord:20"]),
+        ("https://tea.zulipchat.com/#narrow/channel/1-a/topic/b/near/7", &["zulip:tea:7", "zulip::7"]),
+        ("https://matrix.to/#/!room:a.example/%242?via=a.example", &["matrix:$2"]),
+        ("https://chat.example/channel/general?msg=m2", &["rocketchat:m2"]),
+        ("https://example.org/archives/2024/pé", &[]),
+    ] {
+        assert_eq!(imported_ids(link), ids, "{link}");
+    }
+}

@@ -9,8 +9,9 @@ use serde_json::Value;
 use super::{
     input::{ConvertError, below, split_name},
     json::{Fields as _, JsonReader},
-    output::{Output, UNREADABLE, digest, reactions},
+    output::{Output, UNREADABLE},
     text::{Mentioned, outside_code, replace_after, until},
+    values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

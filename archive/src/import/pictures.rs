@@ -17,19 +17,22 @@ use crate::{
 impl Importer {
     pub(super) async fn add_emoji(&mut self, number: u64, line: &EmojiLine) -> Result<(), Refusal> {
         let (store, Community { id, owner, .. }) = (self.hub.store().clone(), self.community.clone());
-        // An emoji that was deleted here does not come back.
-        let note = import_notes::content_hash(&format!("emoji\n{}", line.emoji));
-        let is_there =
-            self.hub.directory().policy(id).await?.policy.emoji.iter().any(|emoji| emoji.name == line.emoji);
-        if is_there || !import_notes::recorded(&*store, id, std::slice::from_ref(&note)).await?.is_empty() {
+        // An emoji that was deleted here does not come back, and one without a picture gets that of a later archive.
+        let note = import_notes::content_hash(&format!("emoji\n{}\n{}", line.emoji, line.image.is_some()));
+        let known =
+            self.hub.directory().policy(id).await?.policy.emoji.iter().find(|one| one.name == line.emoji).cloned();
+        let is_whole = known.as_ref().is_some_and(|known| known.image.is_some() || line.image.is_none());
+        if is_whole || !import_notes::recorded(&*store, id, std::slice::from_ref(&note)).await?.is_empty() {
             return Ok(());
         }
         let image = self.files.picture(line.image.as_ref(), owner, id.raw(), &*store).await?;
         if image.is_none() && line.image.is_some() {
-            self.left_out.add(SkipReason::Emoji, number);
-            return Ok(());
+            self.left_out.add(SkipReason::EmojiPicture, number);
         }
         let action = Action { by: owner, community: id, reason: Some("imported".to_owned()) };
+        if known.is_some() {
+            self.hub.communities().delete_emoji(&action, &line.emoji).await?;
+        }
         match self.hub.communities().create_emoji(&action, CreateEmoji { name: line.emoji.clone(), image }).await {
             Ok(_) => or_unavailable(store.apply(&[import_notes::state(id, note, id.log())]).await),
             Err(refusal) if refusal.retryable => Err(refusal),

@@ -13,7 +13,6 @@ use std::{
 
 use axum::{body::Body, http::Method};
 use clap::{Args, Subcommand};
-use futures_util::StreamExt;
 use hubbub::{config::NodeConfig, failure::Failure, output};
 use hubbub_archive::{
     progress::Progress,
@@ -250,28 +249,4 @@ async fn reader(file: &Path) -> Result<Box<dyn AsyncRead + Send + Unpin>, Failur
         return Ok(Box::new(tokio::io::stdin()));
     }
     Ok(Box::new(tokio::fs::File::open(file).await.map_err(|error| Failure::unread(file, &error))?))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[tokio::test]
-    async fn reports_are_followed_to_the_last_however_they_are_cut() {
-        let progress = Progress { lines: 2_000, ..Progress::default() };
-        let mut text = Vec::new();
-        let done = Progress { lines: 3_000, ..progress.clone() };
-        for report in [Report::Progress(progress), Report::Done(done)] {
-            text.extend(serde_json::to_vec(&report).expect("a report"));
-            text.push(b'\n');
-        }
-        let chunks = text.chunks(5).map(|chunk| Ok::<_, std::io::Error>(Bytes::copy_from_slice(chunk)));
-        let chunks: Vec<_> = chunks.collect();
-        let mut shown = Vec::new();
-        let done = follow(Body::from_stream(futures_util::stream::iter(chunks)), |at| shown.push(at.lines)).await;
-        assert_eq!(done.expect("the end").lines, 3_000);
-        assert_eq!(shown, [2_000]);
-        let cut = follow(Body::from(text[..20].to_vec()), |_| ()).await.expect_err("cut off");
-        assert!(cut.to_string().contains("import again"), "{cut}");
-    }
 }

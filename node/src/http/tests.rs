@@ -3,10 +3,13 @@
 mod answered;
 mod automod;
 mod backups;
+mod bots;
+mod claims;
 mod clocks;
 mod communities;
 mod directory;
 mod files;
+mod importing;
 mod inbox;
 mod invites;
 mod member_lists;
@@ -30,6 +33,7 @@ mod signing_in;
 mod threads;
 mod tokens;
 mod typescript;
+mod webhooks;
 mod welcome;
 
 use std::{collections::BTreeSet, fs, path::Path};

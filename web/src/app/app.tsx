@@ -14,6 +14,7 @@ const SignIn = lazy(() => import("@/features/sign-in/sign-in.tsx").then(({ SignI
 const Register = lazy(() => import("@/features/sign-in/register.tsx"));
 const SetUp = lazy(() => import("@/features/sign-in/set-up.tsx"));
 const NewPassword = lazy(() => import("@/features/sign-in/new-password.tsx"));
+const Claim = lazy(() => import("@/features/sign-in/claim.tsx"));
 const Invite = lazy(() => import("@/features/sign-in/invite.tsx"));
 const Tooltips = soon(() => import("@/ui/tooltips.tsx").then(({ Tooltips }) => ({ default: Tooltips })));
 
@@ -34,6 +35,7 @@ export function App() {
                     <Route path="/setup" component={SetUp} />
                     <Route path="/reset" component={NewPassword} />
                     <Route path="/invite/:code" component={Invite} />
+                    <Route path="/claim" component={Claim} />
                     {!isSignedIn && <Route path={routes.register} component={Register} />}
                     {!isSignedIn && <Route component={SignIn} />}
                     <Route path={/^\/(sign-in|register)$/}>

@@ -15,7 +15,9 @@ import { followNotificationSettings } from "@/parts/room/quiet-hours.ts";
 import { followLevels } from "@/parts/room/sync-levels.ts";
 import { followMarks, unmarkUnread } from "@/parts/room/sync-marks.ts";
 import { Part } from "@/ui/part.tsx";
+import { followClaimRequests } from "./claim-requests.ts";
 import { useNotifications } from "./notifications.ts";
+import { followOldLinks } from "./old-links.ts";
 import { OpenDialogs } from "./open-dialogs.tsx";
 import { useShortcuts } from "./shortcuts.ts";
 import { useTabTitle } from "./tab-title.ts";
@@ -36,6 +38,8 @@ export default function Later() {
     useGreeting();
     useUnmarking();
     useEffect(followBlocks, []);
+    useEffect(followOldLinks, []);
+    useEffect(followClaimRequests, []);
     useEffect(followRestrictions, []);
     const person = useValue(shownPerson);
     const pictures = useValue(shownPictures);

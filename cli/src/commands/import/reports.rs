@@ -56,3 +56,27 @@ pub(super) fn sum(one: &Progress, other: &Progress) -> Progress {
         left_out: one.left_out.iter().chain(&other.left_out).cloned().collect(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn reports_are_followed_to_the_last_however_they_are_cut() {
+        let progress = Progress { lines: 2_000, ..Progress::default() };
+        let mut text = Vec::new();
+        let done = Progress { lines: 3_000, ..progress.clone() };
+        for report in [Report::Progress(progress), Report::Done(done)] {
+            text.extend(serde_json::to_vec(&report).expect("a report"));
+            text.push(b'\n');
+        }
+        let chunks = text.chunks(5).map(|chunk| Ok::<_, std::io::Error>(Bytes::copy_from_slice(chunk)));
+        let chunks: Vec<_> = chunks.collect();
+        let mut shown = Vec::new();
+        let done = follow(Body::from_stream(futures_util::stream::iter(chunks)), |at| shown.push(at.lines)).await;
+        assert_eq!(done.expect("the end").lines, 3_000);
+        assert_eq!(shown, [2_000]);
+        let cut = follow(Body::from(text[..20].to_vec()), |_| ()).await.expect_err("cut off");
+        assert!(cut.to_string().contains("import again"), "{cut}");
+    }
+}

@@ -74,6 +74,19 @@ impl Lab {
         page.get("items").unwrap_or(&page["messages"]).as_array().expect("a list").clone()
     }
 
+    /// The items of a list, which must be the same when it is read in pages of one.
+    pub(super) async fn one_by_one(&self, by: &Value, path: &str) -> Vec<Value> {
+        let (mut items, mut cursor) = (Vec::new(), String::new());
+        loop {
+            let page = self.done(by, &format!("GET {path}?limit=1{cursor}"), Value::Null).await;
+            items.extend(page["items"].as_array().expect("a page").clone());
+            let Some(next) = page["next"].as_str() else { break };
+            cursor = format!("&cursor={next}");
+        }
+        assert_eq!(items, self.list(by, path).await);
+        items
+    }
+
     /// One field of each of those items, named by a JSON pointer.
     pub(super) async fn column(&self, by: &Value, path: &str, field: &str) -> Value {
         self.list(by, path).await.iter().map(|item| item.pointer(field).cloned().unwrap_or_default()).collect()

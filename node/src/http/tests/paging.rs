@@ -85,6 +85,16 @@ const ALL: [(PagedList, &str, &str); 34] = [
 
 /// Lists whose entries are never added or removed while a node runs.
 const STANDING: [&str; 1] = ["/v1/admin/shards"];
+/// Lists whose entries need an import, a bot or a receiver. Their own tests read them with `Lab::one_by_one`.
+const WITH_THEIR_FEATURES: [&str; 7] = [
+    "/v1/admin/communities/{c}/people",
+    "/v1/communities/{c}/people",
+    "/v1/communities/{c}/claim-requests",
+    "/v1/communities/{c}/webhooks",
+    "/v1/communities/{c}/webhooks/{id}/deliveries",
+    "/v1/communities/{c}/bots",
+    "/v1/communities/{c}/commands",
+];
 /// Search is covered by the tests of `hubbub-search`, which read its pages while messages are added and removed.
 const SEARCH: &str = "/v1/search";
 
@@ -375,6 +385,7 @@ fn every_list_that_is_read_by_pages_is_among_them() {
     };
     let paged: BTreeSet<&str> =
         paths.iter().filter(|(_, methods)| has_pages(methods)).map(|(path, _)| path.as_str()).collect();
-    let tried: BTreeSet<&str> = ALL.iter().map(|(_, path, _)| *path).chain(STANDING).chain([SEARCH]).collect();
+    let tried: BTreeSet<&str> =
+        ALL.iter().map(|(_, path, _)| *path).chain(STANDING).chain(WITH_THEIR_FEATURES).chain([SEARCH]).collect();
     assert_eq!(paged, tried);
 }

@@ -153,7 +153,8 @@ export class Api {
         return this.call<Page<T>>("GET", `${path}${separator}limit=100${after}`, undefined, options);
     }
 
-    private async enter(path: string, body: unknown): Promise<SignedIn> {
+    /** A call that signs in. */
+    async enter(path: string, body: unknown): Promise<SignedIn> {
         this.cookies &&= takesCookies();
         return this.keep(await this.request<SignedIn>("POST", path, body));
     }
@@ -205,7 +206,8 @@ export class Api {
         }
     }
 
-    private async request<T>(
+    /** One call without a session, or with `token`. */
+    async request<T>(
         method: string,
         path: string,
         body?: unknown,

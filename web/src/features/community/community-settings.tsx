@@ -1,8 +1,9 @@
-import type { CommunityId, RoomEntry } from "@hubbub/sdk";
+import { type CommunityId, importedPeople, type RoomEntry } from "@hubbub/sdk";
 import {
     BookOpen,
     Bot,
     CircleHelp,
+    Cpu,
     Crown,
     DoorOpen,
     Flag,
@@ -15,18 +16,23 @@ import {
     Siren,
     SlidersHorizontal,
     Smile,
+    UserRoundCheck,
     UsersRound,
+    Webhook,
 } from "lucide-react";
 import type { ComponentType, ReactNode } from "react";
-import { useCommunities, useConnection, useMe } from "@/lib/client.ts";
+import { client, useCommunities, useConnection, useMe } from "@/lib/client.ts";
 import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
 import { SidePage } from "@/parts/side-page/side-page.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";
+import { Bots } from "./bots.tsx";
 import { EmojiSettings } from "./emoji-settings.tsx";
 import { FileSettings } from "./file-settings.tsx";
+import { ImportedPeople } from "./imported-people.tsx";
 import { Invites } from "./invites.tsx";
 import { Members } from "./members.tsx";
 import { AuditLog } from "./moderation/audit-log.tsx";
@@ -42,6 +48,7 @@ import { Roles } from "./roles/roles.tsx";
 import { Rooms } from "./rooms.tsx";
 import type { CommunityRights, SectionProps } from "./section-props.ts";
 import { useCommunityRooms } from "./use-community-rooms.ts";
+import { Webhooks } from "./webhooks.tsx";
 import { WelcomeSettings } from "./welcome-settings.tsx";
 
 interface Section {
@@ -58,6 +65,9 @@ const SECTIONS = {
     welcome: { view: WelcomeSettings, icon: <BookOpen />, isFor: ({ may }) => may("manageCommunity") },
     emoji: { view: EmojiSettings, icon: <Smile />, isFor: ({ may }) => may("manageEmoji") },
     files: { view: FileSettings, icon: <Paperclip />, isFor: ({ may }) => may("manageCommunity") },
+    people: { view: ImportedPeople, icon: <UserRoundCheck />, isFor: () => true },
+    webhooks: { view: Webhooks, icon: <Webhook />, isFor: ({ may }) => may("manageWebhooks") },
+    bots: { view: Bots, icon: <Cpu />, isFor: ({ may }) => may("manageWebhooks") },
     ownership: { view: Ownership, icon: <Crown />, isFor: ({ isOwner }) => isOwner },
     roles: { view: Roles, icon: <Shield />, isFor: ({ may }) => may("manageRoles") },
     permissions: {
@@ -74,9 +84,13 @@ const SECTIONS = {
 } satisfies Record<string, Section>;
 
 const GROUPS = [
-    { title: null, names: ["overview", "rooms", "members", "invites", "welcome", "emoji", "files", "ownership"] },
+    {
+        title: null,
+        names: ["overview", "rooms", "members", "people", "invites", "welcome", "emoji", "files", "ownership"],
+    },
     { title: "community.access", names: ["roles", "permissions", "explain"] },
     { title: "community.moderation", names: ["reports", "sanctions", "automod", "raid", "audit"] },
+    { title: "community.integrations", names: ["webhooks", "bots"] },
 ] as const;
 
 /** A community's settings, limited to the sections that the person has the rights for. */
@@ -86,10 +100,14 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
     const me = useMe()?.id;
     const rights = { isOwner: community?.owner === me, may: useRights({ community: id }) };
     const rooms = useCommunityRooms(id);
+    const hasImported = useLoaded(id, () => importedPeople(client.api, id, "")).value?.items.length;
     if (!community) return phase === "ready" ? <Empty title={text("community.gone")} /> : <Loading />;
     const groups = GROUPS.map(({ title, names }) => ({
         title,
-        offered: names.filter((section) => SECTIONS[section].isFor(rights, rooms)),
+        offered: names.filter(
+            (section) =>
+                SECTIONS[section].isFor(rights, rooms) && (section !== "people" || hasImported || asked === section),
+        ),
     })).filter(({ offered }) => offered.length);
     const name = groups.flatMap(({ offered }) => offered).find((section) => section === asked) ?? "overview";
     const View = SECTIONS[name].view;

@@ -90,6 +90,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
                             >
                                 <Name name={name} />
                             </button>
+                            {user?.bot && <small>Bot</small>}
                             <time dateTime={ts}>{time}</time>
                             {message?.pinned && <Pinned />}
                         </header>

@@ -1,4 +1,4 @@
-import { DatabaseBackup, Gauge, LayoutGrid, Server, UsersRound } from "lucide-react";
+import { DatabaseBackup, FolderInput, Gauge, LayoutGrid, Server, UsersRound } from "lucide-react";
 import { type ComponentType, type ReactNode, useRef } from "react";
 import { useMe } from "@/lib/client.ts";
 import { timeOf } from "@/lib/format.ts";
@@ -9,6 +9,7 @@ import { SidePage } from "@/parts/side-page/side-page.tsx";
 import { Empty, Failed, Loading } from "@/ui/states.tsx";
 import { Accounts } from "./accounts.tsx";
 import { Backups } from "./backups.tsx";
+import { Import } from "./import.tsx";
 import { NodeList } from "./node-list.tsx";
 import css from "./operator.module.css";
 import { Overview } from "./overview.tsx";
@@ -21,6 +22,7 @@ const SECTIONS = {
     rooms: { view: Rooms, icon: <LayoutGrid /> },
     accounts: { view: Accounts, icon: <UsersRound /> },
     backups: { view: Backups, icon: <DatabaseBackup /> },
+    import: { view: Import, icon: <FolderInput /> },
 } satisfies Record<string, { view: ComponentType<{ now: NodesNow }>; icon: ReactNode }>;
 const NAMES = Object.keys(SECTIONS) as (keyof typeof SECTIONS)[];
 
@@ -44,7 +46,7 @@ function Pages({ section }: { section: keyof typeof SECTIONS }) {
             root={routes.operator()}
             section={section}
             lead={text(`operator.${section}Lead`)}
-            isWide={section !== "accounts" && section !== "backups"}
+            isWide={!["accounts", "backups", "import"].includes(section)}
             groups={[
                 {
                     items: NAMES.map((name) => ({

@@ -1,6 +1,7 @@
 import {
     Ban,
     Bell,
+    Download,
     Keyboard,
     KeyRound,
     LogOut,
@@ -21,6 +22,7 @@ import { forgetDrafts } from "@/lib/use-form-draft.ts";
 import { type SideItem, SidePage } from "@/parts/side-page/side-page.tsx";
 import { Appearance } from "./appearance.tsx";
 import { Blocks } from "./blocks.tsx";
+import { Data } from "./data.tsx";
 import { Devices } from "./devices.tsx";
 import { Files } from "./files.tsx";
 import { Notifications } from "./notifications.tsx";
@@ -37,6 +39,7 @@ const SECTIONS = {
     tokens: Tokens,
     blocks: Blocks,
     files: Files,
+    data: Data,
     appearance: Appearance,
     notifications: Notifications,
     shortcuts: Shortcuts,
@@ -69,6 +72,7 @@ export default function Settings({ section: asked }: { section: string }) {
                         item("tokens", <Terminal />),
                         item("blocks", <Ban />),
                         item("files", <Paperclip />),
+                        item("data", <Download />),
                     ],
                 },
                 {

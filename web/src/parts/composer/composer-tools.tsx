@@ -14,6 +14,8 @@ import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
 import { draftFiles, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { IconButton } from "@/ui/button.tsx";
+import { CommandAnswer } from "./command-answer.tsx";
+import { runOrSend } from "./commands.ts";
 import frame from "./composer.module.css";
 import { editLast } from "./edit-last.ts";
 import { EmojiButton } from "./emoji-button.tsx";
@@ -84,7 +86,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
         const sendNow = (files?: readonly Attachment[]) =>
             sendText(room, written, replyTo, alsoToRoom || undefined, files);
         if (withFiles) sendWithFiles({ room, text: written, send: sendNow });
-        else sendNow();
+        else runOrSend(room, written, sendNow);
         setAlsoToRoom(false);
         writing.field.current?.focus();
     };
@@ -101,6 +103,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     return (
         <>
             <AlsoToRoom thread={room} checked={alsoToRoom} onChange={setAlsoToRoom} />
+            <CommandAnswer room={room} />
             <Uploads room={room} />
             {reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
             {fill(above, <Formatting writing={writing} source={source} isUnfolded={isUnfolded} />)}

@@ -1,4 +1,4 @@
-/** What fits a word that was begun with `@`, `#` or `:`. */
+/** What fits a word that was begun with `@`, `#`, `:` or `/`. */
 
 import { can, type RoomId, type User } from "@hubbub/sdk";
 import { AtSign, Shield, Smile } from "lucide-react";
@@ -9,6 +9,7 @@ import { customEmojiIn } from "@/parts/emoji/custom.ts";
 import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
+import { commandsIn } from "./commands.ts";
 import { knownNames, roomsBeside } from "./known-names.ts";
 import { findMembers } from "./look-up.ts";
 import type { Trigger } from "./trigger.ts";
@@ -34,6 +35,7 @@ export interface Suggested {
 let lastFound: { room: RoomId; users: readonly User[] } | null = null;
 
 export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
+    if (kind === "/") return { now: [], later: () => suggestCommands(query, room) };
     if (kind === "#") return { now: suggestRooms(query, room) };
     if (kind === ":") {
         const withCustom = (standard: Suggestion[]) => [...suggestCustom(query, room), ...standard].slice(0, SHOWN_MAX);
@@ -52,6 +54,17 @@ export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
             return peopleAndAll([...known, ...users], query, room);
         },
     };
+}
+
+async function suggestCommands(query: string, room: RoomId): Promise<Suggestion[]> {
+    const fitting = (await commandsIn(room)).filter(({ name }) => name.startsWith(query)).slice(0, SHOWN_MAX);
+    return fitting.map(({ name, description }) => ({
+        key: name,
+        words: `/${name} `,
+        icon: "/",
+        label: name,
+        note: description,
+    }));
 }
 
 /** A name that was typed in full comes before those that only begin so. */

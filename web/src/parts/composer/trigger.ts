@@ -1,9 +1,9 @@
-/** What the word at the caret asks for: a person, a room or an emoji. */
+/** What the word at the caret asks for: a person, a room, an emoji or a command. */
 
 import { codeRanges } from "@/parts/markdown/places.ts";
 
 export interface Trigger {
-    readonly kind: "@" | "#" | ":";
+    readonly kind: "@" | "#" | ":" | "/";
     readonly query: string;
     /** Where the sign stands. */
     readonly from: number;
@@ -16,6 +16,8 @@ const WORD_MAX = 40;
 const EMOJI_MIN = 2;
 
 export function triggerAt(text: string, caret: number): Trigger | null {
+    if (caret <= WORD_MAX && /^\/[a-z0-9_-]*$/.test(text.slice(0, caret)))
+        return { kind: "/", query: text.slice(1, caret), from: 0 };
     const found = WORD.exec(text.slice(Math.max(0, caret - WORD_MAX), caret));
     if (!found) return null;
     const [, kind, query = ""] = found;

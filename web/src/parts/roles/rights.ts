@@ -29,9 +29,29 @@ export function hintOf(right: RightName): string | undefined {
 /** The rights that the server acts on. */
 export const GROUPS = {
     reading: ["view", "history"],
-    writing: ["send", "react", "createThread", "sendInThreads", "mentionEveryone", "publish", "bypassSlowMode"],
+    writing: [
+        "send",
+        "attach",
+        "react",
+        "createPoll",
+        "useCommands",
+        "createThread",
+        "sendInThreads",
+        "mentionEveryone",
+        "publish",
+        "bypassSlowMode",
+    ],
     moderating: ["pin", "manageMessages", "manageThreads", "timeout", "kick", "ban", "viewAudit"],
-    managing: ["invite", "manageInvites", "manageRoom", "manageRoles", "manageCommunity", "administrator"],
+    managing: [
+        "invite",
+        "manageInvites",
+        "manageRoom",
+        "manageRoles",
+        "manageEmoji",
+        "manageWebhooks",
+        "manageCommunity",
+        "administrator",
+    ],
 } satisfies Record<string, RightName[]>;
 
 /** Rights that are stored, but belong to features that do not exist yet. */

@@ -120,6 +120,12 @@ export type AskedUserActor = {
     state: "here";
 };
 
+/** `PUT /v1/communities/{c}/people/{u}/claim`. */
+export type AssignClaim = {
+    /** The member who gets the person's history. */
+    user: UserId;
+};
+
 /** A file that is attached to a message. */
 export type Attachment = {
     /** Whether a picture has several frames. */
@@ -306,6 +312,16 @@ export type BackupStanding = {
 /** The result of a quick check of a backup file. */
 export type BackupState = "complete" | "sealed" | "cut_short" | "newer" | "damaged" | "unreadable";
 
+/** A bot. */
+export type Bot = {
+    /** Who created it. */
+    by: UserId;
+    /** Its slash commands. */
+    commands: Command[];
+    /** Its account, which is a member of the community. */
+    user: User;
+};
+
 /** A heading in the room list, with the overwrites that its rooms copy. */
 export type Category = {
     /** Its name, which rooms have as their `category`. */
@@ -316,6 +332,48 @@ export type Category = {
 
 /** Why a message concerns a user. Where several apply, the first in this list counts. The numbers are stored. */
 export type Cause = "mention" | "role" | "here" | "keyword" | "reply" | "everyone" | "dm" | "thread" | "message" | "reminder";
+
+/** A personal link that lets its holder claim an imported person. It is shown once. */
+export type ClaimLink = {
+    /** When it expires. */
+    expires_at: Timestamp;
+    /** The path of the page, on any node. The token follows the `#`. */
+    path: string;
+    /** The person. */
+    person: ImportedPerson;
+};
+
+/** What a claim link leads to. */
+export type ClaimOffer = {
+    /** The community. */
+    community: CommunityId;
+    /** Its name. */
+    community_name: string;
+    /** Their name in the archive. */
+    name: string;
+    /** The imported person. */
+    person: User;
+};
+
+/** A member's request to claim an imported person. */
+export type ClaimRequest = {
+    /** When. */
+    created_at: Timestamp;
+    /** Its id. */
+    id: EntryId;
+    /** What they wrote to the owner. */
+    note: string;
+    /** The imported person. */
+    person: User;
+    /** Who asks. */
+    user: User;
+};
+
+/** The token of a claim link. */
+export type ClaimToken = {
+    /** What follows the `#` of the link. */
+    token: string;
+};
 
 /** The cluster as seen by the responding node. */
 export type ClusterView = {
@@ -345,6 +403,32 @@ export type ClusterView = {
     voters: NodeId[];
     /** Why the cluster cannot make decisions, and which nodes would help; null while there is a leader. */
     waits_for: string | null;
+};
+
+/** A slash command. */
+export type Command = {
+    /** The bot that answers it. */
+    bot: UserId;
+    /** What it does. */
+    description: string;
+    /** Its name, without the slash. */
+    name: string;
+};
+
+/** One use of a slash command, as its bot gets it. */
+export type CommandUse = {
+    /** The community. */
+    community: CommunityId;
+    /** The command's name. */
+    name: string;
+    /** Where to post answers for the next 15 minutes, on any node. It needs no other credentials. */
+    response_path: string;
+    /** The room. */
+    room: RoomId;
+    /** What followed the name. */
+    text: string;
+    /** Who used it. */
+    user: UserId;
 };
 
 /** A community. */
@@ -396,6 +480,14 @@ export type CreateBan = {
     reason?: string | undefined;
     /** Whether to revoke the invite that the user joined with. */
     revoke_invite?: boolean | undefined;
+};
+
+/** `POST /v1/communities/{c}/bots`. */
+export type CreateBot = {
+    /** Its display name. */
+    name: string;
+    /** Permissions beyond those of every member. The caller must have them. */
+    permissions?: string | undefined;
 };
 
 /** `POST /v1/communities/{c}/categories`. */
@@ -556,6 +648,18 @@ export type CreateUser = {
     password?: string | undefined;
 };
 
+/** `POST /v1/communities/{c}/webhooks`, with either `room` or `url`. */
+export type CreateWebhook = {
+    /** Which events it sends. */
+    filter?: WebhookFilter | undefined;
+    /** Its name, which an incoming webhook's messages show. */
+    name: string;
+    /** The room that it writes to. */
+    room?: RoomId | undefined;
+    /** Where it sends events. */
+    url?: string | undefined;
+};
+
 /** A backup that was made. */
 export type CreatedBackup = {
     /** Its size. */
@@ -584,6 +688,9 @@ export type CustomEmoji = {
 
 /** The rule that decided about a right. */
 export type DecidingRule = "not_granted" | "not_member" | "owner" | "administrator" | "role" | "personal" | "everyone_overwrite" | "private_room" | "role_overwrite" | "member_overwrite" | "room_kind" | "timeout" | "raid_mode" | "rules_not_accepted" | "locked" | "hidden" | "conversation" | "blocked";
+
+/** How far a delivery is. */
+export type DeliveryState = "pending" | "delivered" | "failed";
 
 /** The result of examining a node. */
 export type DoctorReport = {
@@ -619,6 +726,26 @@ export type EntryId = string;
 
 /** Counts the activations of a shard; an append is accepted only under the newest. */
 export type Epoch = number;
+
+/** `POST /v1/users/@me/erase`. */
+export type EraseAccount = {
+    /** Whether to delete its messages too. Otherwise they stay, without a name. */
+    messages?: boolean | undefined;
+    /** The account's password. */
+    password: string;
+};
+
+/** `POST /v1/admin/users/{id}/erase`. */
+export type EraseUser = {
+    /** Whether to delete its messages too. Otherwise they stay, without a name. */
+    messages?: boolean | undefined;
+};
+
+/** The result of a removal or an erasure. */
+export type Erased = {
+    /** How many messages were deleted. */
+    messages: number;
+};
 
 /** The body of an error. */
 export type ErrorBody = {
@@ -828,6 +955,41 @@ export type HotRooms = {
     total: HotRates;
 };
 
+/** `PUT /v1/admin/import/upload`. */
+export type ImportFile = {
+    /** The file's name. IRC logs and Gitter's files name their room by it. */
+    name: string;
+    /** Its size in bytes. */
+    size: number;
+    /** Anything that tells it from another file of this name and size, such as the time of its last change. */
+    version?: string | undefined;
+};
+
+/** What is happening to an upload. */
+export type ImportStep = "uploading" | "reading" | "previewed" | "importing" | "done" | "failed";
+
+/** The state of an upload. */
+export type ImportUpload = {
+    /** The community that it was imported into. */
+    community: CommunityId | null;
+    /** Why it has failed, with the remedy. */
+    error: string | null;
+    /** The file. */
+    file: ImportFile;
+    /** Lines read, while it is being read. */
+    lines: number;
+    /** What it holds. */
+    preview: Preview | null;
+    /** What has been imported. */
+    progress: Progress | null;
+    /** Bytes received; the next piece begins there. */
+    received: number;
+    /** What is happening. */
+    step: ImportStep;
+    /** What `progress.bytes` will be at the end, roughly. */
+    total_bytes: number;
+};
+
 /** The origin of an imported message: what an export needs to write it back unchanged. */
 export type Imported = {
     /** Whether a bot wrote it. */
@@ -840,6 +1002,8 @@ export type Imported = {
     id: string;
     /** `join`, `system`, `action` or `deleted`; none for a plain message. */
     kind?: string;
+    /** Whether the archive's names in its text were replaced with mentions. */
+    mentions?: boolean;
     /** The archive's id of the message it replies to. */
     reply_to?: string;
     /** Its thread in the archive. */
@@ -848,6 +1012,20 @@ export type Imported = {
     ts: string;
     /** Its author's name in the archive, if that could not be used as an account name. */
     user?: string;
+};
+
+/** A person from an imported archive, as the community's owner sees them. */
+export type ImportedPerson = {
+    /** The member who has claimed them. */
+    claimed_by: User | null;
+    /** Whether they had been deactivated, or their name was removed here. */
+    disabled: boolean;
+    /** Their address in the archive. */
+    email: string | null;
+    /** Their name in the archive. */
+    name: string;
+    /** The account that the import created. Nobody can sign in to it. */
+    user: User;
 };
 
 /** A message in the inbox. */
@@ -990,6 +1168,16 @@ export type Login = {
     totp?: string | undefined;
 };
 
+/** A bot with its credentials, which are shown once. */
+export type MadeBot = Bot & {
+    /** Its token for the API and the WebSocket. */
+    access_token: string;
+    /** When the token expires. */
+    expires_at: Timestamp;
+    /** The key of the signatures on commands that are sent to an address, `whsec_…`. */
+    secret: string;
+};
+
 /** A new token, shown only once. */
 export type MadeJoinToken = {
     /** Its public half. */
@@ -1002,6 +1190,14 @@ export type MadeJoinToken = {
 export type MadeToken = Token & {
     /** For `Authorization: Bearer` and `identify`; it is told once. */
     access_token: string;
+};
+
+/** A new webhook, with its secret, which is shown once. */
+export type MadeWebhook = Webhook & {
+    /** Where to post to an incoming webhook, on any node. */
+    path: string | null;
+    /** Incoming: the last part of `path`. Outgoing: the key of its signatures, `whsec_…`. */
+    secret: string;
 };
 
 /** `PUT /v1/rooms/{r}/unread`. */
@@ -1196,6 +1392,14 @@ export type MoveShard = {
     to: NodeId;
 };
 
+/** Where an imported message is now. */
+export type MovedMessage = {
+    /** Its room. */
+    room: RoomId;
+    /** Its position in that room. */
+    seq: Seq;
+};
+
 /** A room, and where people find it. */
 export type NamedRoom = {
     /** Its community. */
@@ -1234,6 +1438,22 @@ export type NewBackup = {
     cut: Timestamp;
     /** Its file. */
     file: string;
+};
+
+/** `POST /v1/communities/{c}/claim-links`. */
+export type NewClaimLinks = {
+    /** Where to continue: `next` from the previous page. */
+    cursor?: string | undefined;
+    /** One person. Without it, a page of all who are unclaimed and neither bots nor deactivated. */
+    person?: UserId | undefined;
+};
+
+/** `POST /v1/communities/{c}/claim-requests`. */
+export type NewClaimRequest = {
+    /** Anything that helps the owner decide, in at most 512 characters. */
+    note?: string | undefined;
+    /** The imported person whom the caller claims to be. */
+    person: UserId;
 };
 
 /** A poll as its author asks for it. */
@@ -1294,6 +1514,16 @@ export type NotificationSettings = {
 
 /** Why a user is notified. */
 export type NotifyReason = "mention" | "reply" | "dm" | "keyword";
+
+/** Something that will not come along. */
+export type Omission = {
+    /** How often. */
+    count: number;
+    /** The first few files, lines or ids. */
+    places: string[];
+    /** What, and why. */
+    why: string;
+};
 
 /** An item of `GET /v1/directory`. */
 export type OpenCommunity = Community & {
@@ -1403,6 +1633,40 @@ export type Presence = {
     user: UserId;
 };
 
+/** What an import would bring. */
+export type Preview = {
+    /** Direct and group conversations. */
+    conversations: number;
+    /** Days with a message. */
+    days: number;
+    /** Custom emoji. */
+    emoji: number;
+    /** The size of all contained files and pictures. */
+    file_bytes: number;
+    /** Files of messages that the export contains. */
+    files: number;
+    /** The first of them, as `2024-03-30`. */
+    first_day: string | null;
+    /** What the export is, such as `Slack`. */
+    format: string;
+    /** The last of them. */
+    last_day: string | null;
+    /** What will not come along. */
+    left_out: Omission[];
+    /** Messages, with replies in threads and notices such as joins. */
+    messages: number;
+    /** The community's name in the export, or else the file's. */
+    name: string;
+    /** People, with bots. */
+    people: number;
+    /** Reactions. */
+    reactions: number;
+    /** The rooms, without conversations. */
+    rooms: RoomPreview[];
+    /** What to decide before importing. */
+    warnings: string[];
+};
+
 /** Counts of an import. */
 export type Progress = {
     /** Raw bytes read from the archive. */
@@ -1488,6 +1752,15 @@ export type Push = {
     ev: "file";
     file: File;
 } | {
+    command: CommandUse;
+    ev: "command";
+} | {
+    bot: UserId;
+    ev: "command_answer";
+    name: string;
+    room: RoomId;
+    text: string;
+} | {
     ev: "gap";
     from: Seq;
     room: RoomId;
@@ -1523,6 +1796,14 @@ export type PushTest = {
     problem: string | null;
 };
 
+/** `PUT /v1/communities/{c}/commands/{name}`. */
+export type PutCommand = {
+    /** What it does, in at most 100 characters. */
+    description?: string | undefined;
+    /** Where to send each use. Without it, the bot gets a `command` push. */
+    url?: string | undefined;
+};
+
 /** A span of each day, which may include midnight. */
 export type QuietHours = {
     /** Its start, such as `22:00`. */
@@ -1549,6 +1830,16 @@ export type ReactionSummary = {
     emoji: Emoji;
     /** Whether the caller is one of them. */
     me: boolean;
+};
+
+/** `POST /v1/admin/import/upload/read`. */
+export type ReadImport = {
+    /** The community to import into; it is created if necessary. Without one there is only a preview. */
+    community?: string | undefined;
+    /** The first day of an IRC log that has no dates. */
+    date?: string | undefined;
+    /** Rooms and categories to make private. */
+    private?: string[] | undefined;
 };
 
 /** How far the user has read a room. */
@@ -1595,8 +1886,26 @@ export type Register = {
     password: string;
 };
 
+/** `POST /v1/claims/register`. */
+export type RegisterByClaim = {
+    /** The name of the new account. */
+    name: string;
+    /** Its password. */
+    password: string;
+    /** What follows the `#` of the link. */
+    token: string;
+};
+
 /** Who may make an account. */
 export type Registration = "open" | "invite" | "closed";
+
+/** `POST /v1/communities/{c}/people/{u}/remove`. */
+export type RemovePerson = {
+    /** Whether to delete their messages. */
+    messages?: boolean | undefined;
+    /** Whether to remove their name, address and picture. */
+    name?: boolean | undefined;
+};
 
 /** `POST /v1/admin/files/remove-unused`. */
 export type RemoveUnused = {
@@ -1800,6 +2109,16 @@ export type RoomPreference = {
     unread_from: Seq | null;
 };
 
+/** A room in a [`Preview`]. */
+export type RoomPreview = {
+    /** Its messages. */
+    messages: number;
+    /** Its name. */
+    name: string;
+    /** Whether only its members will see it. */
+    private: boolean;
+};
+
 /** A room in the answer to `identify`. */
 export type RoomState = {
     /** Its community. */
@@ -1820,6 +2139,14 @@ export type RoomState = {
     read: Seq;
     /** The room. */
     room: RoomId;
+};
+
+/** `POST /v1/rooms/{r}/commands`. */
+export type RunCommand = {
+    /** The command's name, without the slash. */
+    name: string;
+    /** What follows the name. */
+    text?: string | undefined;
 };
 
 /** A backup in progress. */
@@ -2352,6 +2679,12 @@ export type UpdateRoom = {
     topic?: string | undefined;
 };
 
+/** `PATCH /v1/communities/{c}/webhooks/{id}`, for an outgoing webhook. */
+export type UpdateWebhook = {
+    /** Whether it is paused. Events during a pause are not sent later. */
+    paused: boolean;
+};
+
 /** One part of an upload. */
 export type UploadPart = {
     /** Where in the file it starts. */
@@ -2378,6 +2711,8 @@ export type UploadSlot = {
 export type User = {
     /** File id of a picture. */
     avatar: string | null;
+    /** Whether it is a bot or a webhook. */
+    bot?: boolean;
     /** When it was made. */
     created_at: Timestamp;
     /** The name that is shown. */
@@ -2403,6 +2738,60 @@ export type UserId = string;
 export type Vote = {
     /** The positions of the chosen answers, from 0; none withdraws the vote. */
     answers: number[];
+};
+
+/** A webhook. An incoming one has a `room`, an outgoing one a `url`. */
+export type Webhook = {
+    /** Who created it. An outgoing webhook gets only events that this member can read. */
+    by: UserId;
+    /** When. */
+    created_at: Timestamp;
+    /** Which events it sends. */
+    filter: WebhookFilter | null;
+    /** Its id; for an incoming webhook, also that of the account that it writes as. */
+    id: EntryId;
+    /** Its name. */
+    name: string;
+    /** Why it sends nothing at present. */
+    paused: string | null;
+    /** The room that it writes to. */
+    room: RoomId | null;
+    /** Where it sends events. */
+    url: string | null;
+};
+
+/** One event on its way to an outgoing webhook. */
+export type WebhookDelivery = {
+    /** Attempts so far. */
+    attempts: number;
+    /** When it happened. */
+    created_at: Timestamp;
+    /** Why the last attempt failed. */
+    error: string | null;
+    /** Its type. */
+    event: string;
+    /** Its id: the header `webhook-id` of every attempt. */
+    id: EntryId;
+    /** When the next attempt is due. */
+    next_at: Timestamp | null;
+    /** The event's room. */
+    room: RoomId;
+    /** Its position in that room. */
+    seq: Seq;
+    /** How far it is. */
+    state: DeliveryState;
+    /** The HTTP status of the last attempt. */
+    status: number | null;
+};
+
+/** Which events an outgoing webhook sends. An empty list allows all. */
+export type WebhookFilter = {
+    /** Types of events, such as `message.created`. */
+    events: string[];
+    /** Rooms, with their threads. */
+    rooms: RoomId[];
+    /** A new or edited message must contain one of these, in any case. */
+    words: string[];
 };
 
 /** `PUT /v1/communities/{c}/welcome`. */

@@ -1,0 +1,95 @@
+//! Other platforms' exports, imported: the real ones, and a later one of the same community.
+
+use serde_json::{Value, json};
+
+use super::{
+    COMMUNITY, corpora, exported, import,
+    packing::{archive_of, converted, read_path, zipped},
+    world::World,
+};
+use crate::{
+    convert::tests::samples::{self, Sample},
+    progress::Progress,
+};
+
+async fn import_sample(world: &World, sample: &Sample) -> Progress {
+    import(world, &converted(&zipped(sample, "")).expect("an export"), 3).await.expect("an import")
+}
+
+/// These fields of each exported line that has the first of them.
+async fn columns(world: &World, fields: &[&str]) -> Value {
+    let archive = exported(world, COMMUNITY, true).await;
+    let lines = serde_json::Deserializer::from_slice(&archive).into_iter::<Value>().map(|line| line.expect("JSON"));
+    lines
+        .filter(|line| !line[fields[0]].is_null())
+        .map(|line| fields.iter().map(|field| line[field].clone()).collect::<Value>())
+        .collect()
+}
+
+fn replaced(mut sample: Sample, changes: &[(&str, &str)]) -> Sample {
+    for (_, bytes) in &mut sample {
+        let text = String::from_utf8_lossy(bytes).into_owned();
+        *bytes = changes.iter().fold(text, |text, (from, to)| text.replace(from, to)).into_bytes();
+    }
+    sample
+}
+
+#[tokio::test]
+async fn a_second_import_of_any_format_changes_nothing() {
+    for sample in samples::all() {
+        let world = World::new().await;
+        let first = import_sample(&world, &sample).await;
+        let before = exported(&world, COMMUNITY, true).await;
+        let again = import_sample(&world, &sample).await;
+        assert_eq!((again.messages, again.changed, again.users, again.rooms), (0, 0, 0, 0), "{}", sample[0].0);
+        assert_eq!((again.skipped, exported(&world, COMMUNITY, true).await), (first.messages, before));
+    }
+}
+
+#[tokio::test]
+async fn a_later_export_knows_renamed_people_and_rooms_and_tells_namesakes_apart() {
+    let world = World::new().await;
+    import_sample(&world, &samples::slack()).await;
+    let mut later =
+        replaced(samples::slack(), &[("\"ana\"", "\"anita\""), ("Ana Lima", "Anita"), ("\"staff\"", "\"crew\"")]);
+    later
+        .iter_mut()
+        .filter(|(name, _)| name.starts_with("staff/"))
+        .for_each(|(name, _)| *name = "crew/2023-11-14.json");
+    let new =
+        json!([{"ts": "1700090000.000100", "user": "U4", "text": "Hi <@U1>", "user_profile": {"name": "ana"}}]);
+    later.push(("general/2023-11-15.json", new.to_string().into_bytes()));
+    let progress = import_sample(&world, &later).await;
+    assert_eq!((progress.messages, progress.users, progress.rooms, progress.left_out), (1, 1, 0, Vec::new()));
+    let (people, messages) =
+        (columns(&world, &["person", "display"]).await, columns(&world, &["text", "user", "room"]).await);
+    assert_eq!((&people[0], &people[1][1]), (&json!(["ana", "Anita"]), &json!("ana")));
+    assert_eq!(messages[4].as_array().expect("a line")[1..], [json!("ana"), json!("crew")]);
+    assert_eq!(messages[5], json!(["Hi <@ana>", people[1][0], "general"]));
+}
+
+#[tokio::test]
+async fn the_real_exports_arrive_with_the_counts_that_they_hold() {
+    let Some(folder) = corpora().map(|chat| chat.with_file_name("import")) else { return };
+    let expected: Value =
+        serde_json::from_slice(&std::fs::read(folder.join("EXPECTED.json")).expect("a file")).expect("JSON");
+    for (name, counts) in expected.as_object().expect("files") {
+        let (world, conversion) = (World::new().await, read_path(&folder.join(name)).expect("an export"));
+        let preview = conversion.preview.clone();
+        let progress = import(&world, &archive_of(conversion), 500).await.expect("an import");
+        let count = |field: &str| counts.pointer(field).and_then(Value::as_u64);
+        let messages = ["/message_objects", "/messages", "/objects/post", "/replies_inside_posts"].map(count);
+        assert_eq!([preview.messages, progress.messages], [messages.iter().flatten().sum::<u64>(); 2], "{name}");
+        let lines = async |field: &str| columns(&world, &[field]).await.as_array().expect("lines").len() as u64;
+        for (wanted, found) in [
+            (count("/channels").or(count("/objects/channel")), preview.rooms.len() as u64),
+            (count("/reaction_entries").or(count("/reactions")), preview.reactions),
+            (count("/threads"), progress.threads),
+            (count("/archived_channels"), lines("archived").await),
+            (count("/with_reactions"), lines("reactions").await),
+            (count("/edited"), lines("edited").await),
+        ] {
+            assert_eq!(wanted.unwrap_or(found), found, "{name}");
+        }
+    }
+}

@@ -1,0 +1,107 @@
+//! Exports as they arrive: in folders, zip and tar files, within each other, and made to do harm.
+
+use std::{fs, io::Write as _, path::Path, sync::atomic::AtomicU64};
+
+use flate2::{Compression, write::GzEncoder};
+use serde_json::json;
+use zip::{ZipWriter, write::SimpleFileOptions};
+
+use crate::{
+    conversion::Conversion,
+    convert::{
+        input::ConvertError,
+        output::Options,
+        tests::samples::{self, Sample},
+    },
+};
+
+pub(super) fn zipped(sample: &Sample, folder: &str) -> Vec<u8> {
+    let mut zip = ZipWriter::new(std::io::Cursor::new(Vec::new()));
+    for (name, bytes) in sample {
+        zip.start_file(format!("{folder}{name}"), SimpleFileOptions::default()).expect("memory");
+        zip.write_all(bytes).expect("memory");
+    }
+    zip.finish().expect("memory").into_inner()
+}
+
+pub(super) fn read_path(path: &Path) -> Result<Conversion, ConvertError> {
+    let name = path.file_name().expect("a name").to_string_lossy();
+    Conversion::read(path, &name, &Options::default(), &std::env::temp_dir(), &AtomicU64::new(0))
+}
+
+pub(super) fn archive_of(conversion: Conversion) -> Vec<u8> {
+    let mut archive = Vec::new();
+    conversion.write(&mut archive).expect("memory");
+    archive
+}
+
+/// The archive that a file with these bytes converts to.
+pub(super) fn converted(bytes: &[u8]) -> Result<Vec<u8>, ConvertError> {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    fs::write(file.path(), bytes).expect("a file");
+    read_path(file.path()).map(archive_of)
+}
+
+fn unpacked(sample: &Sample) -> tempfile::TempDir {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (name, bytes) in sample {
+        let path = folder.path().join(name);
+        fs::create_dir_all(path.parent().expect("a folder")).and_then(|()| fs::write(path, bytes)).expect("a file");
+    }
+    folder
+}
+
+#[test]
+fn an_export_reads_the_same_however_it_is_packed() {
+    for sample in samples::all() {
+        let folder = unpacked(&sample);
+        let wanted = archive_of(read_path(folder.path()).expect("a folder"));
+        let mut tar = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
+        tar.append_dir_all("export", folder.path()).expect("memory");
+        let tar = tar.into_inner().and_then(GzEncoder::finish).expect("memory");
+        let nested = zipped(&vec![("inner.zip", zipped(&sample, "")), ("__MACOSX/._inner.zip", vec![0])], "outer/");
+        for packed in [zipped(&sample, ""), zipped(&sample, "../../a folder/"), tar, nested] {
+            assert_eq!(
+                String::from_utf8(converted(&packed).expect("an export")),
+                String::from_utf8(wanted.clone())
+            );
+        }
+    }
+}
+
+#[test]
+fn a_file_reaches_the_media_beside_it_and_nothing_else() {
+    let attachments = ["media/a.txt", "media/link.txt", "secret.txt", "media/../secret.txt"]
+        .map(|url| json!({"url": url, "fileName": url}));
+    let message = json!({"id": "1", "timestamp": "2024-03-30T10:00:00Z", "author": {"id": "1", "name": "a"}, "attachments": attachments});
+    let export = json!({"guild": {}, "channel": {"name": "a"}, "messages": [message]}).to_string().into_bytes();
+    let folder =
+        unpacked(&vec![("a.json", export), ("media/a.txt", b"a".to_vec()), ("secret.txt", b"secret".to_vec())]);
+    std::os::unix::fs::symlink("../secret.txt", folder.path().join("media/link.txt")).expect("a link");
+    let preview = read_path(&folder.path().join("a.json")).expect("an export").preview;
+    assert_eq!((preview.files, preview.file_bytes, preview.left_out[0].count), (1, 1, 3));
+}
+
+#[test]
+fn files_in_grid_fs_are_joined_from_their_chunks() {
+    let mut sample = samples::rocket_chat();
+    sample.retain(|(name, _)| *name != "uploads/f1");
+    let chunk = |number: u8, data: &str| json!({"files_id": "f1", "n": number, "data": data});
+    sample.push(samples::collection("rocketchat_uploads.chunks.bson", &[chunk(1, "ZGVm"), chunk(0, "YWJj")]));
+    let archive = String::from_utf8(converted(&zipped(&sample, "")).expect("a dump")).expect("text");
+    assert!(archive.contains(r#""data":"YWJjZGVm""#), "{archive}");
+}
+
+#[test]
+fn a_bomb_a_cut_zip_and_a_changed_byte_are_refused() {
+    let whole = zipped(&samples::gitter(), "");
+    let error = |bytes: &[u8]| converted(bytes).expect_err("an error").0;
+    assert!(error(&whole[..whole.len() / 2]).contains("cut off or damaged"));
+    let directory = whole.windows(4).position(|bytes| bytes == b"PK\x01\x02").expect("a directory");
+    let changed =
+        |at: usize, bytes: [u8; 4]| [&whole[..directory + at], &bytes, &whole[directory + at + 4..]].concat();
+    assert!(error(&changed(16, [0; 4])).contains("checksum"));
+    assert!(error(&changed(24, 0xf000_0000_u32.to_le_bytes())).contains("unpacks to far more"));
+    let deep = (0..5).fold(whole.clone(), |inner, _| zipped(&vec![("a.zip", inner)], ""));
+    assert!(error(&deep).contains("no export"));
+}

@@ -1,0 +1,121 @@
+import { asRefusal, discardImport, type ImportUpload, importUpload, readImport, uploadImport } from "@hubbub/sdk";
+import { useState } from "react";
+import { Link } from "wouter";
+import { client } from "@/lib/client.ts";
+import { numberOf } from "@/lib/format.ts";
+import { routes } from "@/lib/routes.ts";
+import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
+import { asSentence, why } from "@/lib/why.ts";
+import { attempt } from "@/ui/attempt.ts";
+import { Field } from "@/ui/field.tsx";
+import { Panel } from "@/ui/panel.tsx";
+import { Failed, Loading } from "@/ui/states.tsx";
+import css from "./import.module.css";
+import { PreviewForm } from "./import-preview.tsx";
+
+function Status({ upload, isSending }: { upload: ImportUpload; isSending: boolean }) {
+    const { step, file, received, lines, progress, total_bytes, community } = upload;
+    const name = file.name;
+    if (step === "uploading" && !isSending) return <p>{text("import.interrupted", { name })}</p>;
+    if (step === "failed") return <p role="alert">{asSentence(upload.error ?? "")}</p>;
+    if (step === "done" && progress && community) {
+        const [messages, changed, skipped] = [progress.messages, progress.changed ?? 0, progress.skipped].map(
+            numberOf,
+        ) as [string, string, string];
+        return (
+            <>
+                <p role="status">{text("import.done", { messages, changed, skipped })}</p>
+                {progress.left_out?.map((one) => (
+                    <p key={one.why}>
+                        {numberOf(one.count)} × {one.why}
+                    </p>
+                ))}
+                <div className={css.buttons}>
+                    <Link href={routes.community(community)}>{text("import.open")}</Link>
+                    <Link href={routes.communitySettings(community, "people")}>{text("import.next")}</Link>
+                </div>
+            </>
+        );
+    }
+    const [words, share] =
+        step === "uploading"
+            ? [text("import.uploading", { name }), received / (file.size || 1)]
+            : step === "reading"
+              ? [text("import.reading", { name, lines: numberOf(lines) }), undefined]
+              : [
+                    text("import.importing", { count: numberOf(progress?.messages ?? 0) }),
+                    (progress?.bytes ?? 0) / (total_bytes || 1),
+                ];
+    return (
+        <label>
+            {words}
+            <progress key={step} value={share} />
+        </label>
+    );
+}
+
+/** Takes another platform's export in: upload, preview, import. The node does the work, and the page only watches. */
+export function Import() {
+    const { value: upload, refusal, reload, change } = useLoaded("import", () => importUpload(client.api), 1_000);
+    const [isSending, setSending] = useState(false);
+    const [isOver, setOver] = useState(false);
+    const [mistake, setMistake] = useState<string>();
+    if (upload === undefined) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
+    const isBusy = isSending || upload?.step === "reading" || upload?.step === "importing";
+    const take = async (file: File | undefined) => {
+        if (!file || isBusy) return;
+        setMistake(undefined);
+        setSending(true);
+        try {
+            await uploadImport(client.api, file, (now) => change(() => now));
+            await readImport(client.api, {});
+        } catch (error) {
+            setMistake(why(asRefusal(error)));
+        }
+        await reload();
+        setSending(false);
+    };
+    const isOffered = upload?.step === "previewed" || upload?.step === "failed";
+    return (
+        <div className={css.form}>
+            {/* biome-ignore lint/a11y/noStaticElementInteractions: the field inside is the way for a keyboard */}
+            <div
+                className={css.drop}
+                data-over={isOver || undefined}
+                onDragOver={(event) => {
+                    event.preventDefault();
+                    setOver(true);
+                }}
+                onDragLeave={() => setOver(false)}
+                onDrop={(event) => {
+                    event.preventDefault();
+                    setOver(false);
+                    void take(event.dataTransfer?.files[0]);
+                }}
+            >
+                <Panel isForm>
+                    <Field
+                        type="file"
+                        label={text("import.file")}
+                        hint={text("import.fileHint")}
+                        error={mistake}
+                        disabled={isBusy}
+                        onChange={({ currentTarget: field }) => {
+                            void take(field.files?.[0]);
+                            field.value = "";
+                        }}
+                    />
+                    {upload && upload.step !== "previewed" && <Status upload={upload} isSending={isSending} />}
+                </Panel>
+            </div>
+            {isOffered && upload.preview && (
+                <PreviewForm
+                    preview={upload.preview}
+                    onImport={(wanted) => readImport(client.api, wanted).then(reload)}
+                    onDiscard={() => attempt(discardImport(client.api).then(reload))}
+                />
+            )}
+        </div>
+    );
+}
