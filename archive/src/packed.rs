@@ -347,7 +347,7 @@ impl Packed {
         for name in collections {
             let file = Arc::new(tempfile::tempfile_in(&self.scratch).map_err(disk)?);
             let (mut chunks, mut start) = (BTreeMap::<String, BTreeMap<u64, Stretch>>::new(), 0);
-            grid_files(self, &name, &mut |id, number, bytes| {
+            grid_files(self, &name, |id, number, bytes| {
                 (&*file).write_all(bytes).map_err(disk)?;
                 chunks
                     .entry(id.to_owned())

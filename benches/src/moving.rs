@@ -34,22 +34,14 @@ impl Site {
         let port = (0..100).map(|_| rand::random_range(10_000..20_000)).find(is_free).context("no port is free")?;
         let (listen, password) = (format!("127.0.0.1:{port}"), folder.path().join("password"));
         let mut serve = command(binary, folder.path());
-        serve.args([
-            "serve",
-            "--listen",
-            &listen,
-            "--admin-listen",
-            "127.0.0.1:0",
-            "--rate-limits",
-            "off",
-            "--access-ttl",
-            "86400",
-        ]);
+        serve.args(["serve", "--listen", &listen, "--admin-listen", "127.0.0.1:0", "--rate-limits", "off"]);
         let (server, owner) = (Server::start("the node", serve).await?, Rest::new(&format!("http://{listen}")));
         let mut site = Self { binary: binary.to_owned(), folder, server, owner };
         std::fs::write(&password, PASSWORD)?;
         site.run(&["user", "create", "mover", "--owner", "--password-file", &password.to_string_lossy()]).await?;
-        site.owner = site.owner.with_token(&site.owner.login("mover", PASSWORD).await?.access_token);
+        // A large export takes longer than a signed-in token lasts.
+        let token = site.run(&["token", "mover", "--ttl", "1 day"]).await?;
+        site.owner = site.owner.with_token(String::from_utf8(token)?.trim());
         Ok(site)
     }
 

@@ -342,7 +342,13 @@ impl TestRequest<'_> {
         };
         let (head, body) = response.into_parts();
         let bytes = to_bytes(body, usize::MAX).await.expect("a body in memory");
-        let body = if bytes.is_empty() || head.headers.contains_key(header::CONTENT_DISPOSITION) {
+        let is_lines = head.headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind == "application/x-ndjson");
+        // Slack's scripts expect a bare `ok` from a webhook.
+        let body = if bytes.is_empty()
+            || bytes == "ok"
+            || is_lines
+            || head.headers.contains_key(header::CONTENT_DISPOSITION)
+        {
             Value::Null
         } else {
             serde_json::from_slice(&bytes).expect("every answer is JSON")

@@ -81,16 +81,6 @@ impl Webhooks {
         self.hub.communities().pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
     }
 
-    /// Makes one attempt at everything that has happened and is due.
-    ///
-    /// # Errors
-    /// `unavailable`.
-    #[cfg(test)]
-    pub(crate) async fn catch_up(&self) -> Result<(), Refusal> {
-        self.follow_once(&mut following::Follower::default()).await?;
-        self.deliver_once().await.map(drop)
-    }
-
     /// Follows the logs and sends deliveries. It never returns, and may be dropped at any time.
     pub async fn run(&self) {
         tokio::join!(self.follow(), self.deliver(), self.forget_old());

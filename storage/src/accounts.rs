@@ -6,9 +6,12 @@
 use std::fmt::Debug;
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::UserId;
+use hubbub_protocol::{
+    ids::{ShardSeq, UserId},
+    shard::ShardId,
+};
 
-use crate::{error::StoreError, facts::User};
+use crate::{StoredEvent, error::StoreError, facts::User};
 
 /// Accounts and their passwords.
 #[async_trait]
@@ -38,4 +41,13 @@ pub trait AccountStore: Send + Sync + Debug {
     async fn owners(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError>;
     /// Replaces `before` with `after`, except for the name, if the stored account still equals `before`. Returns whether it did.
     async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError>;
+
+    /// The messages and reactions of `user` in a stretch of a shard's feed, in order.
+    async fn written_by(
+        &self,
+        shard: ShardId,
+        user: UserId,
+        after: ShardSeq,
+        until: ShardSeq,
+    ) -> Result<Vec<StoredEvent>, StoreError>;
 }

@@ -5,16 +5,14 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 use hubbub_protocol::{
     audit::AuditEntry,
-    ids::{CommunityId, EntryId, RoleId, RoomId, Seq, ShardSeq, UserId},
+    ids::{CommunityId, EntryId, RoleId, RoomId, Seq, UserId},
     permissions::Permissions,
     roles::Overwrite,
-    shard::ShardId,
     time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    StoredEvent,
     error::StoreError,
     facts::{Policy, Report, Sanction, SanctionKind},
 };
@@ -107,13 +105,4 @@ pub trait ModerationStore: Send + Sync + Debug {
         after: Seq,
         until: Seq,
     ) -> Result<Vec<(Seq, Timestamp)>, StoreError>;
-
-    /// The messages and reactions of `user` in a stretch of a shard's feed, in order.
-    async fn written_by(
-        &self,
-        shard: ShardId,
-        user: UserId,
-        after: ShardSeq,
-        until: ShardSeq,
-    ) -> Result<Vec<StoredEvent>, StoreError>;
 }

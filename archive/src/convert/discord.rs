@@ -229,6 +229,7 @@ fn place(out: &mut Output<'_>, file: &str, channel: &Value) -> Result<Place, Con
 
 /// Converts these files.
 pub(super) fn convert(out: &mut Output<'_>, names: &[&str]) -> Result<(), ConvertError> {
+    out.has_titles = true;
     let (files, mut heads) = (out.files, Vec::new());
     for name in names {
         heads.push((*name, JsonReader::open(files, name)?.head("messages")?));

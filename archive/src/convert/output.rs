@@ -16,7 +16,6 @@ use hubbub_protocol::{
     names::{beginning_of, folded},
     room::RoomKind,
 };
-use sha2::Digest as _;
 
 use super::{
     input::{ConvertError, ExportFiles},
@@ -72,6 +71,8 @@ pub struct Output<'a> {
     /// The hash of each file that has been read, and where its content is spooled.
     hashes: HashMap<String, (String, Vec<u8>)>,
     count: u64,
+    /// Whether the format names its threads. Otherwise a thread is called as its first message begins.
+    pub(super) has_titles: bool,
 }
 
 impl fmt::Debug for Output<'_> {
@@ -105,6 +106,7 @@ impl<'a> Output<'a> {
             emoji: HashMap::new(),
             hashes: HashMap::new(),
             count: 0,
+            has_titles: false,
         }
     }
 

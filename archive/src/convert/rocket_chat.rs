@@ -25,7 +25,7 @@ pub(crate) const GRID_COLLECTIONS: [&str; 2] = ["rocketchat_uploads.chunks.bson"
 pub(crate) fn grid_files(
     files: &dyn ExportFiles,
     name: &str,
-    each: &mut dyn FnMut(&str, u64, &[u8]) -> Result<(), ConvertError>,
+    mut each: impl FnMut(&str, u64, &[u8]) -> Result<(), ConvertError>,
 ) -> Result<(), ConvertError> {
     documents(files, name, &mut |chunk| {
         each(

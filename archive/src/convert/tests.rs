@@ -187,7 +187,7 @@ fn discord_brings_threads_replies_emoji_and_media_and_asks_what_is_private() {
 fn mattermost_keeps_the_channels_of_a_closed_team_closed() {
     let mattermost = convert(samples::mattermost());
     assert_eq!(
-        mattermost.columns(&["source_id", "room", "private", "members"])[2],
+        mattermost.columns(&["source_id", "room", "private", "members"])[3],
         json!(["mattermost:b/town", "Town (2)", true, ["bob"]])
     );
     assert_eq!(

@@ -6,7 +6,6 @@ pub mod outfile;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use futures_util::StreamExt;
 use hubbub::{config::NodeConfig, failure::Failure};
 
 use self::download::{to_file, to_zip_or_folder};

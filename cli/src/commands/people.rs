@@ -17,7 +17,7 @@ use crate::admin_link::AdminLink;
 pub(super) const EXAMPLES: &str = "\
 Examples:
   hubbub people list --community Lab
-  hubbub people links --community Lab --address https://chat.example > links.csv
+  hubbub people links --community Lab --address https://chat.example
   hubbub people claim --community Lab ana.old --by ana
   hubbub people remove --community Lab bob --name --messages";
 

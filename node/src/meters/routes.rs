@@ -17,8 +17,8 @@ use axum::http::{Method, StatusCode};
 use hubbub_actors::meter::{Histogram, Meters, Stamp};
 use utoipa::openapi::{OpenApi, PathItem};
 
-/// The maximum number of routes; there are about 160.
-pub const ROUTES_MAX: usize = 220;
+/// The maximum number of routes; there are about 260.
+pub const ROUTES_MAX: usize = 320;
 /// The label for a request that matches no route.
 pub const OTHER: &str = "other";
 /// The label for all pages of published rooms.

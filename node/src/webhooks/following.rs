@@ -58,6 +58,16 @@ fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room) -> bool {
 }
 
 impl Webhooks {
+    /// Makes one attempt at everything that has happened and is due.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    #[cfg(test)]
+    pub(crate) async fn catch_up(&self) -> Result<(), Refusal> {
+        self.follow_once(&mut Follower::default()).await?;
+        self.deliver_once().await.map(drop)
+    }
+
     pub(super) async fn follow(&self) {
         let mut follower = Follower::default();
         loop {

@@ -3,10 +3,14 @@
 use std::ops::Bound::{Excluded, Unbounded};
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::UserId;
+use hubbub_protocol::{
+    event::EventKind,
+    ids::{ShardSeq, UserId},
+    shard::ShardId,
+};
 
 use super::{MemStore, facts::distinct};
-use crate::{accounts::AccountStore, error::StoreError, facts::User};
+use crate::{LogStore as _, StoredEvent, accounts::AccountStore, error::StoreError, facts::User};
 
 #[async_trait]
 impl AccountStore for MemStore {
@@ -73,5 +77,20 @@ impl AccountStore for MemStore {
             *known = User { name: known.name.clone(), created_at: known.created_at, ..after.clone() };
         }
         Ok(unchanged)
+    }
+
+    async fn written_by(
+        &self,
+        shard: ShardId,
+        user: UserId,
+        after: ShardSeq,
+        until: ShardSeq,
+    ) -> Result<Vec<StoredEvent>, StoreError> {
+        let count = usize::try_from(until.0.saturating_sub(after.0)).unwrap_or(usize::MAX);
+        let mut events = self.feed(shard, after, count).await?;
+        events.retain(|event| {
+            event.by == user && matches!(event.kind, EventKind::MessageCreated | EventKind::ReactionAdded)
+        });
+        Ok(events)
     }
 }

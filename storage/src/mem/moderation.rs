@@ -4,14 +4,12 @@ use async_trait::async_trait;
 use hubbub_protocol::{
     audit::AuditEntry,
     event::EventKind,
-    ids::{CommunityId, EntryId, RoomId, Seq, ShardSeq, UserId},
-    shard::ShardId,
+    ids::{CommunityId, EntryId, RoomId, Seq, UserId},
     time::Timestamp,
 };
 
 use super::{MemStore, facts::distinct};
 use crate::{
-    LogStore as _, StoredEvent,
     error::StoreError,
     facts::{Policy, Report, Sanction, SanctionKind},
     moderation::{AuditFilter, ModerationStore},
@@ -100,20 +98,5 @@ impl ModerationStore for MemStore {
         let events = state.log.rooms.get(&room).map_or_else(Vec::new, |log| log.after(after, count));
         let theirs = events.iter().filter(|event| event.by == user && event.kind == EventKind::MessageCreated);
         Ok(theirs.map(|event| (event.seq, event.ts)).collect())
-    }
-
-    async fn written_by(
-        &self,
-        shard: ShardId,
-        user: UserId,
-        after: ShardSeq,
-        until: ShardSeq,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let count = usize::try_from(until.0.saturating_sub(after.0)).unwrap_or(usize::MAX);
-        let mut events = self.feed(shard, after, count).await?;
-        events.retain(|event| {
-            event.by == user && matches!(event.kind, EventKind::MessageCreated | EventKind::ReactionAdded)
-        });
-        Ok(events)
     }
 }

@@ -1,7 +1,12 @@
 //! [`AccountStore`] for the SQL databases.
 
 use async_trait::async_trait;
-use hubbub_protocol::ids::UserId;
+use hubbub_protocol::{
+    event::EventKind,
+    ids::{RoomId, Seq, ShardSeq, UserId},
+    shard::ShardId,
+    time::Timestamp,
+};
 
 use super::{
     Database,
@@ -10,7 +15,7 @@ use super::{
     select::{after_of, among, count, from, users},
     statement::Statement,
 };
-use crate::{accounts::AccountStore, error::StoreError, facts::User};
+use crate::{StoredEvent, accounts::AccountStore, error::StoreError, facts::User};
 
 fn create_user(user: &User, password_hash: Option<&str>) -> Vec<Statement> {
     let password = password_hash.map(|hash| set_password(user.id, hash));
@@ -80,5 +85,29 @@ impl<D: Database> AccountStore for D {
 
     async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError> {
         Ok(self.write("a user", vec![replace_user(before, after)]).await?.affected == 1)
+    }
+
+    async fn written_by(
+        &self,
+        shard: ShardId,
+        user: UserId,
+        after: ShardSeq,
+        until: ShardSeq,
+    ) -> Result<Vec<StoredEvent>, StoreError> {
+        let sql = "SELECT room_id, seq, shard_seq, CAST(kind AS bigint), ts, body FROM message \
+                   WHERE shard_id = $1 AND shard_seq > $2 AND shard_seq <= $3 AND kind IN (1, 5) AND sender = $4 \
+                   ORDER BY shard_seq";
+        let theirs =
+            from(sql).bind(i64::from(shard.0)).bind(after.to_sql()).bind(until.to_sql()).bind(user.to_sql());
+        let event = |row: &D::Row| StoredEvent {
+            room: RoomId::from_sql(row.number(0)),
+            seq: Seq::from_sql(row.number(1)),
+            shard_seq: ShardSeq::from_sql(row.number(2)),
+            kind: if row.number(3) == 1 { EventKind::MessageCreated } else { EventKind::ReactionAdded },
+            by: user,
+            ts: Timestamp(row.number(4)),
+            push: row.bytes(5).get(1..).unwrap_or_default().to_vec().into(),
+        };
+        Ok(self.read("messages", theirs).await?.iter().map(event).collect())
     }
 }

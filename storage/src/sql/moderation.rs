@@ -3,9 +3,7 @@
 use async_trait::async_trait;
 use hubbub_protocol::{
     audit::AuditEntry,
-    event::EventKind,
-    ids::{CommunityId, EntryId, RoomId, Seq, ShardSeq, UserId},
-    shard::ShardId,
+    ids::{CommunityId, EntryId, RoomId, Seq, UserId},
     time::Timestamp,
 };
 
@@ -16,7 +14,6 @@ use super::{
     select::{after_of, among, count, from, selecting},
 };
 use crate::{
-    StoredEvent,
     error::StoreError,
     facts::{Policy, Report, Sanction, SanctionKind},
     moderation::{AuditFilter, ModerationStore},
@@ -155,29 +152,5 @@ impl<D: Database> ModerationStore for D {
         let theirs = from(sql).bind(room.to_sql()).bind(after.to_sql()).bind(until.to_sql()).bind(user.to_sql());
         let found = self.read("messages", theirs).await?;
         Ok(found.iter().map(|row| (Seq::from_sql(row.number(0)), Timestamp(row.number(1)))).collect())
-    }
-
-    async fn written_by(
-        &self,
-        shard: ShardId,
-        user: UserId,
-        after: ShardSeq,
-        until: ShardSeq,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let sql = "SELECT room_id, seq, shard_seq, CAST(kind AS bigint), ts, body FROM message \
-                   WHERE shard_id = $1 AND shard_seq > $2 AND shard_seq <= $3 AND kind IN (1, 5) AND sender = $4 \
-                   ORDER BY shard_seq";
-        let theirs =
-            from(sql).bind(i64::from(shard.0)).bind(after.to_sql()).bind(until.to_sql()).bind(user.to_sql());
-        let event = |row: &D::Row| StoredEvent {
-            room: RoomId::from_sql(row.number(0)),
-            seq: Seq::from_sql(row.number(1)),
-            shard_seq: ShardSeq::from_sql(row.number(2)),
-            kind: if row.number(3) == 1 { EventKind::MessageCreated } else { EventKind::ReactionAdded },
-            by: user,
-            ts: Timestamp(row.number(4)),
-            push: row.bytes(5).get(1..).unwrap_or_default().to_vec().into(),
-        };
-        Ok(self.read("messages", theirs).await?.iter().map(event).collect())
     }
 }

@@ -42,7 +42,7 @@ export default async function moving({ node, open, as }) {
     await ana.getByText("Otter of old").waitFor({ state: "detached" });
     await button(ana, "Make link").click();
     const link = new URL(await ana.getByRole("textbox", { name: "Link for Wren of old" }).inputValue());
-    await confirm(ana, "Done");
+    await confirm(ana, "I have copied it");
     const claimant = await open(null, { path: link.pathname + link.hash });
     await claimant.getByRole("heading", { name: "Welcome back, Wren of old" }).waitFor();
     await claimant.getByLabel("Password", { exact: true }).fill(PASSWORD);

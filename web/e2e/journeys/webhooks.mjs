@@ -11,8 +11,8 @@ function echo(token) {
     socket.onopen = () => socket.send(JSON.stringify({ id: 1, op: "identify", token }));
     return new Promise((identified) => {
         socket.onmessage = ({ data }) => {
-            const { id, command } = JSON.parse(data);
-            if (id === 1) identified();
+            const { re, command } = JSON.parse(data);
+            if (re === 1) identified();
             if (!command) return;
             void fetch(command.response_path, {
                 method: "POST",
@@ -28,25 +28,25 @@ export default function webhooks({ node, open }) {
         const dialog = wanda.getByRole("dialog");
         await section(wanda, "Bots");
         await button(wanda, "New bot").click();
-        await dialog.getByLabel("Name").fill("Echo");
+        await dialog.getByRole("textbox", { name: "Name" }).fill("Echo");
         await button(dialog, "Create").click();
         const token = await dialog.getByRole("textbox", { name: "Token" }).inputValue();
-        await confirm(wanda, "Done");
+        await confirm(wanda, "I have copied it");
         await call(node.url, token, "PUT", `${api}/commands/echo`, { description: "Says it again" });
         await (await open(null)).evaluate(echo, token);
 
         await section(wanda, "Webhooks");
         await button(wanda, "New outgoing webhook").click();
-        await dialog.getByLabel("Name").fill("Inside");
+        await dialog.getByRole("textbox", { name: "Name" }).fill("Inside");
         await dialog.getByLabel("Address").fill(node.url);
         await button(dialog, "Create").click();
         await dialog.getByText("private or local network").waitFor();
         await confirm(wanda, "Cancel");
         await button(wanda, "New incoming webhook").click();
-        await dialog.getByLabel("Name").fill("Deploys");
+        await dialog.getByRole("textbox", { name: "Name" }).fill("Deploys");
         await button(dialog, "Create").click();
         const address = await dialog.getByRole("textbox", { name: "Address of the webhook" }).inputValue();
-        await confirm(wanda, "Done");
+        await confirm(wanda, "I have copied it");
 
         const wilf = await open("wilf", { path: `/rooms/${room}` });
         const posted = await fetch(address, { method: "POST", body: JSON.stringify({ text: "Release *7* is out" }) });

@@ -136,7 +136,7 @@ impl Output<'_> {
         if let Some(authors) = self.authors.get_mut(&line.room).filter(|authors| !authors.contains(&line.user)) {
             authors.insert(line.user.clone());
         }
-        if line.thread.as_ref() == Some(&line.id) && !line.mentions.is_empty() {
+        if !self.has_titles && line.thread.as_ref() == Some(&line.id) && !line.mentions.is_empty() {
             // A title is plain text, and takes the names as they are now.
             let named = |text: String, entry: &String| {
                 let (sign, name) = entry.split_at(1);

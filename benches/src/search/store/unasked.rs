@@ -85,6 +85,7 @@ part! {
 
 part! {
     AccountStore {}
+    written_by(ShardId, UserId, ShardSeq, ShardSeq) -> Vec<StoredEvent>;
     create_user(&User, Option<&str>) -> ();
     password_hash(UserId) -> Option<String>;
     set_password_hash(UserId, &str) -> ();
@@ -199,7 +200,6 @@ part! {
 
 part! {
     ModerationStore {}
-    written_by(ShardId, UserId, ShardSeq, ShardSeq) -> Vec<StoredEvent>;
     policies(&[CommunityId]) -> Vec<(CommunityId, Policy)>;
     sanctions_of(CommunityId, UserId) -> Vec<Sanction>;
     sanctions(CommunityId, SanctionKind, Timestamp, Option<UserId>, usize) -> Vec<Sanction>;

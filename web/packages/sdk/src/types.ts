@@ -184,6 +184,7 @@ type Changed =
           roles_changed?: boolean;
           reports?: boolean;
           emoji_changed?: boolean;
+          claim_requested?: boolean;
           created_at?: Timestamp;
       });
 

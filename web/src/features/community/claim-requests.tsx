@@ -23,7 +23,7 @@ function Side({ title, user }: { title: string; user: User }) {
     return (
         <div>
             <small>{title}</small>
-            <Avatar id={user.id} name={user.display} image={user.avatar} size={56} />
+            <Avatar id={user.id} name={user.display} image={user.avatar} size={48} />
             <bdi>{user.display}</bdi>
             <small>@{user.name}</small>
         </div>

@@ -3,7 +3,7 @@
 import { type ClaimOffer, claimByLink, previewClaim, registerByClaim } from "@hubbub/sdk";
 import { useState } from "react";
 import { Link } from "wouter";
-import { navigate, navigate } from "wouter/use-browser-location";
+import { navigate } from "wouter/use-browser-location";
 import { client, useMe } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { signedIn, useSession } from "@/lib/session.ts";
@@ -12,7 +12,7 @@ import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { why } from "@/lib/why.ts";
 import { AccountNameField } from "@/parts/account/account-name-field.tsx";
-import { accountMistakes, accountName, inviteCode, nameIsTaken } from "@/parts/account/account-rules.ts";
+import { accountMistakes, accountName, nameIsTaken } from "@/parts/account/account-rules.ts";
 import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
@@ -42,7 +42,9 @@ export default function Claim() {
         return (
             <Gate title={text("claims.overTitle")} lead={text("claims.over")}>
                 <div className={css.form}>
-                    <Link href={routes.home} className={css.button}>{text("invite.home")}</Link>
+                    <Link href={routes.home} className={css.button}>
+                        {text("invite.home")}
+                    </Link>
                 </div>
             </Gate>
         );
@@ -56,7 +58,11 @@ export default function Claim() {
     }
     const { person, community_name: community } = value;
     return (
-        <Gate title={text("claims.title", { name: person.display })} lead={text("claims.lead", { community })} picture={<Avatar id={person.id} name={person.display} size={80} />}>
+        <Gate
+            title={text("claims.title", { name: person.display })}
+            lead={text("claims.lead", { community })}
+            picture={<Avatar id={person.id} name={person.display} size={80} />}
+        >
             <ClaimForm token={token} offer={value} />
         </Gate>
     );
@@ -79,8 +85,18 @@ function ClaimForm({ token, offer }: { token: string; offer: ClaimOffer }) {
             <form {...form.props} className={css.form}>
                 {!isSignedIn && (
                     <>
-                        <AccountNameField error={form.mistakes.name} defaultValue={offer.name.toLowerCase().replace(/[^a-z0-9_.-]/g, "").slice(0, 32)} />
-                        <NewPasswordField name="password" label={text("signIn.password")} error={form.mistakes.password} />
+                        <AccountNameField
+                            error={form.mistakes.name}
+                            defaultValue={offer.name
+                                .toLowerCase()
+                                .replace(/[^a-z0-9_.-]/g, "")
+                                .slice(0, 32)}
+                        />
+                        <NewPasswordField
+                            name="password"
+                            label={text("signIn.password")}
+                            error={form.mistakes.password}
+                        />
                     </>
                 )}
                 <FormNote form={form} />
