@@ -20,7 +20,7 @@ const EXPORT = {
     messages: [
         message(1, wren, "The **first** nest"),
         message(2, otter, "As in https://discord.com/channels/1/2/1"),
-        { id: "3" },
+        { id: "3", author: wren },
     ],
 };
 const file = (name, text) => ({ name, mimeType: "application/json", buffer: Buffer.from(text) });
@@ -76,6 +76,7 @@ export default async function moving({ node, open, as }) {
     await ana.getByText("Wren of old").waitFor({ state: "detached" });
     await button(ana, "Undo claim").click();
     await confirm(ana, "Undo claim");
+    await lutra.reload();
     await article(lutra, "As in").getByText("Otter of old").waitFor();
     assert.doesNotMatch(await published(), /Lutra/);
 

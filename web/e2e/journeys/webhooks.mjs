@@ -7,9 +7,10 @@ import { article, composer, sees, write } from "../room.mjs";
 
 /** Runs in a page: connects a bot, which answers each command with its text. */
 function echo(token) {
-    const socket = new WebSocket(`ws://${location.host}/v1/ws`);
+    const socket = new WebSocket(`ws://${location.host}/v1/ws`, "hubbub.v1.json");
     socket.onopen = () => socket.send(JSON.stringify({ id: 1, op: "identify", token }));
-    return new Promise((identified) => {
+    return new Promise((identified, closed) => {
+        socket.onclose = closed;
         socket.onmessage = ({ data }) => {
             const { re, command } = JSON.parse(data);
             if (re === 1) identified();

@@ -69,8 +69,9 @@ export class Timelines {
     /** Shows what is in memory at once, then loads what was missed. Returns a function that closes the room. */
     open(room: RoomId): () => void {
         this.views.set(room, (this.views.get(room) ?? 0) + 1);
+        const isFirst = !this.recent.includes(room);
         this.recent = [...this.recent.filter((other) => other !== room), room];
-        if (!this.get(room).loaded) this.begin(room).catch(() => {});
+        if (isFirst || !this.get(room).loaded) this.begin(room).catch(() => {});
         void this.enter(room);
         let isOpen = true;
         return () => {
@@ -83,7 +84,10 @@ export class Timelines {
     /** Shows a room's cached messages or newest page, without waiting for the socket. `enter` reports failures. */
     private async begin(room: RoomId): Promise<void> {
         await Promise.all([this.hooks.restore(room), this.api.token()]);
-        if (this.isOpen(room) && !this.get(room).loaded && !this.wanted.has(room)) await this.show(room, {});
+        const { loaded, messages } = this.get(room);
+        // A claim changes the author of imported messages without an event in their room.
+        const isCurrent = loaded && !messages.some((message) => message.imported);
+        if (this.isOpen(room) && !isCurrent && !this.wanted.has(room)) await this.show(room, {});
     }
 
     /** The last handled seq of each open room, for resuming. */
