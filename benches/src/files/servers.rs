@@ -18,6 +18,8 @@ use tokio::{
     time::sleep,
 };
 
+use crate::server::Server;
+
 /// Starts a server, which ends when the result is dropped.
 async fn listening(command: &mut Command, port: u16) -> Result<Child> {
     let child = command
@@ -49,7 +51,7 @@ async fn curl(url: &str, header: &str, upload: Option<&Path>) -> Result<Duration
 
 /// A node with its files in a folder, and somebody who is signed in.
 pub(super) struct Node {
-    _process: Child,
+    _server: Server,
     pub(super) pid: u32,
     pub(super) rest: Rest,
     url: String,
@@ -61,10 +63,11 @@ impl Node {
         let (port, mut serve) = (free_port(), Command::new(binary));
         serve.args(["serve", "--listen", &format!("127.0.0.1:{port}"), "--admin-listen", "127.0.0.1:0"]);
         serve.args(["--registration", "open", "--rate-limits", "off", "--data-dir"]).arg(folder.join("node"));
-        let (process, url) = (listening(&mut serve, port).await?, format!("http://127.0.0.1:{port}"));
+        // The port is open before the node serves, so this waits for its own word.
+        let (server, url) = (Server::start("the node", serve).await?, format!("http://127.0.0.1:{port}"));
         let token = Rest::new(&url).register("ada", PASSWORD).await?.access_token;
-        let (pid, rest) = (process.id().context("the node has ended")?, Rest::new(&url).with_token(&token));
-        Ok(Self { _process: process, pid, rest, url, authorization: format!("Authorization: Bearer {token}") })
+        let (pid, rest) = (server.pid(), Rest::new(&url).with_token(&token));
+        Ok(Self { _server: server, pid, rest, url, authorization: format!("Authorization: Bearer {token}") })
     }
 
     /// Uploads a file in one request. Returns its id, the time until it was stored, and until it was ready.

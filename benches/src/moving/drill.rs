@@ -17,7 +17,7 @@ use hubbub_protocol::{
 use serde_json::{Value, json};
 
 use super::{PASSWORD, Site};
-use crate::output::say;
+use crate::output;
 
 const CLAIMS: usize = 50;
 const COMMUNITY: &str = "Moved";
@@ -79,6 +79,10 @@ impl Export {
             .map_or_else(|| "its files or its length".to_owned(), |(one, other)| format!("{one} became {other}"));
         Ok((self.hashes != other.hashes).then_some(line))
     }
+}
+
+fn say(line: &str) -> Result<()> {
+    output::say(&format!("{line}\n"))
 }
 
 async fn import(site: &Site, file: &Path, community: &str) -> Result<Value> {
