@@ -20,6 +20,7 @@ CREATE TABLE claim_link (
     expires_at   bigint NOT NULL
 );
 CREATE INDEX claim_link_hash ON claim_link (hash);
+CREATE INDEX claim_link_community ON claim_link (community_id);
 
 CREATE TABLE claim_request (
     id           bigint PRIMARY KEY,
