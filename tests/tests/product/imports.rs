@@ -46,7 +46,9 @@ fn post(mut stream: impl Read + Write, community: &str, body: &[u8]) -> String {
 fn a_refused_import_names_its_reason_however_large_the_file_is() {
     let node = Node::fresh(&[]);
     let slack = br#"[{"type": "message", "user": "U1", "ts": "1711756800.000100", "text": "hi"},"#;
-    for (beginning, reason) in [(&b"PK\x03\x04"[..], "hubbub import FILE"), (slack, "export of Slack"), (b"{}", "line 1:")] {
+    for (beginning, reason) in
+        [(&b"PK\x03\x04"[..], "hubbub import FILE"), (slack, "export of Slack"), (b"{}", "line 1:")]
+    {
         let file = large(beginning);
         for flags in [&["--direct"][..], &[]] {
             let (is_done, said) = import(&node, &file, "Old", flags);
