@@ -24,6 +24,8 @@ export default async function threadMentions(journey) {
         const elsewhere = async () => {
             await page.visit(`/rooms/${rooms.announcements}`);
             await page.getByRole("button", { name: /^Members \(/ }).waitFor();
+            // The code that announces a mention is loaded after the room is shown.
+            await page.waitForLoadState("networkidle");
         };
         const inTitle = async () => Number(/^\((\d+)\)/.exec(await page.title())?.[1] ?? 0);
         const badge = roomLink(page, /^sail-loft.*1 mention/);
