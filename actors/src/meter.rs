@@ -103,6 +103,8 @@ pub struct Meters {
     pub delivery: Histogram,
     /// Nanoseconds in which connections' tasks wrote what sockets had not taken at once, taken out by who reads it.
     pub late_ns: AtomicU64,
+    /// Appends so far that are not part of an import, which gives way to them. Counted also when not measuring.
+    pub live_appends: AtomicU64,
 }
 
 impl Default for Meters {
@@ -124,6 +126,7 @@ impl Meters {
             batch: Histogram::default(),
             delivery: Histogram::default(),
             late_ns: AtomicU64::default(),
+            live_appends: AtomicU64::new(0),
         }
     }
 

@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | look names up, create what is missing | [`records`] | [`name_cache`], [`creating`], [`community`] |
 //! | tell stored messages from new ones | [`matching`] | [`finding`] |
-//! | store new messages | [`plan`], [`group`] | [`storing`] |
+//! | store new messages | [`plan`], [`group`], [`pace`] | [`storing`] |
 //! | apply changes to stored ones | [`message_state`] | [`changes`], [`import_notes`] |
 //! | apply room settings and thread titles | | [`rooms`], [`titles`] |
 //! | apply details of people, emoji and conversations | | [`people`], [`pictures`], [`conversations`] |
@@ -25,6 +25,7 @@ pub mod importer;
 pub mod matching;
 pub mod message_state;
 pub mod name_cache;
+mod pace;
 mod people;
 mod pictures;
 pub mod plan;

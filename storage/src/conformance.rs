@@ -195,6 +195,7 @@ macro_rules! conformance_tests {
             claims:
                 a_claim_marks_its_person_and_ends_links_and_requests,
                 imported_people_and_messages_are_found_by_name,
+                import_records_of_one_transaction_apply_in_order,
             ;
             integrations:
                 a_delivery_is_added_once_leased_once_and_forgotten_when_finished,

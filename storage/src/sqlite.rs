@@ -13,8 +13,10 @@
 
 mod append;
 mod blank;
+mod checkpoints;
 mod copy_guard;
 mod database;
+mod effects;
 mod fast_append;
 mod history;
 mod info;
@@ -44,6 +46,7 @@ pub struct SqliteStore {
     /// The writing connection, until the store is closed.
     writer: Arc<Mutex<Option<Writer>>>,
     readers: SqlitePool,
+    checkpoints: Arc<checkpoints::Checkpoints>,
     /// When and why the last write failed, on a full disk for instance; `None` if it succeeded.
     failed: Arc<parking_lot::Mutex<Option<(Instant, String)>>>,
 }
@@ -101,6 +104,7 @@ impl SqliteStore {
     /// Closes the connections: running operations finish, later ones fail. The journal is merged into the file.
     pub async fn close(&self) {
         self.readers.close().await;
+        self.checkpoints.close().await;
         let writer = self.writer.lock().await.take();
         if let Some(mut writer) = writer {
             // Without this the file still opens: its mark matches its inode.

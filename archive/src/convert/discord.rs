@@ -232,7 +232,7 @@ pub(super) fn convert(out: &mut Output<'_>, names: &[&str]) -> Result<(), Conver
     out.has_titles = true;
     let (files, mut heads) = (out.files, Vec::new());
     for name in names {
-        heads.push((*name, JsonReader::open(files, name)?.head("messages")?));
+        heads.push((*name, JsonReader::open(files, name)?.head("messages", "channel")?));
     }
     heads.sort_by_key(|(_, head)| head["channel"].text("type").ends_with("Thread"));
     let mut places = Vec::new();

@@ -212,13 +212,19 @@ impl JsonReader {
         Ok(())
     }
 
-    /// Reads the fields of an object that come before its field `list`, and nothing more.
-    pub(super) fn head(mut self, list: &str) -> Result<Value, ConvertError> {
+    /// Reads the fields of an object other than `list`. It stops there if the field `wanted` has come.
+    pub(super) fn head(mut self, list: &str, wanted: &str) -> Result<Value, ConvertError> {
         let mut head = serde_json::Map::new();
         self.take(b'{')?;
         while !self.take(b'}')? {
-            let Some(name) = self.value()?.as_str().filter(|name| *name != list).map(str::to_owned) else { break };
-            head.insert(name, self.value()?);
+            let name = self.value()?.as_str().unwrap_or_default().to_owned();
+            if name != list {
+                head.insert(name, self.value()?);
+            } else if head.contains_key(wanted) {
+                break;
+            } else {
+                self.skip()?;
+            }
         }
         Ok(head.into())
     }

@@ -194,7 +194,7 @@ fn attachment<'a>(files: &'a dyn ExportFiles, folder: &str, name: &str, size: Op
 
 /// Converts the file `name`.
 pub(super) fn convert(out: &mut Output<'_>, name: &str) -> Result<(), ConvertError> {
-    let (head, mut room) = (JsonReader::open(out.files, name)?.head("messages")?, Room::default());
+    let (head, mut room) = (JsonReader::open(out.files, name)?.head("messages", "room_name")?, Room::default());
     JsonReader::open(out.files, name)?.items_of("messages", &mut |event| {
         room.learn(&event);
         Ok(())

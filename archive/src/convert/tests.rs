@@ -1,5 +1,6 @@
 //! Each converter on a small export, and all of them on damaged ones.
 
+mod key_order;
 pub(crate) mod samples;
 
 use std::{collections::BTreeMap, io};

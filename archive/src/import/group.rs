@@ -21,19 +21,31 @@ use super::{
 };
 use crate::convert::emoji;
 
-/// Builds the events of a group, with their facts.
+/// The seqs of these messages when the first gets `first`.
+pub fn seqs(items: &[Item], first: Seq) -> impl Iterator<Item = Seq> {
+    items.iter().scan(first, |next, Item { line, thread, .. }| {
+        let events = 1
+            + usize::from(line.is_deleted() || line.pinned)
+            + line.reactions.len()
+            + usize::from(thread.is_some());
+        Some(std::mem::replace(next, Seq(next.0 + events as u64)))
+    })
+}
+
+/// Builds the events of `count` messages of a group, with their facts. `stored` has the seqs of the messages before them.
 #[must_use]
-pub fn build(group: &Group, first: Seq) -> (Vec<ImportedEvent>, Vec<Effect>) {
-    let mut events: Vec<ImportedEvent> = Vec::with_capacity(group.items.len());
-    let mut effects = Vec::with_capacity(group.items.len());
-    let mut seqs: Vec<Seq> = Vec::with_capacity(group.items.len());
-    for item in &group.items {
-        let seq = Seq(first.0 + events.len() as u64);
+pub fn build_part(group: &Group, stored: &[Seq], count: usize, first: Seq) -> (Vec<ImportedEvent>, Vec<Effect>) {
+    let items = &group.items[stored.len()..][..count];
+    let mut events: Vec<ImportedEvent> = Vec::with_capacity(count);
+    let mut effects = Vec::with_capacity(count);
+    let seqs: Vec<Seq> = stored.iter().copied().chain(seqs(items, first)).collect();
+    for (item, &seq) in items.iter().zip(&seqs[stored.len()..]) {
+        debug_assert_eq!(seq.0, first.0 + events.len() as u64);
         let reply_to = item.reply_to.map(|answers| match answers {
             ReplyTarget::Stored(seq) => seq,
             ReplyTarget::Within(place) => seqs[place],
         });
-        seqs.push(seq);
+
         let ts = Timestamp::parse(&item.line.ts).unwrap_or_default();
         events.push(ImportedEvent {
             by: item.by,

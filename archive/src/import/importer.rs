@@ -17,7 +17,7 @@ use std::{
 };
 
 use futures_util::future::BoxFuture;
-use hubbub_actors::Hub;
+use hubbub_actors::{Hub, answer::unavailable};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, RoomId, Seq, UserId},
@@ -25,7 +25,7 @@ use hubbub_protocol::{
     room::{Parent, RoomKind},
 };
 use hubbub_storage::{claims::Claim, facts::Community};
-use tokio::sync::mpsc;
+use tokio::{runtime::Handle, sync::mpsc};
 
 use super::{
     community,
@@ -33,6 +33,7 @@ use super::{
     finding,
     matching::{self, Incoming, Verdict},
     name_cache::{self, NameCache, UnknownNames},
+    pace::Pace,
     plan,
     records::new_room,
     room_change,
@@ -64,6 +65,7 @@ pub struct Importer {
     pub(super) community: Community,
     pub(super) known: NameCache,
     pub(super) progress: Progress,
+    pace: Pace,
     pub(super) left_out: SkipReasons,
     pub(super) deferred_changes: Vec<room_change::Change>,
     pub(super) files: ImportedFiles,
@@ -95,6 +97,7 @@ impl Importer {
             known,
             progress,
             left_out,
+            pace: Pace::new(),
             deferred_changes: Vec::new(),
             files: ImportedFiles::default(),
             aliases: HashMap::new(),
@@ -171,22 +174,46 @@ impl Importer {
         hub: Hub,
         files: Option<Arc<dyn ArchiveFiles>>,
         community: &'a str,
-        mut batches: mpsc::Receiver<Result<Batch, SourceError>>,
+        batches: mpsc::Receiver<Result<Batch, SourceError>>,
         report: &'a mut (dyn FnMut(Progress) + Send),
     ) -> BoxFuture<'a, Result<Progress, Refusal>> {
         // Boxed so that it is compiled, and optimised, in this crate.
         Box::pin(async move {
-            let unread = |error: SourceError| Refusal::new(ErrorCode::BadRequest, error.to_string());
-            let mut next = batches.recv().await.transpose().map_err(unread)?;
-            let mut importer = Self { files: ImportedFiles::new(files), ..Self::begin(hub, community).await? };
-            while let Some(batch) = next {
-                importer.import_batch(batch).await?;
-                report(importer.progress.clone());
-                next = batches.recv().await.transpose().map_err(unread)?;
+            let ((reports, mut reported), community) = (mpsc::channel(1), community.to_owned());
+            // On a thread of its own: planning a batch takes 20 ms, for which it would hold up everybody's messages.
+            let import = tokio::task::spawn_blocking(move || {
+                Handle::current().block_on(async {
+                    tokio::select! {
+                        biased;
+                        () = reports.closed() => Err(unavailable()),
+                        done = Box::pin(Self::run(hub, files, &community, batches, &reports)) => done,
+                    }
+                })
+            });
+            while let Some(progress) = reported.recv().await {
+                report(progress);
             }
-            importer.change_rooms().await?;
-            Ok(Progress { left_out: importer.left_out.all(), ..importer.progress })
+            import.await.unwrap_or_else(|_| Err(Refusal::new(ErrorCode::Internal, "something broke in the import")))
         })
+    }
+
+    async fn run(
+        hub: Hub,
+        files: Option<Arc<dyn ArchiveFiles>>,
+        community: &str,
+        mut batches: mpsc::Receiver<Result<Batch, SourceError>>,
+        reports: &mpsc::Sender<Progress>,
+    ) -> Result<Progress, Refusal> {
+        let unread = |error: SourceError| Refusal::new(ErrorCode::BadRequest, error.to_string());
+        let mut next = batches.recv().await.transpose().map_err(unread)?;
+        let mut importer = Self { files: ImportedFiles::new(files), ..Self::begin(hub, community).await? };
+        while let Some(batch) = next {
+            importer.import_batch(batch).await?;
+            reports.send(importer.progress.clone()).await.map_err(|_| unavailable())?;
+            next = batches.recv().await.transpose().map_err(unread)?;
+        }
+        importer.change_rooms().await?;
+        Ok(Progress { left_out: importer.left_out.all(), ..importer.progress })
     }
 
     async fn import_batch(&mut self, batch: Batch) -> Result<(), Refusal> {
@@ -306,8 +333,8 @@ impl Importer {
             |room, title| new_room(&hub, &community, RoomKind::Thread, title, Some(Parent { room, seq: Seq(0) }));
         let plan = plan::plan(community.id, lines, &mut names, community.owner, new_thread);
         self.known.restore(names);
-        self.progress.threads += store_groups(&hub, plan.rooms).await?;
-        store_groups(&hub, plan.threads).await?;
+        self.progress.threads += store_groups(&hub, &mut self.pace, plan.rooms).await?;
+        store_groups(&hub, &mut self.pace, plan.threads).await?;
         self.progress.messages += count;
         Ok(())
     }

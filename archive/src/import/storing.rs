@@ -1,8 +1,12 @@
 //! Stores events with their facts, in one commit per room.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    collections::VecDeque,
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
 
-use futures_util::{StreamExt, TryStreamExt, stream};
+use futures_util::{FutureExt, StreamExt, stream::FuturesUnordered};
 use hubbub_actors::{Hub, room::ImportedEvent};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -10,7 +14,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{Effect, refusal::store_refusal};
 
-use super::{group, plan::Group};
+use super::{group, pace::Pace, plan::Group};
 
 /// Rooms that are stored at once; the appender takes 2,048.
 pub(super) const ROOMS_AT_ONCE: usize = 256;
@@ -57,18 +61,46 @@ pub(super) async fn archive_all(
     archive(hub, room, move |_| (all.0.clone(), all.1.clone())).await.map(drop)
 }
 
-/// Stores groups concurrently; returns how many threads they started.
+/// Stores groups, as many messages at once as `pace` allows; returns how many threads they started.
 ///
 /// # Errors
 /// `busy`, `unavailable`.
-pub(super) async fn store_groups(hub: &Hub, groups: Vec<Group>) -> Result<u64, Refusal> {
-    let stored = groups.into_iter().map(|group| async move {
-        let threads = group.items.iter().filter(|item| item.thread.is_some()).count() as u64;
-        let group = Arc::new(group);
-        let room = group.room;
-        archive(hub, room, move |first| group::build(&group, first)).await?;
-        Ok::<_, Refusal>(threads)
-    });
-    let counts: Vec<u64> = stream::iter(stored).buffer_unordered(ROOMS_AT_ONCE).try_collect().await?;
-    Ok(counts.iter().sum())
+pub(super) async fn store_groups(hub: &Hub, pace: &mut Pace, groups: Vec<Group>) -> Result<u64, Refusal> {
+    let threads = groups.iter().flat_map(|group| &group.items).filter(|item| item.thread.is_some()).count();
+    // Each group with the seqs of its messages that are stored.
+    let mut left: VecDeque<_> = groups.into_iter().map(|group| (Arc::new(group), Arc::new(Vec::new()))).collect();
+    let (mut parts, mut in_flight) = (FuturesUnordered::new(), 0);
+    loop {
+        let most = pace.messages_max(hub.meters().live_appends.load(Ordering::Relaxed));
+        while in_flight < most
+            && parts.len() < ROOMS_AT_ONCE
+            && let Some((group, stored)) = left.pop_front()
+        {
+            // At most half, so that one room encodes its events while another's are written.
+            let count = (most / 2).min(group.items.len() - stored.len());
+            in_flight += count;
+            parts.push(store_part(hub, group, stored, count).map(move |done| (done, count)));
+        }
+        let Some((done, count)) = parts.next().await else { return Ok(threads as u64) };
+        let (group, stored) = done?;
+        in_flight -= count;
+        if stored.len() < group.items.len() {
+            left.push_front((group, stored));
+        }
+    }
+}
+
+/// Stores the next `count` messages of a group, and adds their seqs to `stored`.
+async fn store_part(
+    hub: &Hub,
+    group: Arc<Group>,
+    stored: Arc<Vec<Seq>>,
+    count: usize,
+) -> Result<(Arc<Group>, Arc<Vec<Seq>>), Refusal> {
+    let (its_group, its_stored) = (group.clone(), stored.clone());
+    let first =
+        archive(hub, group.room, move |first| group::build_part(&its_group, &its_stored, count, first)).await?;
+    let seqs = group::seqs(&group.items[stored.len()..][..count], first);
+    let stored = stored.iter().copied().chain(seqs).collect();
+    Ok((group, Arc::new(stored)))
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    ids::{EntryId, Seq},
+    ids::{CommunityId, EntryId, Seq},
     time::Timestamp,
 };
 
@@ -91,4 +91,16 @@ pub async fn imported_people_and_messages_are_found_by_name(store: Arc<dyn Store
     apply(&store, &[Effect::DeleteImported { community: OWLS, kind: ImportKind::User, ext: "Robert".into() }])
         .await;
     assert_eq!(store.all_imported(OWLS, ImportKind::User).await.expect("a read"), []);
+}
+
+pub async fn import_records_of_one_transaction_apply_in_order(store: Arc<dyn Store>) {
+    let (community, kind) = (CommunityId::from_raw(7), ImportKind::Message);
+    let put = |ext: &str, id| Effect::PutImported { community, kind, ext: ext.to_owned(), id, seq: Seq(1) };
+    let delete = Effect::DeleteImported { community, kind, ext: "gone".to_owned() };
+    store
+        .apply(&[put("gone", 1), put("1\"ü", 2), delete, put("12", 3), put("12", u64::MAX >> 1)])
+        .await
+        .expect("a write");
+    let expected = [("1\"ü".to_owned(), 2), ("12".to_owned(), u64::MAX >> 1)];
+    assert_eq!(store.all_imported(community, kind).await.expect("a read"), expected);
 }

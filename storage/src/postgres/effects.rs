@@ -1,8 +1,7 @@
 //! Batches frequent effects: all read markers, mentions and imported names of a transaction take one statement each,
 //! instead of a round trip for every one.
 //!
-//! No other effect touches their tables but one that takes a mention back, which finds it here; so they may be applied
-//! after all others.
+//! They are applied after the other effects, except those that would remove them.
 
 use std::collections::HashMap;
 
@@ -55,6 +54,10 @@ pub(super) fn batched(effects: &[Effect]) -> Vec<Statement> {
             }
             Effect::RetitleThread { thread, parent, from, to } => {
                 statements.extend(effects::retitle(RETITLE, *thread, *parent, from, to));
+            }
+            Effect::DeleteImported { .. } => {
+                statements.extend(std::mem::take(&mut batched).statements());
+                statements.extend(effects::statements(effect));
             }
             other => statements.extend(effects::statements(other)),
         }

@@ -15,6 +15,7 @@ use sqlx::{AssertSqlSafe, Connection, Row, SqliteConnection};
 use super::{AsyncWork, SqliteStore, WorkError, database, fast_append, read_failed};
 use crate::{
     append::{AppendBatch, AppendOutcome, NewEvent, ShardAppend},
+    effect::Effect,
     error::StoreError,
     info::StoreInfo,
     log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, StoredEvent, Window},
@@ -200,7 +201,11 @@ impl LogStore for SqliteStore {
             if fast_append::is_eligible(&batch.shards) { self.append_fast(batch).await } else { Ok(false) };
         let appended = match appended {
             Ok(true) => Ok(vec![AppendOutcome::Committed; batch.shards.len()]),
-            Ok(false) => self.write("events", Append(batch.clone())).await,
+            Ok(false) => self.write("events", Append(batch.clone())).await.inspect(|_| {
+                let is_import = |effect: &&Effect| matches!(effect, Effect::PutImported { .. });
+                self.checkpoints
+                    .after(batch.shards.iter().flat_map(|part| &part.effects).filter(is_import).count());
+            }),
             Err(error) => Err(error),
         };
         match appended {

@@ -9,6 +9,7 @@ use sqlx::{
 
 use super::{AsyncWork, SqliteStore, WorkError, read_failed};
 use crate::{
+    effect::Effect,
     error::StoreError,
     sql::{
         Database, ListOf, WriteResult,
@@ -107,6 +108,10 @@ impl Database for SqliteStore {
 
     fn body_contains(row: &str, bytes: &str) -> String {
         format!("instr({row}.body, CAST('{bytes}' AS BLOB)) > 0")
+    }
+
+    fn effects(effects: &[Effect]) -> Vec<Statement> {
+        super::effects::batched(effects)
     }
 
     async fn read(&self, what: &'static str, statement: Statement) -> Result<Vec<SqliteRow>, StoreError> {

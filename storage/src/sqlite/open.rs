@@ -15,7 +15,7 @@ use sqlx::{
 };
 use tokio::sync::Mutex;
 
-use super::{SqliteStore, Writer, copy_guard, migrations::MIGRATIONS, rollback};
+use super::{SqliteStore, Writer, checkpoints::Checkpoints, copy_guard, migrations::MIGRATIONS, rollback};
 use crate::{error::StoreError, sql::redaction};
 
 /// The journal's preallocated size: 1,000 pages of 4 KiB. It grows to its limit as needed.
@@ -73,6 +73,7 @@ impl SqliteStore {
         }
         // On a full disk the mark cannot be written, but the store still serves its data.
         let _ = copy_guard::mark(&mut writer, file).await;
+        let checkpoints = Checkpoints::new(options.clone().create_if_missing(false));
         let readers = options.read_only(true).create_if_missing(false);
         let readers = SqlitePoolOptions::new()
             .max_connections(READERS)
@@ -83,8 +84,12 @@ impl SqliteStore {
             .connect_with(readers)
             .await
             .map_err(fail)?;
-        let store =
-            Self { writer: Arc::new(Mutex::new(Some(Writer::of(writer)))), readers, failed: Arc::default() };
+        let store = Self {
+            writer: Arc::new(Mutex::new(Some(Writer::of(writer)))),
+            readers,
+            checkpoints,
+            failed: Arc::default(),
+        };
         redaction::redact_earlier_deletions(&store).await?;
         Ok(store)
     }

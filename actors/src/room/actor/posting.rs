@@ -5,7 +5,10 @@
 //! Nobody is sent an event, and no author is answered, before the event is on disk. The author is answered after the event
 //! was handed to those who follow: who is answered may at once ask for somebody to be removed.
 
-use std::{borrow::Cow, sync::Arc};
+use std::{
+    borrow::Cow,
+    sync::{Arc, atomic::Ordering},
+};
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use hubbub_protocol::{
@@ -24,12 +27,11 @@ use crate::{
     meter::Stamp,
     peers::Fact,
     relay::{Delivery, RelayMessage},
-    room::side_effects::file_effects,
     room::{
         NewPost, RoomRef,
         core::Decision,
         request::{RoomReply, RoomRequest},
-        side_effects::SideEffects,
+        side_effects::{SideEffects, file_effects},
     },
 };
 
@@ -114,6 +116,7 @@ impl RoomState {
             may_linger: !is_archive && !std::mem::take(&mut self.has_waited),
             handed_in: tokio::time::Instant::now(),
         };
+        self.deps.env.meters.live_appends.fetch_add(u64::from(!is_archive), Ordering::Relaxed);
         let handed_in = self.deps.env.meters.stamp();
         self.deps.env.meters.queue.observe(asked, handed_in);
         let mut taken = Vec::with_capacity(accepted.len());
