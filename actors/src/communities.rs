@@ -52,6 +52,7 @@ pub mod room_members;
 pub mod rooms;
 mod sanctions;
 mod settings;
+mod sign_in;
 pub mod threads;
 mod trial;
 mod unlisted_rooms;

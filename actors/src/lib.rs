@@ -17,6 +17,7 @@ pub mod hot;
 pub mod hub;
 pub mod invisible;
 pub mod local_shards;
+pub mod look_alike;
 pub mod markers;
 mod member_lists;
 pub mod meter;

@@ -11,6 +11,8 @@
 //! 6. The kind of room, then a timeout, raid mode or rules that were not accepted. Without `view`, nothing is left.
 //! 7. The lock of a thread.
 //!
+//! A role that needs a second factor grants nothing, in steps 1 and 4, to a member who has none.
+//!
 //! `explain` takes the same steps and records which one decided; `hierarchy` says who may manage whom.
 
 mod explain;
@@ -68,9 +70,24 @@ impl MemberContext {
         of_roles(&self.policy.roles, self.role_ids(), |role| role.id.raw())
     }
 
+    /// Whether a role grants the member nothing, for lack of a second factor. Its denials still apply.
+    #[must_use]
+    pub fn is_suspended(&self, role: &Role) -> bool {
+        role.needs_second_factor && !self.member.as_ref().is_some_and(|member| member.has_second_factor)
+    }
+
+    /// The member's roles that grant their rights.
+    fn granting_roles(&self) -> impl Iterator<Item = &Role> {
+        self.roles().filter(|role| !self.is_suspended(role))
+    }
+
     /// The overwrites of a room for these roles.
-    fn role_overwrites<'a>(&'a self, room: &'a Room) -> impl Iterator<Item = &'a Overwrite> {
-        of_roles(&room.overwrites, self.role_ids(), |overwrite| overwrite.id.raw())
+    fn role_overwrites<'a>(&'a self, room: &'a Room) -> impl Iterator<Item = Overwrite> {
+        of_roles(&room.overwrites, self.role_ids(), |overwrite| overwrite.id.raw()).map(|overwrite| {
+            let role = self.policy.role(RoleId::from_raw(overwrite.id.raw()));
+            let is_suspended = role.is_some_and(|role| self.is_suspended(role));
+            Overwrite { allow: if is_suspended { Permissions::NONE } else { overwrite.allow }, ..*overwrite }
+        })
     }
 
     /// What the user is granted in the community, regardless of a timeout or raid mode.
@@ -80,7 +97,7 @@ impl MemberContext {
             _ if self.is_owner() => Permissions::ALL,
             Some(member) => {
                 let base = self.community.member_permissions | member.extra_permissions;
-                self.roles().fold(base, |sum, role| sum | role.permissions)
+                self.granting_roles().fold(base, |sum, role| sum | role.permissions)
             }
             None => Permissions::NONE,
         }
@@ -145,7 +162,7 @@ impl MemberContext {
         if room.private {
             rights = if is_listed { rights | Permissions::VIEW } else { rights.without(Permissions::VIEW) };
         }
-        let add = |(allow, deny), overwrite: &Overwrite| (allow | overwrite.allow, deny | overwrite.deny);
+        let add = |(allow, deny), overwrite: Overwrite| (allow | overwrite.allow, deny | overwrite.deny);
         let (allow, deny) = self.role_overwrites(room).fold((Permissions::NONE, Permissions::NONE), add);
         rights = rights.without(deny) | allow;
         rights = Overwrite::find(&room.overwrites, self.user).map_or(rights, |own| own.apply(rights));

@@ -90,6 +90,14 @@ pub(crate) enum Command {
         #[arg(long)]
         json: bool,
     },
+    /// Time the check of a token, and the sends of a member while strangers flood the node
+    Strangers {
+        /// Messages that the member sends in each phase, 50 a second
+        #[arg(long, default_value_t = 500)]
+        messages: usize,
+        #[command(flatten)]
+        node: NodeArgs,
+    },
     /// Rehearse a move: import an export, claim people, search, publish, export and compare
     MovingDay {
         /// The export

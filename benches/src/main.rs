@@ -42,7 +42,9 @@ mod schedule;
 mod scratch;
 mod search;
 mod server;
+mod site;
 mod store;
+mod strangers;
 mod texts;
 mod transport;
 mod turns;
@@ -94,6 +96,9 @@ fn main() -> Result<()> {
         Command::Transport(args) => transport::measure(&args),
         Command::ImportFormats { messages, formats, padding, node, json } => {
             two_threads()?.block_on(moving::formats::measure(&node.binary()?, messages, &formats, padding, json))
+        }
+        Command::Strangers { messages, node } => {
+            two_threads()?.block_on(strangers::measure(&node.binary()?, messages))
         }
         Command::MovingDay { file, node } => {
             two_threads()?.block_on(moving::drill::rehearse(&node.binary()?, &file))

@@ -188,3 +188,11 @@ fn the_drill_of_a_move_loses_nothing() {
         assert!(said.contains(line), "{said}");
     }
 }
+
+#[test]
+fn tokens_are_timed_and_strangers_flood_beside_a_member() {
+    let mut bench = Command::new(env!("CARGO_BIN_EXE_hubbub-benches"));
+    let done = bench.args(["strangers", "--messages", "2", "--hubbub"]).arg(program()).output().expect("run");
+    let said = String::from_utf8_lossy(&done.stdout);
+    assert!(done.status.success() && said.contains("| ES256") && said.contains("| public requests"), "{done:?}");
+}

@@ -23,6 +23,7 @@ mod paging;
 pub mod people;
 pub mod room;
 pub mod search;
+pub mod security;
 pub mod serve;
 pub mod store;
 pub mod target;
@@ -110,6 +111,12 @@ pub enum Command {
     /// List imported people, and let members claim them, on a running or a stopped node.
     #[command(after_help = people::EXAMPLES)]
     People(people::People),
+    /// Read the security log and check that it was not changed, on a running or a stopped node.
+    #[command(after_help = security::AUDIT_EXAMPLES)]
+    Audit(security::Audit),
+    /// Replace the keys that sign access tokens, on a running or a stopped node.
+    #[command(after_help = security::KEYS_EXAMPLES)]
+    Keys(security::Keys),
     /// Back up a node's whole store, running or stopped, and restore it.
     #[command(subcommand, after_help = backup::EXAMPLES)]
     Backup(backup::BackupCommand),
@@ -171,7 +178,7 @@ impl Cli {
                 output::line(&String::from_utf8_lossy(&script));
                 Ok(())
             }
-            Command::Config(command) => command.run(self.config.as_deref()),
+            Command::Config(command) => command.run(self.config.as_deref()).await,
             Command::LogLevel(options) => options.run(&self.data_dir).await,
             Command::Metrics(command) => {
                 command.run();
@@ -194,6 +201,8 @@ impl Cli {
             Command::File(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Token(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::People(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Audit(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Keys(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Import(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Backup(command) => Box::pin(command.run(&self.data_dir, &loaded().finish()?)).await,
             Command::Store(command) => command.run(&self.data_dir, loaded).await,

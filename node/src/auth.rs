@@ -18,27 +18,37 @@
 
 pub mod accounts;
 mod admission;
+mod confirmation;
+mod factors;
 pub mod keys;
 mod mac;
 pub mod name;
+mod new_password;
 pub mod owners;
+mod passkeys;
 pub mod password;
 pub mod refresh;
+mod renewal_keys;
 pub mod reset;
 mod restored;
 pub mod resume_token;
+mod rotation;
 pub mod session_status;
 pub mod sessions;
 pub mod setup;
+mod tickets;
 pub mod token;
 pub mod tokens;
+mod totp;
+mod upkeep;
+pub mod webauthn;
 
-use std::{fmt::Debug, sync::Arc, time::Duration};
+use std::{fmt::Debug, path::PathBuf, sync::Arc, time::Duration};
 
 use hubbub_actors::{bounded_cache::BoundedCache, caller::Caller};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::{DeviceId, TsidGenerator},
+    ids::{DeviceId, TsidGenerator, UserId},
     peer::BoxFuture,
     ports::Clock,
     time::Timestamp,
@@ -55,7 +65,9 @@ use self::{
     session_status::SessionStatuses,
     token::{Claims, TokenError},
 };
-use crate::{config::values::Registration, store::restored::restored_at};
+use crate::{
+    config::values::Registration, credentials::Credentials, security_log::SecurityLog, store::restored::restored_at,
+};
 
 pub use self::token::ACCESS_TTL_MAX;
 
@@ -86,6 +98,12 @@ pub struct AuthConfig {
     pub registration: Registration,
     /// Whether cookies are restricted to encrypted connections.
     pub cookies_secure: bool,
+    /// Whether new passwords may not be common ones.
+    pub refuse_common_passwords: bool,
+    /// How long entries stay in the security log.
+    pub log_kept: Duration,
+    /// Where the newest entry of the security log is noted.
+    pub log_head_file: Option<PathBuf>,
 }
 
 impl Default for AuthConfig {
@@ -97,6 +115,9 @@ impl Default for AuthConfig {
             refresh_ttl: REFRESH_TTL,
             registration: Registration::Invite,
             cookies_secure: false,
+            refuse_common_passwords: true,
+            log_kept: LASTING_TTL_MAX,
+            log_head_file: None,
         }
     }
 }
@@ -127,6 +148,9 @@ pub enum VerifyError {
     /// Its session could not be looked up.
     #[error(transparent)]
     Store(BatchLoadError),
+    /// Its issuer or its account could not be looked up, or it may not have an account.
+    #[error(transparent)]
+    Refused(#[from] Refusal),
 }
 
 /// Signs people in. Cheap to clone.
@@ -148,6 +172,9 @@ struct Parts {
     /// Tokens whose use was recorded lately.
     recently_used: BoundedCache<DeviceId, ()>,
     refresh: RefreshTokens,
+    ticket_key: mac::HmacSha256,
+    credentials: Credentials,
+    log: SecurityLog,
     /// When the store was last restored. Constant, since a restore requires stopping all nodes.
     restored_at: Option<Timestamp>,
     sign_out: Arc<dyn SignOut>,
@@ -180,6 +207,9 @@ impl Auth {
             recently_used: BoundedCache::new(RECENTLY_USED_MAX).expiring_after(USE_RECORDED_EVERY),
             sessions: SessionStatuses::new(Arc::clone(&store), access_ttl),
             refresh: RefreshTokens::new(&refresh_key),
+            ticket_key: mac::hmac(&[b"tickets", &refresh_key[..]].concat()),
+            credentials: Credentials::new(store.clone(), clock.clone()),
+            log: SecurityLog::new(store.clone(), clock.clone(), config.log_head_file.clone()),
             restored_at: restored_at(&*store).await?,
             config: AuthConfig { access_ttl, ..config },
             store,
@@ -196,6 +226,21 @@ impl Auth {
     #[must_use]
     pub fn config(&self) -> &AuthConfig {
         &self.parts.config
+    }
+
+    /// The security log.
+    #[must_use]
+    pub fn log(&self) -> &SecurityLog {
+        &self.parts.log
+    }
+
+    pub(crate) fn credentials(&self) -> &Credentials {
+        &self.parts.credentials
+    }
+
+    /// Whether a session of `user` has not ended.
+    pub(crate) async fn is_signed_in(&self, user: UserId, sid: DeviceId) -> Result<bool, VerifyError> {
+        Ok(self.parts.sessions.of(sid).await.map_err(VerifyError::Store)? == Some(user))
     }
 
     fn now(&self) -> Timestamp {
@@ -230,12 +275,17 @@ impl Auth {
 
     async fn claims(&self, token: &str) -> Result<Claims, VerifyError> {
         let parts = &*self.parts;
-        let digest: [u8; 32] = Sha256::digest(token).into();
+        let unread = |error| VerifyError::Store(BatchLoadError::Store(Arc::new(error)));
+        let mut keys = parts.keys.at(self.now()).await.map_err(unread)?;
+        // With the generation, so that a revoked key's tokens are verified again.
+        let digest: [u8; 32] =
+            Sha256::new_with_prefix(keys.generation().to_be_bytes()).chain_update(token).finalize().into();
         if let Some(claims) = parts.verified.get(&digest) {
             return Ok(claims);
         }
-        let keys = parts.keys.at(self.now()).await;
-        let keys = keys.map_err(|error| VerifyError::Store(BatchLoadError::Store(Arc::new(error))))?;
+        if token::key_id(token).is_some_and(|kid| keys.find(&kid).is_none()) {
+            keys = parts.keys.newest(self.now()).await.map_err(unread)?;
+        }
         let AuthConfig { issuer, audience, .. } = &parts.config;
         let claims = token::verify(token, &keys, issuer, audience)?;
         parts.verified.insert(digest, claims.clone());
@@ -263,8 +313,7 @@ impl Auth {
     pub async fn verify(&self, token: &str) -> Result<Verified, VerifyError> {
         let claims = self.claims(token).await?;
         token::check_times(&claims, self.now())?;
-        let owner = self.parts.sessions.of(claims.sid).await;
-        if owner.map_err(VerifyError::Store)? != Some(claims.sub) {
+        if !self.is_signed_in(claims.sub, claims.sid).await? {
             return Err(TokenError::Invalid.into());
         }
         if claims.lasts() {

@@ -16,6 +16,8 @@ pub mod log_filter;
 pub mod networks;
 pub mod origins;
 pub mod peer_address;
+pub mod providers;
+mod public_address;
 pub mod reference;
 pub mod setting;
 pub mod units;
@@ -31,8 +33,8 @@ pub use self::given::Problem;
 pub use self::{
     given::Origin,
     keys::{
-        AuthSettings, BackupSettings, ClusterSettings, EdgeSettings, FileSettings, LimitSettings, ListenConfig,
-        LogConfig, MetricSettings, NodeConfig, SearchSettings, StoreConfig,
+        AcmeSettings, AuthSettings, BackupSettings, ClusterSettings, EdgeSettings, FileSettings, LimitSettings,
+        ListenConfig, LogConfig, MailSettings, MetricSettings, NodeConfig, SearchSettings, StoreConfig,
     },
     networks::Networks,
 };
@@ -49,6 +51,8 @@ pub struct PartialConfig {
     origins: BTreeMap<&'static str, (Origin, String)>,
     problems: Vec<Problem>,
     warnings: Vec<Problem>,
+    /// The origins of the keys of providers.
+    provider_origins: BTreeMap<String, Origin>,
 }
 
 impl PartialConfig {
@@ -81,6 +85,13 @@ impl PartialConfig {
     }
 
     fn apply(&mut self, RawValue { key: name, value, origin }: RawValue) {
+        if let Some(path) = name.strip_prefix("oidc.") {
+            match providers::set(&mut self.config.oidc, path, &value) {
+                Ok(()) => drop(self.provider_origins.insert(name, origin)),
+                Err(message) => self.problems.push(Problem { key: Some(name), origin, message }),
+            }
+            return;
+        }
         let Some((key, unit)) = known(&name) else {
             if !(TABLES.iter().any(|(table, _)| *table == name) && matches!(value, Value::Dict(..))) {
                 let list = if origin.is_doubtful() { &mut self.warnings } else { &mut self.problems };
@@ -110,6 +121,15 @@ impl PartialConfig {
             self.problems.push(Problem { key: Some(name.clone()), origin: origin.clone(), message });
         }
         self.origins.insert(key.name, (origin, name));
+        if !self.origins.contains_key("listen.public") {
+            self.config.listen.public = self.config.listen.default_public();
+        }
+    }
+
+    /// Where the value of a provider's key, such as `oidc.google.client_id`, comes from.
+    #[must_use]
+    pub fn provider_origin(&self, name: &str) -> Origin {
+        self.provider_origins.get(name).cloned().unwrap_or(Origin::Default)
     }
 
     /// Where the value of `key` comes from.
@@ -161,7 +181,7 @@ impl ListenConfig {
     /// Whether client connections use TLS.
     #[must_use]
     pub fn has_tls(&self) -> bool {
-        !self.tls_cert.is_empty()
+        !self.tls_cert.is_empty() || !self.domain.is_empty()
     }
 }
 

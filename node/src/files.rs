@@ -26,6 +26,7 @@ mod archives;
 mod background;
 mod changes;
 pub mod delivery;
+mod fetched;
 pub mod opening;
 mod pipeline;
 mod signing;

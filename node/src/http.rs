@@ -24,7 +24,9 @@ pub mod admin_logs;
 pub mod admin_nodes;
 pub mod admin_people;
 pub mod admin_search;
+pub mod admin_security;
 pub mod admin_users;
+mod audited;
 pub mod auth;
 pub mod automod;
 pub mod blocks;
@@ -38,6 +40,7 @@ pub mod downloads;
 pub mod emoji;
 pub mod error;
 pub mod events;
+pub mod factors;
 pub mod file_rules;
 pub mod files;
 pub mod forwards;
@@ -45,9 +48,12 @@ pub mod guard;
 pub mod hooks;
 pub mod inbox;
 pub mod invites;
+pub mod link_previews;
+pub mod mail;
 pub mod member_lists;
 pub mod messages;
 pub mod notification_levels;
+pub mod oidc;
 pub mod overwrites;
 pub mod path;
 pub mod peer;
@@ -64,6 +70,8 @@ pub mod saved;
 pub mod scheduled;
 pub mod search;
 pub mod signed_in;
+mod signing_in;
+pub mod slowdown;
 pub mod threads;
 pub mod tokens;
 pub mod users;
@@ -144,6 +152,11 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(member_lists::routes())
         .merge(push::routes())
         .merge(tokens::routes())
+        .merge(factors::routes())
+        .merge(oidc::routes())
+        .merge(mail::routes())
+        .merge(link_previews::routes())
+        .merge(admin_security::routes())
         .merge(claims::routes())
         .merge(webhooks::routes())
         .merge(hooks::routes())

@@ -18,7 +18,10 @@ mod limit;
 mod per_user;
 pub mod shared;
 
-use std::{net::IpAddr, sync::Arc};
+use std::{
+    net::{IpAddr, Ipv4Addr, Ipv6Addr},
+    sync::Arc,
+};
 
 use hubbub_protocol::{ids::UserId, ports::Placement, time::Timestamp};
 use hubbub_storage::{HintCache, NoCache};
@@ -26,7 +29,10 @@ use hubbub_storage::{HintCache, NoCache};
 use self::buckets::Buckets;
 
 pub use self::limit::{Decision, Limit};
-pub use self::per_user::UserLimit;
+pub use self::{
+    buckets::BucketKey,
+    per_user::{KeyLimit, UserLimit},
+};
 
 /// Password guesses for one account from one address: 10 at once, then one every 6 s.
 const LOGIN_BY_NAME: Limit = Limit { burst: 10, every_ms: 6_000 };
@@ -39,6 +45,18 @@ const USER: Limit = Limit { burst: 600, every_ms: 10 };
 /// Pages of published rooms rendered for one address: 300 at once, then 20 a second. Crawlers request fewer, and
 /// cached pages do not count.
 const PAGES: Limit = Limit { burst: 300, every_ms: 50 };
+
+/// Requests from one address that no account stands behind: 1,000 at once, then 100 a second. A first page makes 40.
+const STRANGERS: Limit = Limit { burst: 1_000, every_ms: 10 };
+/// New connections from one address: 500 at once, then 50 a second.
+pub const CONNECTIONS: Limit = Limit { burst: 500, every_ms: 20 };
+
+/// Whether an address is the one that programs on the node's machine connect from. It is not limited in its
+/// connections, since it may be a proxy that nobody has named.
+#[must_use]
+pub fn is_own_machine(address: IpAddr) -> bool {
+    [IpAddr::from(Ipv4Addr::LOCALHOST), Ipv6Addr::LOCALHOST.into()].contains(&address.to_canonical())
+}
 
 /// An address as a rate-limit key. IPv6 is counted by /64, since one client controls the whole prefix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -65,6 +83,7 @@ pub struct Limits {
     user: Buckets<UserId>,
     /// Counted per node.
     pages: Buckets<ClientNetwork>,
+    strangers: Buckets<ClientNetwork>,
 }
 
 impl Limits {
@@ -90,6 +109,7 @@ impl Limits {
             login_by_address: Buckets::new(LOGIN_BY_ADDRESS, counted),
             user: Buckets::new(USER, counted),
             pages: Buckets::new(PAGES, false),
+            strangers: Buckets::new(STRANGERS, false),
         }
     }
 
@@ -111,6 +131,12 @@ impl Limits {
     #[must_use]
     pub fn page(&self, address: Option<IpAddr>, now: Timestamp) -> Option<Decision> {
         Some(self.pages.take(address.filter(|_| self.on)?.into(), now, 1))
+    }
+
+    /// Counts a request that no account stood behind. Returns whether its address has made too many.
+    #[must_use]
+    pub fn is_flooding(&self, address: IpAddr, now: Timestamp) -> bool {
+        self.on && self.strangers.take(address.into(), now, 1).allowed().is_err()
     }
 
     /// Counts an anonymous request from `address`, and against the account `name` if given. Returns the decision of

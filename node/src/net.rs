@@ -6,11 +6,17 @@
 //!   requests it is disconnected after the idle timeout, or sooner when its slot is needed; see [`idle`].
 //! * A connection that begins with an untrusted PROXY header is closed; see [`proxies`].
 //! * A client that is refused while still sending a body can read the response; see [`unread_bodies`].
-//! * Clients beyond the [`ConnectionLimit`] get 503.
+//! * Clients beyond the [`ConnectionLimit`] get 503. An address that connects too often is disconnected.
 //! * When the process runs out of file descriptors, accepting pauses and resumes automatically; meanwhile clients
 //!   wait in the backlog.
 
-use std::{io, net::SocketAddr, pin::pin, sync::Arc, time::Duration};
+use std::{
+    io,
+    net::{Ipv4Addr, Ipv6Addr, SocketAddr},
+    pin::pin,
+    sync::Arc,
+    time::Duration,
+};
 
 use axum::{
     Router,
@@ -70,13 +76,23 @@ pub const FILES_FEW: u64 = 4_096;
 /// # Errors
 /// A sentence with the remedy: the address is in use or does not belong to this machine.
 pub fn listen(address: SocketAddr) -> Result<TcpListener, Failure> {
-    let bound = || {
+    let bound = |address: SocketAddr| {
         let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
         socket.set_reuseaddr(true)?;
         socket.bind(address)?;
         socket.listen(BACKLOG)
     };
-    bound().map_err(|error: io::Error| match error.kind() {
+    // A machine without IPv6 has all of its addresses in IPv4.
+    let is_dual =
+        |error: &io::Error| address.ip() == Ipv6Addr::UNSPECIFIED && error.kind() != io::ErrorKind::AddrInUse;
+    let listener = bound(address).or_else(|error| {
+        if is_dual(&error) { bound((Ipv4Addr::UNSPECIFIED, address.port()).into()) } else { Err(error) }
+    });
+    listener.map_err(|error: io::Error| match error.kind() {
+        io::ErrorKind::PermissionDenied => Failure::Failed(format!(
+            "cannot listen on {address}, since a port below 1024 needs a privilege: run the node as the systemd service, \
+             or allow it with `setcap cap_net_bind_service=+ep` on the program"
+        )),
         io::ErrorKind::AddrInUse => {
             Failure::Conflict(format!("{address} is in use: stop what listens there, or choose another address"))
         }
@@ -169,6 +185,11 @@ impl Client {
         };
         let Some(remote) = begun else { return };
         self.remote = remote;
+        if !self.proxies.trusts(remote.address.ip()) && !self.limit.admits(remote.address.ip()) {
+            // Closed late, so that the client cannot come back at once.
+            self.stopping.run_until_cancelled(tokio::time::sleep(Duration::from_secs(1))).await;
+            return;
+        }
         let Some(tls) = tls else { return self.serve_http(stream).await };
         let shaken = tokio::select! {
             shaken = tls.accept(stream) => shaken,

@@ -4,7 +4,7 @@
 
 mod sign_out;
 
-use std::{sync::Arc, time::Duration};
+use std::{path::Path, sync::Arc, time::Duration};
 
 use hubbub_actors::{Hub, HubConfig, Ports};
 use hubbub_cluster::SingleNode;
@@ -31,13 +31,17 @@ use crate::{
     http,
     imports::UploadedExport,
     limits::Limits,
+    link_previews::LinkPreviews,
     logs::Levels,
+    mail::Mailer,
     member::Member,
     membership::{self, Membership},
     meters::Routes,
+    oidc::Oidc,
     outgoing::OutgoingClient,
     push::WebPush,
     search::{SearchInbox, SearchService},
+    security_log::HEAD_FILE,
     startup::Startup,
     state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
     store, store_cluster,
@@ -102,8 +106,14 @@ impl Node {
 
         let ids = Arc::new(TsidGenerator::new(id_slot));
         let sign_out = Arc::new(HubSignOut::default());
-        let auth =
-            Auth::open(store.clone(), clock.clone(), ids.clone(), auth_config(config), sign_out.clone()).await?;
+        let auth = Auth::open(
+            store.clone(),
+            clock.clone(),
+            ids.clone(),
+            auth_config(config, data.path()),
+            sign_out.clone(),
+        )
+        .await?;
         let tokens = Arc::new(ResumeTokens::load(&*store).await?);
         let cache =
             cache::open(&config.redis.url, member.as_ref().map(|member| &member.membership), &*store).await?;
@@ -123,6 +133,10 @@ impl Node {
         let files = Files::open(hub.clone(), placement.clone(), data.path(), config, decoder)?;
         let outgoing = || OutgoingClient::new(config.outgoing.allowed_networks.clone());
         let app = Arc::new(AppState {
+            oidc: Oidc::new(config, auth.clone(), hub.clone(), files.clone())?,
+            mail: Mailer::new(config, auth.clone(), hub.clone())?,
+            link_previews: LinkPreviews::new(hub.clone(), files.clone(), config),
+            url: config.listen.public_url(),
             webhooks: Webhooks::new(hub.clone(), placement.clone(), outgoing()),
             uploaded_export: UploadedExport::new(data.path(), config.store.space_min.0),
             personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
@@ -174,6 +188,7 @@ impl Node {
         if let Some(member) = self.app.member.get() {
             member.close().await;
         }
+        self.app.auth.log().flush().await;
         self.app.store.close().await;
         self.data.release();
     }
@@ -190,12 +205,17 @@ async fn join_cluster(
     Ok(member)
 }
 
-fn auth_config(config: &NodeConfig) -> AuthConfig {
+fn auth_config(config: &NodeConfig, data_dir: &Path) -> AuthConfig {
     AuthConfig {
         access_ttl: config.auth.access_ttl,
         refresh_ttl: config.auth.refresh_ttl,
         registration: config.auth.registration,
-        cookies_secure: config.auth.cookies_secure || config.listen.has_tls(),
+        cookies_secure: config.auth.cookies_secure
+            || config.listen.has_tls()
+            || config.listen.url.starts_with("https:"),
+        refuse_common_passwords: config.auth.refuse_common_passwords,
+        log_kept: config.auth.log_kept,
+        log_head_file: Some(data_dir.join(HEAD_FILE)),
         ..AuthConfig::default()
     }
 }

@@ -1,7 +1,7 @@
 //! The one HTTP client for addresses that users give. It never connects to the node's own networks.
 //!
 //! A name is checked on the very addresses that the connection then uses, so changing its DNS record does not help.
-//! Redirects are not followed: a caller that wants to follow one asks for a new request, which is checked in turn. No
+//! Each redirect is a new request, which is checked in turn. No
 //! proxy is used.
 
 use std::{
@@ -14,6 +14,7 @@ use ipnet::IpNet;
 use reqwest::{
     Client, RequestBuilder, Url,
     dns::{Addrs, Name, Resolve, Resolving},
+    header,
     redirect::Policy,
 };
 
@@ -22,6 +23,7 @@ use crate::config::networks::Networks;
 /// The time for a whole request, and for resolving a name.
 const TIMEOUT: Duration = Duration::from_secs(5);
 const URL_BYTES_MAX: usize = 2_000;
+const REDIRECTS_MAX: usize = 4;
 
 /// The networks that IANA lists as not globally reachable, and those that embed an IPv4 address. Of IPv6, only
 /// `2000::/3` is assigned at all.
@@ -76,6 +78,31 @@ impl Resolve for Guard {
     }
 }
 
+/// A response to [`OutgoingClient::fetch`].
+#[derive(Debug)]
+pub struct Fetched {
+    /// The address after redirects.
+    pub url: Url,
+    /// Its `Content-Type`, in lower case.
+    pub content_type: String,
+    /// The beginning of its body.
+    pub body: Vec<u8>,
+}
+
+/// Reads a body, and stops at `bytes_max`.
+pub(crate) async fn read_up_to(
+    mut response: reqwest::Response,
+    bytes_max: usize,
+) -> Result<Vec<u8>, reqwest::Error> {
+    let mut body = Vec::new();
+    while body.len() < bytes_max
+        && let Some(chunk) = response.chunk().await?
+    {
+        body.extend_from_slice(&chunk[..chunk.len().min(bytes_max - body.len())]);
+    }
+    Ok(body)
+}
+
 /// See the module.
 #[derive(Debug)]
 pub struct OutgoingClient {
@@ -124,6 +151,49 @@ impl OutgoingClient {
     /// [`OutgoingError`].
     pub fn post(&self, url: &str) -> Result<(RequestBuilder, String), OutgoingError> {
         let url = self.parse(url)?;
+        let origin = url.origin().ascii_serialization();
+        Ok((self.client()?.post(url), origin))
+    }
+
+    /// Checks the address of a page or a picture. Plain HTTP is accepted, and only the ports of the web.
+    fn parse_link(&self, url: &Url) -> Option<()> {
+        let address = url.host_str()?.trim_matches(['[', ']']).parse::<IpAddr>().ok();
+        let has_usual_port = url.port().is_none() || address.is_some_and(|address| self.guard.0.contains(address));
+        let is_plain =
+            matches!(url.scheme(), "http" | "https") && url.username().is_empty() && url.password().is_none();
+        let is_allowed =
+            address.is_none_or(|address| self.guard.allows(address)) && url.as_str().len() <= URL_BYTES_MAX;
+        (has_usual_port && is_plain && is_allowed).then_some(())
+    }
+
+    /// Gets the first `bytes_max` bytes at an address, following redirects. `None` if that fails for any reason.
+    pub async fn fetch(&self, url: &str, accept: &str, bytes_max: usize) -> Option<Fetched> {
+        let fetching = async {
+            let mut url = Url::parse(url).ok()?;
+            for _ in 0..=REDIRECTS_MAX {
+                self.parse_link(&url)?;
+                let request = self.client().ok()?.get(url.clone()).header(header::ACCEPT, accept);
+                let response =
+                    request.header(header::USER_AGENT, "Mozilla/5.0 (compatible; Hubbubbot)").send().await.ok()?;
+                let text =
+                    |name| response.headers().get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
+                if response.status().is_redirection() {
+                    url = url.join(text(header::LOCATION)).ok()?;
+                    continue;
+                }
+                let content_type = text(header::CONTENT_TYPE).to_ascii_lowercase();
+                return Some(Fetched {
+                    url,
+                    content_type,
+                    body: read_up_to(response.error_for_status().ok()?, bytes_max).await.ok()?,
+                });
+            }
+            None
+        };
+        tokio::time::timeout(TIMEOUT, fetching).await.ok()?
+    }
+
+    fn client(&self) -> Result<&Client, OutgoingError> {
         let client = self.client.get_or_init(|| {
             // Another part of the program may have installed the provider already.
             drop(rustls::crypto::ring::default_provider().install_default());
@@ -135,8 +205,7 @@ impl OutgoingClient {
                 .build()
                 .ok()
         });
-        let origin = url.origin().ascii_serialization();
-        Ok((client.as_ref().ok_or(OutgoingError::NoRoots)?.post(url), origin))
+        client.as_ref().ok_or(OutgoingError::NoRoots)
     }
 }
 

@@ -92,7 +92,7 @@ async fn answer(State(pages): State<Arc<Pages>>, request: Request, next: Next) -
 
 impl Pages {
     async fn answer(&self, request: &Parts) -> Response {
-        let origin = web::origin(&self.app, request).filter(|origin| is_plain(origin)).unwrap_or_default();
+        let origin = self.app.origin(request).filter(|origin| is_plain(origin)).unwrap_or_default();
         let (path, query) = (request.uri.path(), request.uri.query());
         if path == address::ROBOTS {
             return text(

@@ -5,6 +5,7 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
+use axum::http::{header, request::Parts};
 use hubbub_actors::Hub;
 use hubbub_protocol::{
     ids::TsidGenerator,
@@ -26,10 +27,13 @@ use crate::{
     files::Files,
     imports::UploadedExport,
     limits::Limits,
+    link_previews::LinkPreviews,
     logs::Levels,
+    mail::Mailer,
     member::Member,
     meters::Routes,
-    net::Proxies,
+    net::{Proxies, proxies::OverHttps},
+    oidc::Oidc,
     push::WebPush,
     search::SearchService,
     webhooks::Webhooks,
@@ -86,6 +90,14 @@ pub struct AppState {
     pub placement: Arc<dyn Placement>,
     /// Who may sign in, and how.
     pub auth: Auth,
+    /// Sign-in through other providers. It also verifies all access tokens.
+    pub oidc: Oidc,
+    /// Mail to members.
+    pub mail: Mailer,
+    /// Previews of links.
+    pub link_previews: LinkPreviews,
+    /// The address at which people reach the node, if it is configured.
+    pub url: Option<String>,
     /// Rate limits.
     pub limits: Limits,
     /// Identifies clients behind proxies.
@@ -134,6 +146,16 @@ impl AppState {
     #[must_use]
     pub fn store(&self) -> &dyn Store {
         &*self.store
+    }
+
+    /// The node's address as configured, or else as a request names it.
+    #[must_use]
+    pub fn origin(&self, request: &Parts) -> Option<String> {
+        self.url.clone().or_else(|| {
+            let host = request.uri.authority().map(|authority| authority.as_str());
+            let host = host.or_else(|| request.headers.get(header::HOST)?.to_str().ok())?;
+            Some(format!("{}://{host}", if self.settings.tls || OverHttps::of(request) { "https" } else { "http" }))
+        })
     }
 
     /// The time now.

@@ -44,8 +44,11 @@ use crate::{
     http,
     imports::UploadedExport,
     limits::Limits,
+    link_previews::LinkPreviews,
     logs::Levels,
+    mail::Mailer,
     meters::Routes,
+    oidc::Oidc,
     outgoing::OutgoingClient,
     push::WebPush,
     search::SearchService,
@@ -153,15 +156,13 @@ impl World {
 
     /// A node where anyone may register, with these settings for files.
     pub async fn with_files(files: FileSettings) -> Self {
+        Self::configured(NodeConfig { files, ..NodeConfig::default() }).await
+    }
+
+    /// A node where anyone may register, with this configuration.
+    pub async fn configured(node: NodeConfig) -> Self {
         let auth = AuthConfig { registration: Registration::Open, ..AuthConfig::default() };
-        Self::over(
-            Arc::default(),
-            Arc::default(),
-            auth,
-            false,
-            (temporary(), NodeConfig { files, ..NodeConfig::default() }),
-        )
-        .await
+        Self::over(Arc::default(), Arc::default(), auth, false, (temporary(), node)).await
     }
 
     /// The same node after a restart.
@@ -207,13 +208,19 @@ impl World {
         let loopback = Networks::read(&"127.0.0.1".into()).expect("an address");
         let push = WebPush::new(hub.clone(), OutgoingClient::new(loopback.clone()));
         let files = Files::open(hub.clone(), placement.clone(), folder.path(), &node, Decoder::on_threads());
+        let (auth, files) =
+            (auth.await.expect("a store in memory opens"), files.expect("the settings can be used"));
         let app = Arc::new(AppState {
+            oidc: Oidc::new(&node, auth.clone(), hub.clone(), files.clone()).expect("the providers are complete"),
+            mail: Mailer::new(&node, auth.clone(), hub.clone()).expect("the settings are complete"),
+            link_previews: LinkPreviews::new(hub.clone(), files.clone(), &node),
+            url: node.listen.public_url(),
             webhooks: Webhooks::new(hub.clone(), placement.clone(), OutgoingClient::new(loopback)),
             uploaded_export: UploadedExport::new(folder.path(), 0),
             personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
             push,
-            files: files.expect("the settings can be used"),
-            auth: auth.await.expect("a store in memory opens"),
+            files,
+            auth,
             store: store.clone(),
             clock: clock.clone(),
             ids,

@@ -32,7 +32,6 @@ use crate::state::App;
 pub(crate) use asset::Asset;
 pub(crate) use headers::allow_files_from;
 pub use headers::with_headers;
-pub(crate) use preview::origin;
 
 /// Serves the web pages of the node `app`, and passes other requests to `api`.
 pub fn around(app: &App, api: Router) -> Router {

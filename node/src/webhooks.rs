@@ -17,7 +17,7 @@ pub mod commands;
 mod delivering;
 mod following;
 pub mod incoming;
-mod signing;
+pub(crate) mod signing;
 
 use std::sync::Arc;
 

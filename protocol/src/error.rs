@@ -94,6 +94,8 @@ codes! {
     TooManyPins = "too_many_pins", 409, false;
     /// The password is good once: replace it by one of one's own.
     PasswordChangeRequired = "password_change_required", 403, false;
+    /// The change needs a sign-in or a confirmed password within the last ten minutes.
+    ConfirmationRequired = "confirmation_required", 403, false;
     /// Accounts are not open to everyone here; ask for an invite.
     RegistrationClosed = "registration_closed", 403, false;
     /// The file is still being uploaded, checked or scanned.

@@ -29,6 +29,9 @@ pub struct Role {
     /// Whether anyone may mention it, and not only those who may mention everyone.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub mentionable: bool,
+    /// Whether it grants its rights only to members with a second factor.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_second_factor: bool,
 }
 
 /// What the subject of an overwrite is.

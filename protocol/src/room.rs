@@ -109,6 +109,9 @@ pub struct Room {
     /// Whether a forum's posts need a tag.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub require_tag: bool,
+    /// Whether links in its messages, and in those of its threads, get previews.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub link_previews: bool,
     /// Whether only those who manage threads may write in this thread.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub locked: bool,

@@ -33,6 +33,9 @@ pub trait AccountStore: Send + Sync + Debug {
     async fn users(&self, ids: &[UserId]) -> Result<Vec<User>, StoreError>;
     /// The account with this name.
     async fn user_by_name(&self, name: &str) -> Result<Option<User>, StoreError>;
+    /// The accounts and imported people with this address, ignoring ASCII case; by id, at most `limit`.
+    async fn users_by_email(&self, email: &str, limit: usize) -> Result<Vec<User>, StoreError>;
+
     /// Accounts by id after `after`, at most `limit`.
     async fn list_users(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError>;
     /// The number of accounts that people can sign in to, which leaves out imported ones.

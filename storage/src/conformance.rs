@@ -13,6 +13,7 @@ pub mod accounts;
 pub mod append;
 pub mod claims;
 pub mod communities;
+pub mod credentials;
 pub mod deleted;
 pub mod feed;
 pub mod fence;
@@ -197,6 +198,11 @@ macro_rules! conformance_tests {
                 imported_people_and_messages_are_found_by_name,
                 import_records_of_one_transaction_apply_in_order,
             ;
+            credentials:
+                a_credential_is_added_once_replaced_once_and_forgotten_at_its_end,
+                a_member_has_a_second_factor_while_its_credential_exists,
+                a_number_of_the_security_log_is_given_once,
+            ;
             integrations:
                 a_delivery_is_added_once_leased_once_and_forgotten_when_finished,
             ;
@@ -269,6 +275,7 @@ mod tests {
         ("personal", include_str!("conformance/personal.rs")),
         ("files", include_str!("conformance/files.rs")),
         ("claims", include_str!("conformance/claims.rs")),
+        ("credentials", include_str!("conformance/credentials.rs")),
         ("integrations", include_str!("conformance/integrations.rs")),
         ("member_search", include_str!("conformance/member_search.rs")),
         ("feed", include_str!("conformance/feed.rs")),

@@ -190,6 +190,9 @@ pub struct Member {
     /// Whether the community had rules when the user joined, which the user has not accepted yet.
     #[serde(default)]
     pub rules_pending: bool,
+    /// Whether the account has a second factor. It follows from its credentials, and is ignored when a member is written.
+    #[serde(skip)]
+    pub has_second_factor: bool,
 }
 
 impl Member {
@@ -205,6 +208,7 @@ impl Member {
             roles: Vec::new(),
             invite: None,
             rules_pending: false,
+            has_second_factor: false,
         }
     }
 }
@@ -255,6 +259,9 @@ pub struct Room {
     /// Seconds without a message after which its threads are listed as archived; 0 for never.
     #[serde(default)]
     pub auto_archive_s: Option<u32>,
+    /// Whether links in its messages, and in those of its threads, get previews.
+    #[serde(default)]
+    pub link_previews: bool,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -288,6 +295,7 @@ impl Room {
             locked: false,
             solved: false,
             auto_archive_s: None,
+            link_previews: false,
             created_at,
         }
     }

@@ -1,11 +1,12 @@
 //! All subjects combined: everything a node needs from its database.
 
 use crate::{
-    ClaimStore, InboxStore, IntegrationStore, PreferenceStore, PushStore, SavedStore, ScheduledStore, ThreadStore,
-    accounts::AccountStore, blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore,
-    imports::ImportStore, invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
-    notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore,
-    secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
+    ClaimStore, CredentialStore, InboxStore, IntegrationStore, PreferenceStore, PushStore, SavedStore,
+    ScheduledStore, SecurityLogStore, ThreadStore, accounts::AccountStore, blocks::BlockStore,
+    communities::CommunityStore, effect::EffectStore, files::FileStore, imports::ImportStore, invites::InviteStore,
+    log::LogStore, members::MemberStore, moderation::ModerationStore, notifications::NotificationStore,
+    read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore, secrets::SecretStore,
+    sessions::SessionStore, transfer::backup::BackupSource,
 };
 
 /// A store that keeps both the log and the facts, in one database.
@@ -38,6 +39,8 @@ pub trait Store:
     + ResumeStore
     + RoomStore
     + SecretStore
+    + CredentialStore
+    + SecurityLogStore
     + SessionStore
 {
 }
@@ -67,6 +70,8 @@ impl<T> Store for T where
         + ResumeStore
         + RoomStore
         + SecretStore
+        + CredentialStore
+        + SecurityLogStore
         + SessionStore
 {
 }

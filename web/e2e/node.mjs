@@ -1,6 +1,6 @@
 /** Nodes of their own for tests. */
 
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -101,3 +101,11 @@ export async function caller(url, name) {
     const { access_token } = await call(url, null, "POST", "/v1/auth/login", { name, password: PASSWORD });
     return (method, path, body) => call(url, access_token, method, path, body);
 }
+
+/** Runs a command of the program, and returns its exit code and all that it has printed. */
+export const command = (words, env = {}) =>
+    new Promise((resolve) => {
+        execFile(PROGRAM, words, { env: { ...process.env, ...env } }, (error, out, said) =>
+            resolve([error?.code ?? 0, out + said]),
+        );
+    });

@@ -18,6 +18,10 @@ import { startNode } from "./node.mjs";
 const SHORT = [
     "files",
     "moving",
+    "providers",
+    "mail",
+    "factors",
+    "other-sites",
     "webhooks",
     "forum",
     "inbox",

@@ -79,6 +79,7 @@ impl Communities {
         action: &Action,
         person: Option<UserId>,
         after: Option<UserId>,
+        needs_address: bool,
     ) -> Result<rest::Page<rest::ClaimLink>, Refusal> {
         self.require_owner(action).await?;
         let (store, community) = (&self.deps.env.store, action.community);
@@ -91,6 +92,7 @@ impl Communities {
         if person.is_some() && people.is_empty() {
             return Err(Refusal::new(ErrorCode::Conflict, "this person has been claimed: undo that first"));
         }
+        people.retain(|(_, user)| user.email.is_some() || !needs_address);
         let (mut items, mut links, expires_at) = (Vec::new(), Vec::new(), self.deps.env.now().plus_ms(LINK_MS));
         for (name, user) in people {
             let token = secrets::token();

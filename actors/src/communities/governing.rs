@@ -187,7 +187,7 @@ impl Communities {
 
     /// Takes users out of the rooms that they have lost, and tells their devices. `known` stands in for the
     /// community's rooms if these cannot be read again.
-    async fn enforce(&self, id: CommunityId, audience: Audience, known: &[Arc<Room>]) {
+    pub(super) async fn enforce(&self, id: CommunityId, audience: Audience, known: &[Arc<Room>]) {
         let rooms = || async { self.stored_rooms(id).await.unwrap_or_else(|_| known.to_vec()) };
         let mut changed = Map::from_iter([("permissions_changed".to_owned(), true.into())]);
         let (users, may_hide) = match audience {

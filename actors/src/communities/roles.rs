@@ -17,7 +17,7 @@ use super::{
     Action, Communities,
     governing::{Audience, Decision, State},
 };
-use crate::{caller::Caller, rights::MemberContext};
+use crate::{caller::Caller, look_alike::look_alike, rights::MemberContext};
 
 /// The highest position that can be requested.
 const POSITION_MAX: u32 = 100_000;
@@ -52,6 +52,7 @@ impl Communities {
             position,
             listed_separately,
             mentionable,
+            needs_second_factor: None,
         };
         let blank = Role {
             id,
@@ -61,6 +62,7 @@ impl Communities {
             position: 1,
             listed_separately: false,
             mentionable: false,
+            needs_second_factor: false,
         };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROLES, "manage roles")?;
@@ -108,6 +110,7 @@ impl Communities {
             let audit =
                 state.audit("role.updated").about(&id, &after.name).with_changes(&json!(before), &json!(after));
             let may_hide = before.permissions.without(after.permissions).within(SHOWING) != Permissions::NONE;
+            let may_hide = may_hide || after.needs_second_factor && !before.needs_second_factor;
             let effect = if id == state.id().everyone() {
                 let community = (*state.actor.community).clone();
                 Effect::PutCommunity(Box::new(facts::Community {
@@ -254,6 +257,7 @@ fn everyone(community: &facts::Community) -> Role {
         position: 0,
         listed_separately: false,
         mentionable: false,
+        needs_second_factor: false,
     }
 }
 
@@ -315,6 +319,10 @@ fn changed(state: &State, before: &Role, change: &rest::UpdateRole) -> Result<Ro
     }
     role.listed_separately = change.listed_separately.unwrap_or(role.listed_separately);
     role.mentionable = change.mentionable.unwrap_or(role.mentionable);
+    role.needs_second_factor = change.needs_second_factor.unwrap_or(role.needs_second_factor);
+    if role.needs_second_factor != before.needs_second_factor && !state.actor.is_owner() {
+        return Err(Refusal::new(ErrorCode::Forbidden, "only the owner decides which roles need a second factor"));
+    }
     if before.position == 0 && role != (Role { permissions: role.permissions, ..before.clone() }) {
         return Err(Refusal::field("role", "only the permissions of the role of everyone can be changed"));
     }
@@ -336,17 +344,4 @@ fn free_lowest_position(roles: &mut [Role]) {
     let gap =
         (1..=u32::MAX).find(|position| roles.iter().all(|role| role.position != *position)).unwrap_or(u32::MAX);
     roles.iter_mut().filter(|role| role.position < gap).for_each(|role| role.position += 1);
-}
-
-/// Whether one name could be taken for the other, also through letters of another script such as a Cyrillic `А`.
-fn look_alike(one: &str, other: &str) -> bool {
-    let skeleton = |name: &str| unicode_security::skeleton(name).collect::<String>();
-    let (one_folded, other_folded) = (names::folded(one), names::folded(other));
-    if one_folded == other_folded {
-        return true;
-    }
-    // Both orders, because a letter may resemble another in only one of its cases.
-    !(one.is_ascii() && other.is_ascii())
-        && (skeleton(&one_folded) == skeleton(&other_folded)
-            || names::folded(&skeleton(one)) == names::folded(&skeleton(other)))
 }

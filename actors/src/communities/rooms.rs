@@ -57,6 +57,7 @@ pub(super) fn rest_room_with(
         permissions,
         tags: room.tags.clone(),
         require_tag: room.require_tag,
+        link_previews: room.link_previews,
         locked: room.locked,
         solved: room.solved,
         auto_archive_s: room.auto_archive_s,

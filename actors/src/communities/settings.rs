@@ -83,6 +83,11 @@ fn apply_to_threads(change: UpdateRoom, room: &mut Room) -> Result<(), Refusal> 
     for (field, is_misplaced, owner) in [
         ("tags", change.tags.is_some() && !is_thread && !is_forum, "forums and their posts"),
         ("require_tag", change.require_tag.is_some() && !is_forum, "forums"),
+        (
+            "link_previews",
+            change.link_previews.is_some() && (is_thread || room.community.is_none()),
+            "rooms of communities",
+        ),
         ("locked", change.locked.is_some() && !is_thread, "threads"),
         ("solved", change.solved.is_some() && !is_thread, "threads"),
         (
@@ -103,6 +108,7 @@ fn apply_to_threads(change: UpdateRoom, room: &mut Room) -> Result<(), Refusal> 
         room.tags = checked_tags(tags, if is_forum { FORUM_TAGS_MAX } else { POST_TAGS_MAX })?;
     }
     room.require_tag = change.require_tag.unwrap_or(room.require_tag);
+    room.link_previews = change.link_previews.unwrap_or(room.link_previews);
     room.locked = change.locked.unwrap_or(room.locked);
     room.solved = change.solved.unwrap_or(room.solved);
     room.auto_archive_s = change.auto_archive_s.or(room.auto_archive_s);
@@ -130,7 +136,7 @@ pub(super) fn check_post_tags(forum: &Room, tags: &[String], before: &[String]) 
 }
 
 /// What a request can change, by its names there.
-fn fields(room: &Room) -> [(&'static str, Value); 13] {
+fn fields(room: &Room) -> [(&'static str, Value); 14] {
     [
         ("name", room.name.clone().into()),
         ("topic", room.topic.clone().into()),
@@ -143,6 +149,7 @@ fn fields(room: &Room) -> [(&'static str, Value); 13] {
         ("tags", room.tags.clone().into()),
         ("require_tag", room.require_tag.into()),
         ("locked", room.locked.into()),
+        ("link_previews", room.link_previews.into()),
         ("solved", room.solved.into()),
         ("auto_archive_s", room.auto_archive_s.into()),
     ]

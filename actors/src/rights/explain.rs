@@ -114,7 +114,8 @@ impl MemberContext {
             return decisions;
         }
         let Some(member) = &self.member else { return Decisions::all_denied(DecidingRule::NotMember) };
-        let roles = self.roles().map(|role| (role.permissions, DecidingRule::Role, Some((role.id, &*role.name))));
+        let roles =
+            self.granting_roles().map(|role| (role.permissions, DecidingRule::Role, Some((role.id, &*role.name))));
         let everyone = (self.community.member_permissions, DecidingRule::Role, self.everyone());
         let personal = (member.extra_permissions, DecidingRule::Personal, None);
         for (rights, rule, role) in [everyone].into_iter().chain(roles).chain([personal]) {

@@ -19,7 +19,7 @@ impl MemberContext {
         match &self.member {
             _ if self.is_owner() => u32::MAX,
             Some(member) if is_personal_administrator(member.extra_permissions) => u32::MAX - 1,
-            _ => self.roles().map(|role| role.position).max().unwrap_or(0),
+            _ => self.granting_roles().map(|role| role.position).max().unwrap_or(0),
         }
     }
 
@@ -31,7 +31,15 @@ impl MemberContext {
         if !self.is_member() && !self.community.public {
             return Err(Refusal::not_found("community"));
         }
-        if self.is_member() && self.in_community().has(right) { Ok(()) } else { Err(Refusal::forbidden(what)) }
+        if self.is_member() && self.in_community().has(right) {
+            return Ok(());
+        }
+        match self.roles().find(|role| self.is_suspended(role) && role.permissions.has(right)) {
+            Some(role) => {
+                forbidden(&format!("your role {} needs a second factor: add one in your settings", role.name))
+            }
+            None => Err(Refusal::forbidden(what)),
+        }
     }
 
     /// Checks that the user may use `right` against `other`: kick, ban or time out. Among members without roles,

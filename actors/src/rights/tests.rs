@@ -30,6 +30,7 @@ fn role(id: RoleId, name: &str, permissions: Permissions) -> Role {
         position: 1,
         listed_separately: false,
         mentionable: false,
+        needs_second_factor: false,
     }
 }
 

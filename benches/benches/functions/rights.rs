@@ -28,6 +28,7 @@ fn facts(roles: u64, step: usize, overwrites: u64) -> (MemberContext, Room) {
         position: 1,
         listed_separately: false,
         mentionable: false,
+        needs_second_factor: false,
     };
     let overwrite = |raw| Overwrite {
         id: SubjectId::from_raw(raw),

@@ -16,8 +16,10 @@ use hubbub_protocol::{
 };
 use serde_json::{Value, json};
 
-use super::{PASSWORD, Site};
-use crate::output;
+use crate::{
+    output,
+    site::{PASSWORD, Site},
+};
 
 const CLAIMS: usize = 50;
 const COMMUNITY: &str = "Moved";

@@ -1,22 +1,17 @@
 //! Times `hubbub import` for each format, on a running node on which somebody writes 50 messages a second.
 
-use std::{
-    fs::File,
-    path::Path,
-    process::Stdio,
-    time::{Duration, Instant},
-};
+use std::{fs::File, path::Path, process::Stdio, time::Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use hubbub_protocol::ids::{MessageKey, RoomId};
 use serde::Serialize;
 use serde_json::Value;
-use uuid::Uuid;
 
-use super::{Site, command, generated};
-use crate::{import::bytes_under, output, procfs};
-
-const SEND_EVERY: Duration = Duration::from_millis(20);
+use super::generated;
+use crate::{
+    import::bytes_under,
+    output, procfs,
+    site::{Site, command, p99_ms},
+};
 
 #[derive(Debug, Serialize)]
 struct Measured<'a> {
@@ -29,19 +24,6 @@ struct Measured<'a> {
     node_kib_max: u64,
     quiet_p99_ms: f64,
     importing_p99_ms: f64,
-}
-
-/// Sends messages while `goes_on` says so, and returns the 99th percentile of their times.
-async fn p99_ms(site: &Site, room: RoomId, mut goes_on: impl FnMut(usize) -> Result<bool>) -> Result<f64> {
-    let mut times = Vec::new();
-    while times.is_empty() || goes_on(times.len())? {
-        let began = Instant::now();
-        site.owner.send_message(room, MessageKey(Uuid::now_v7()), "Still here").await?;
-        times.push(began.elapsed());
-        tokio::time::sleep(SEND_EVERY.saturating_sub(began.elapsed())).await;
-    }
-    times.sort_unstable();
-    Ok(times[times.len() * 99 / 100].as_secs_f64() * 1e3)
 }
 
 async fn measure_one<'a>(binary: &Path, format: &'a str, messages: u64, padding: usize) -> Result<Measured<'a>> {

@@ -5,24 +5,40 @@ use std::path::Path;
 use clap::{Args, Subcommand};
 use hubbub::{
     clock::SystemClock,
-    config::{self, PartialConfig, Problem, keys::KEYS, reference},
+    config::{self, Origin, PartialConfig, Problem, keys::KEYS, providers::PROVIDER_KEYS, reference},
     failure::Failure,
     files::opening,
+    mail::smtp::Smtp,
     net::Tls,
-    output,
+    oidc, output,
 };
 use hubbub_protocol::ports::Clock;
 use serde_json::json;
 
 /// What to do with the configuration.
-#[derive(Debug, Clone, Copy, Subcommand)]
+#[derive(Debug, Clone, Subcommand)]
 pub enum ConfigCommand {
     /// Print every key with its meaning, range, default and environment variable, as a file to begin with.
     Reference(Form),
     /// Say whether the file and the environment can be used: exit code 0, or 2 and what is wrong.
-    Check(Form),
+    /// Sign-in providers and the mail server are tried.
+    Check(Check),
     /// Show the value of every key and where it comes from; passwords are masked.
     Show(Form),
+}
+
+/// Options of `config check`.
+#[derive(Debug, Clone, Args)]
+pub struct Check {
+    /// For people or for programs.
+    #[command(flatten)]
+    pub form: Form,
+    /// Contact no sign-in provider and no mail server.
+    #[arg(long)]
+    pub offline: bool,
+    /// Also send a test mail to this address.
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "offline")]
+    pub mail_to: Option<String>,
 }
 
 /// For people or for programs.
@@ -38,22 +54,37 @@ impl ConfigCommand {
     ///
     /// # Errors
     /// The configuration is invalid; the error says why.
-    pub fn run(self, file: Option<&Path>) -> Result<(), Failure> {
+    pub async fn run(self, file: Option<&Path>) -> Result<(), Failure> {
         match self {
             Self::Reference(Form { json: true }) => output::json(&reference::json()),
             Self::Reference(_) => {
                 output::line(reference::toml().trim_end());
                 Ok(())
             }
-            Self::Check(form) => check(&PartialConfig::read(file), form),
+            Self::Check(options) => Box::pin(check(&PartialConfig::read(file), &options)).await,
             Self::Show(form) => show(PartialConfig::read(file), form),
         }
     }
 }
 
-fn check(loaded: &PartialConfig, form: Form) -> Result<(), Failure> {
-    let further = [certificate(loaded), address_of_both(loaded), files(loaded)].into_iter().flatten();
-    let problems: Vec<Problem> = loaded.problems().iter().cloned().chain(further).collect();
+async fn check(loaded: &PartialConfig, options: &Check) -> Result<(), Failure> {
+    let form = options.form;
+    let further = [certificate(loaded), address_of_both(loaded), files(loaded), mail(loaded, options).await]
+        .into_iter()
+        .flatten();
+    let mut problems: Vec<Problem> = loaded.problems().iter().cloned().chain(further).collect();
+    for name in loaded.config().oidc.keys() {
+        let key = format!("oidc.{name}");
+        match oidc::check::check(name, loaded.config(), options.offline, SystemClock.now()).await {
+            Ok(notes) => notes.iter().for_each(|note| output::to_stderr(&format!("{key}: {note}"))),
+            Err(why) => {
+                let origins = ["issuer", "client_id"].map(|own| loaded.provider_origin(&format!("{key}.{own}")));
+                let origin =
+                    origins.into_iter().find(|origin| *origin != Origin::Default).unwrap_or(Origin::Default);
+                problems.push(Problem { message: format!("{key}: {why}"), key: Some(key), origin });
+            }
+        }
+    }
     if form.json {
         let told = problems.iter().map(
             |problem| json!({"key": problem.key, "from": problem.origin.to_string(), "message": problem.message}),
@@ -69,6 +100,16 @@ fn check(loaded: &PartialConfig, form: Form) -> Result<(), Failure> {
 fn problem(loaded: &PartialConfig, name: &str, message: String) -> Option<Problem> {
     let key = KEYS.iter().find(|key| key.name == name)?;
     Some(Problem { key: Some(name.to_owned()), origin: loaded.origin(key), message })
+}
+
+/// Reports a mail server that cannot be used.
+async fn mail(loaded: &PartialConfig, options: &Check) -> Option<Problem> {
+    let why = match Smtp::of(loaded.config()) {
+        Ok(Some(smtp)) if !options.offline => smtp.check(options.mail_to.as_deref()).await.err()?,
+        Ok(None) if options.mail_to.is_some() => "`mail.url` is not set, so no mail can be sent".to_owned(),
+        other => other.err()?,
+    };
+    problem(loaded, "mail.url", why)
 }
 
 /// Reports TLS files that would prevent a node from starting.
@@ -104,17 +145,29 @@ fn warn(loaded: &PartialConfig) {
 
 fn show(loaded: PartialConfig, form: Form) -> Result<(), Failure> {
     let config = loaded.config();
+    let providers = config.oidc.iter().flat_map(|(name, settings)| {
+        PROVIDER_KEYS.iter().map(move |key| (format!("oidc.{name}.{}", key.name), key, settings))
+    });
     if form.json {
         let keys = KEYS.iter().map(|key| {
             let from = loaded.origin(key).to_string();
             json!({"key": key.name, "value": key.display_json(config), "from": from})
         });
+        let keys = keys.chain(providers.map(|(name, key, settings)| {
+            json!({"value": (key.json)(settings), "from": loaded.provider_origin(&name).to_string(), "key": name})
+        }));
         output::json(&json!({"keys": keys.collect::<Vec<_>>()}))?;
     } else {
         let row = |key: &hubbub::config::keys::Key| {
             vec![key.name.to_owned(), key.display(config), loaded.origin(key).to_string()]
         };
-        output::line(&output::table(&["KEY", "VALUE", "FROM"], &KEYS.iter().map(row).collect::<Vec<_>>()));
+        let further = providers.map(|(name, key, settings)| {
+            vec![name.clone(), (key.toml)(settings), loaded.provider_origin(&name).to_string()]
+        });
+        output::line(&output::table(
+            &["KEY", "VALUE", "FROM"],
+            &KEYS.iter().map(row).chain(further).collect::<Vec<_>>(),
+        ));
     }
     warn(&loaded);
     loaded.finish().map(drop)

@@ -24,6 +24,9 @@ pub struct Serve {
     /// Address and port for clients [default: 127.0.0.1:8080].
     #[arg(long, value_name = "ADDR", value_parser = address::of_flag)]
     pub listen: Option<SocketAddr>,
+    /// The node's name on the internet: it gets a certificate by itself, and listens on ports 443 and 80.
+    #[arg(long, value_name = "NAME")]
+    pub domain: Option<String>,
     /// File with the certificate for TLS, in PEM [default: none].
     #[arg(long, value_name = "FILE")]
     pub tls_cert: Option<String>,
@@ -68,6 +71,7 @@ impl Serve {
         let registration = self.registration.and_then(|who| who.to_possible_value());
         loaded
             .flag("--listen", "listen.public", self.listen.map(|address| address.to_string()))
+            .flag("--domain", "listen.domain", self.domain.map(|name| name.trim_end_matches('.').to_lowercase()))
             .flag("--tls-cert", "listen.tls_cert", self.tls_cert)
             .flag("--tls-key", "listen.tls_key", self.tls_key)
             .flag("--admin-listen", "listen.admin", self.admin_listen.map(|address| address.to_string()))

@@ -75,6 +75,8 @@ pub enum UserCommand {
     Demote(WithSuccessor),
     /// Give an account another password, and end its sessions.
     ResetPassword(Reset),
+    /// Remove the second factors of an account that has lost them, and end its sessions.
+    ResetFactors(AccountName),
     /// Make an API token of an account; the same as `hubbub token NAME`.
     Token(AccountToken),
     /// Write everything that an account has written, uploaded and chosen into a zip file or a folder.
@@ -130,6 +132,9 @@ impl UserCommand {
             Self::Enable(account) => changes::post_change(&account, link, ("enable", "enabled")).await,
             Self::Promote(account) => changes::post_change(&account, link, ("promote", "promoted")).await,
             Self::Demote(options) => changes::post_with_successor(options, link, ("demote", "demoted")).await,
+            Self::ResetFactors(account) => {
+                changes::post_change(&account, link, ("reset-factors", "removed the second factors of")).await
+            }
             Self::ResetPassword(options) => changes::reset_password(options, link).await,
             Self::Export(options) => options.run(link).await,
             Self::Erase(options) => options.run(link).await,

@@ -34,6 +34,8 @@ fn is_for_data_dir(command: &Command) -> bool {
         Command::Import(import) => {
             import.command.as_ref().map_or(&import.any.reach, |ImportCommand::Jsonl(jsonl)| &jsonl.reach)
         }
+        Command::Audit(command) => &command.reach,
+        Command::Keys(command) => &command.reach,
         Command::People(command) => &command.reach,
         Command::Export(export) => {
             export.command.as_ref().map_or(&export.reach, |ExportCommand::Jsonl(jsonl)| &jsonl.reach)

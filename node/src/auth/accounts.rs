@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use hubbub_actors::Caller;
 use hubbub_archive::import::community;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -17,7 +18,7 @@ use tokio::time::Instant;
 
 use super::{
     Auth,
-    name::{check_display, check_email, check_name, check_not_reserved, check_password},
+    name::{check_display, check_email, check_name, check_not_reserved},
     sessions::Device,
     setup, unauthorized,
 };
@@ -89,7 +90,6 @@ where
 fn check(account: &NewAccount) -> Result<(), Refusal> {
     check_name(&account.name)?;
     account.display.as_deref().map_or(Ok(()), |display| check_not_reserved("display", display))?;
-    account.password.as_deref().map_or(Ok(()), check_password)?;
     account.email.as_deref().map_or(Ok(()), check_email)
 }
 
@@ -137,6 +137,7 @@ impl Auth {
 
     async fn check_name_free(&self, account: &NewAccount) -> Result<(), Refusal> {
         check(account)?;
+        account.password.as_deref().map_or(Ok(()), |password| self.check_new_password(password))?;
         let found = patiently(|| self.store().user_by_name(&account.name)).await;
         found.map_err(unavailable)?.map_or(Ok(()), |_| Err(name_taken()))
     }
@@ -214,7 +215,7 @@ impl Auth {
     pub async fn register(
         &self,
         account: NewAccount,
-        invite: Option<&str>,
+        (registration, invite): (Registration, Option<&str>),
         is_local: bool,
     ) -> Result<(User, Option<Invite>), Refusal> {
         let closed = |field: Option<&str>| {
@@ -223,7 +224,7 @@ impl Auth {
             refusal.field = field.map(str::to_owned);
             refusal
         };
-        let needed = match self.config().registration {
+        let needed = match registration {
             Registration::Open => false,
             Registration::Invite => true,
             Registration::Closed => return Err(closed(None)),
@@ -280,7 +281,8 @@ impl Auth {
     pub async fn recently_registered(&self, name: &str, password: &str) -> Result<User, Refusal> {
         let user = self.authenticate(name, password).await?;
         let is_new = self.now().ms_since(user.created_at) <= REPEAT_MS;
-        Some(user).filter(|_| is_new).ok_or_else(unauthorized)
+        let is_retry = is_new && !self.has_second_factor(user.id).await?;
+        Some(user).filter(|_| is_retry).ok_or_else(unauthorized)
     }
 
     /// The account that `name` and `password` belong to, and its password hash. Also accepts a one-time password.
@@ -299,13 +301,20 @@ impl Auth {
         Ok((user, hash))
     }
 
-    /// Signs in by name and password.
+    /// Signs in by name and password, and by `code` if the account has a second factor.
     ///
     /// # Errors
     /// Those of [`Auth::authenticate`] and [`Auth::begin`].
-    pub async fn sign_in(&self, name: &str, password: &str, device: Device<'_>) -> Result<rest::SignedIn, Refusal> {
+    pub async fn sign_in(
+        &self,
+        name: &str,
+        password: &str,
+        code: Option<&str>,
+        device: Device<'_>,
+    ) -> Result<rest::SignedIn, Refusal> {
         let (user, hash) = self.verified_account(name, password).await?;
         self.check_not_one_time(&user).await?;
+        self.check_second_factor(user.id, code).await?;
         let (session, signed) = self.start(&user, self.new_session(device)).await?;
         // A password change ends only existing sessions, so check again now that ours exists.
         if self.store().password_hash(user.id).await.map_err(unavailable)? != hash {
@@ -344,7 +353,7 @@ impl Auth {
         let hash = match &change.password {
             Some(password) => {
                 let current = change.current_password.as_deref();
-                Some(self.rehash(user, password, current).await?)
+                Some(self.rehash(Caller { user, device: sid }, password, current).await?)
             }
             None => None,
         };
@@ -356,19 +365,6 @@ impl Auth {
             }
         }
         Ok(user)
-    }
-
-    async fn rehash(&self, user: UserId, password: &str, current: Option<&str>) -> Result<String, Refusal> {
-        check_password(password)?;
-        let current =
-            current.ok_or_else(|| Refusal::field("current_password", "a new password needs the one so far"))?;
-        let hash = self.store().password_hash(user).await.map_err(unavailable)?;
-        if !self.parts.passwords.verify(current, hash).await? {
-            let mut refusal = Refusal::new(ErrorCode::Forbidden, "the password so far is another");
-            refusal.field = Some("current_password".to_owned());
-            return Err(refusal);
-        }
-        self.parts.passwords.hash(password).await
     }
 }
 

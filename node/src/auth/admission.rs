@@ -27,14 +27,14 @@ impl Auth {
         &self,
         communities: Communities,
         account: NewAccount,
-        invite: Option<String>,
+        (registration, invite): (Registration, Option<String>),
         is_local: bool,
     ) -> Result<User, Refusal> {
         let auth = self.clone();
         // In a task of its own: a client that disconnects must not leave an account without its community, or a used invite
         // without an account.
         let admission = tokio::spawn(async move {
-            let (user, invite) = auth.register(account, invite.as_deref(), is_local).await?;
+            let (user, invite) = auth.register(account, (registration, invite.as_deref()), is_local).await?;
             if let Some(invite) = invite {
                 communities.admit_by(Caller { user: user.id, device: DeviceId::from_raw(0) }, &invite).await?;
             }

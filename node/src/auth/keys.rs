@@ -7,12 +7,14 @@
 //!
 //! Lasting tokens have keys of their own, whose periods are [`LASTING_PERIODS`] times as long.
 //!
+//! An operator can replace all keys at any time: see [`super::rotation`].
+//!
 //! # Invariants
 //!
 //! * A key id stands for one key and one algorithm, EdDSA, whatever a token says of itself.
 //! * Private keys are never shown by `Debug`, and leave this file only inside an [`EncodingKey`].
 
-use std::{fmt, sync::Arc};
+use std::{fmt, sync::Arc, time::Duration};
 
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{Store, StoreError};
@@ -21,6 +23,9 @@ use jsonwebtoken::{
     jwk::{Jwk, JwkSet, KeyAlgorithm, PublicKeyUse, ThumbprintHash},
 };
 use parking_lot::RwLock;
+use tokio::{sync::Mutex, time::Instant};
+
+use super::rotation::Rotations;
 
 /// How long a key signs, in milliseconds: 30 days, far above the 15 minutes a token lives.
 const PERIOD_MS: i64 = 30 * 24 * 3_600 * 1_000;
@@ -74,6 +79,9 @@ pub struct Keys {
     keys: [SigningKey; 3],
     /// The same for lasting tokens, by their longer periods.
     lasting: [SigningKey; 3],
+    /// Replaced keys whose tokens may still be in use.
+    retired: Vec<SigningKey>,
+    rotations: Rotations,
 }
 
 impl Keys {
@@ -89,16 +97,24 @@ impl Keys {
         &self.lasting[1]
     }
 
+    /// How often the keys have been replaced.
+    #[must_use]
+    pub const fn generation(&self) -> u32 {
+        self.rotations.generation
+    }
+
     /// The key of that id.
     #[must_use]
     pub fn find(&self, kid: &str) -> Option<&SigningKey> {
-        self.keys.iter().chain(&self.lasting).find(|key| key.kid == kid)
+        self.keys.iter().chain(&self.lasting).chain(&self.retired).find(|key| key.kid == kid)
     }
 
     /// The public halves, as `/v1/.well-known/jwks.json` shows them.
     #[must_use]
     pub fn jwks(&self) -> JwkSet {
-        JwkSet { keys: self.keys.iter().chain(&self.lasting).map(|key| key.jwk.clone()).collect() }
+        JwkSet {
+            keys: self.keys.iter().chain(&self.lasting).chain(&self.retired).map(|key| key.jwk.clone()).collect(),
+        }
     }
 }
 
@@ -107,7 +123,13 @@ impl Keys {
     /// Keys of the seeds given.
     pub(super) fn of_seeds(seeds: [u8; 3]) -> Self {
         let key = |seed| SigningKey::from_seed(&[seed; 32]).expect("a seed of 32 bytes");
-        Self { period: 0, keys: seeds.map(key), lasting: [101, 102, 103].map(key) }
+        Self {
+            period: 0,
+            keys: seeds.map(key),
+            lasting: [101, 102, 103].map(key),
+            retired: Vec::new(),
+            rotations: Rotations::default(),
+        }
     }
 }
 
@@ -116,23 +138,49 @@ impl Keys {
 pub struct KeyRing {
     store: Arc<dyn Store>,
     loaded: RwLock<Arc<Keys>>,
+    /// When the last reload began.
+    reloaded: Mutex<Instant>,
 }
 
-/// The keys of a period and its neighbours, made when missing.
-async fn load_around(store: &dyn Store, name: &str, period: i64) -> Result<[SigningKey; 3], StoreError> {
-    let key = async |period: i64| {
-        let new_seed: [u8; 32] = rand::random();
-        let seed = store.secret_or(&format!("{name}-{period}"), &new_seed).await?;
-        let unread =
-            |source: jsonwebtoken::errors::Error| StoreError::Read { what: "a signing key", source: source.into() };
-        SigningKey::from_seed(&seed).map_err(unread)
-    };
-    Ok([key(period - 1).await?, key(period).await?, key(period + 1).await?])
+/// The least time between two reloads that unknown key ids cause.
+const RELOAD_EVERY: Duration = Duration::from_millis(200);
+
+fn signing_key(seed: &[u8]) -> Result<SigningKey, StoreError> {
+    SigningKey::from_seed(seed).map_err(|source| StoreError::Read { what: "a signing key", source: source.into() })
 }
 
-async fn load(store: &dyn Store, period: i64) -> Result<Keys, StoreError> {
-    let lasting = load_around(store, "jwt-lasting-key", period.div_euclid(LASTING_PERIODS)).await?;
-    Ok(Keys { period, keys: load_around(store, "jwt-key", period).await?, lasting })
+/// The names of the secrets with the keys of a period and its neighbours.
+fn names_around(kind: &str, period: i64, generation: u32) -> [String; 3] {
+    let suffix = if generation == 0 { String::new() } else { format!("-{generation}") };
+    [-1, 0, 1].map(|offset| format!("{kind}-{}{suffix}", period + offset))
+}
+
+/// Those of access tokens, and those of lasting tokens.
+fn names(period: i64, generation: u32) -> [[String; 3]; 2] {
+    [
+        names_around("jwt-key", period, generation),
+        names_around("jwt-lasting-key", period.div_euclid(LASTING_PERIODS), generation),
+    ]
+}
+
+/// Loads keys, which are made when missing.
+async fn load_three(store: &dyn Store, names: &[String; 3]) -> Result<[SigningKey; 3], StoreError> {
+    let key = async |name: &String| signing_key(&store.secret_or(name, &rand::random::<[u8; 32]>()).await?);
+    Ok([key(&names[0]).await?, key(&names[1]).await?, key(&names[2]).await?])
+}
+
+async fn load(store: &dyn Store, period: i64, rotations: Rotations) -> Result<Keys, StoreError> {
+    let ([keys, lasting], mut retired) = (names(period, rotations.generation), Vec::new());
+    for (name, _) in &rotations.retired {
+        retired.extend(store.secret(name).await?.as_deref().map(signing_key).transpose()?);
+    }
+    Ok(Keys {
+        period,
+        lasting: load_three(store, &lasting).await?,
+        keys: load_three(store, &keys).await?,
+        retired,
+        rotations,
+    })
 }
 
 impl KeyRing {
@@ -141,8 +189,8 @@ impl KeyRing {
     /// # Errors
     /// [`StoreError::Read`] and [`StoreError::Write`].
     pub async fn open(store: Arc<dyn Store>, now: Timestamp) -> Result<Self, StoreError> {
-        let keys = load(&*store, now.0.div_euclid(PERIOD_MS)).await?;
-        Ok(Self { store, loaded: RwLock::new(Arc::new(keys)) })
+        let keys = load(&*store, now.0.div_euclid(PERIOD_MS), Rotations::read(&*store, now).await?).await?;
+        Ok(Self { store, loaded: RwLock::new(Arc::new(keys)), reloaded: Mutex::new(Instant::now()) })
     }
 
     /// The keys in force at `now`.
@@ -155,9 +203,46 @@ impl KeyRing {
         if loaded.period == period {
             return Ok(loaded);
         }
-        let fresh = Arc::new(load(&*self.store, period).await?);
-        *self.loaded.write() = Arc::clone(&fresh);
-        Ok(fresh)
+        self.reload(now).await
+    }
+
+    /// Reads whether the keys have been replaced.
+    ///
+    /// # Errors
+    /// As [`KeyRing::open`].
+    pub async fn reload(&self, now: Timestamp) -> Result<Arc<Keys>, StoreError> {
+        let (period, rotations) = (now.0.div_euclid(PERIOD_MS), Rotations::read(&*self.store, now).await?);
+        let loaded = Arc::clone(&self.loaded.read());
+        if loaded.period == period && loaded.rotations == rotations {
+            return Ok(loaded);
+        }
+        let fresh = Arc::new(load(&*self.store, period, rotations).await?);
+        let mut loaded = self.loaded.write();
+        // A slow reload must not undo a later one.
+        if loaded.generation() <= fresh.generation() {
+            *loaded = fresh;
+        }
+        Ok(Arc::clone(&loaded))
+    }
+
+    /// The keys after a reload that began after this call, since another node may sign with newer ones already.
+    ///
+    /// # Errors
+    /// As [`KeyRing::open`].
+    pub async fn newest(&self, now: Timestamp) -> Result<Arc<Keys>, StoreError> {
+        let asked = Instant::now();
+        let mut reloaded = self.reloaded.lock().await;
+        if *reloaded > asked {
+            return self.at(now).await;
+        }
+        tokio::time::sleep_until(*reloaded + RELOAD_EVERY).await;
+        *reloaded = Instant::now();
+        self.reload(now).await
+    }
+
+    /// The names of the secrets of a generation that are in force at `now`: for access tokens, and for lasting ones.
+    pub(super) fn names_at(now: Timestamp, generation: u32) -> [[String; 3]; 2] {
+        names(now.0.div_euclid(PERIOD_MS), generation)
     }
 }
 

@@ -17,9 +17,7 @@ use hubbub_protocol::{
 use hubbub_storage::facts::User;
 use rand::RngExt;
 
-use super::{
-    Auth, accounts::unavailable, name::check_password, owners::can_sign_in, password::normalized, unauthorized,
-};
+use super::{Auth, accounts::unavailable, owners::can_sign_in, password::normalized, unauthorized};
 
 /// How long a one-time password is good for: a day and a night, in milliseconds.
 const GOOD_FOR_MS: i64 = 24 * 3_600 * 1_000;
@@ -43,7 +41,7 @@ impl std::fmt::Debug for OneTimePassword {
     }
 }
 
-fn generate_password() -> String {
+pub(super) fn generate_password() -> String {
     let mut rng = rand::rng();
     let mut group =
         || -> String { (0..4).map(|_| char::from(ALPHABET[rng.random_range(0..ALPHABET.len())])).collect() };
@@ -70,7 +68,7 @@ impl Auth {
         can_sign_in(&user)?;
         let once = match chosen {
             Some(password) => {
-                check_password(password)?;
+                self.check_new_password(password)?;
                 None
             }
             None => {
@@ -118,14 +116,21 @@ impl Auth {
     ///
     /// # Errors
     /// `unauthorized` whatever was wrong, `bad_request` for a new password that will not do, `busy`, `unavailable`.
-    pub async fn replace_password(&self, name: &str, password: &str, new: &str) -> Result<User, Refusal> {
+    pub async fn replace_password(
+        &self,
+        name: &str,
+        password: &str,
+        new: &str,
+        code: Option<&str>,
+    ) -> Result<User, Refusal> {
         let named = |refusal: Refusal| Refusal { field: Some("new_password".to_owned()), ..refusal };
-        check_password(new).map_err(named)?;
+        self.check_new_password(new).map_err(named)?;
         let (user, _) = self.verified_account(name, password).await?;
         let once = self.is_one_time(user.id).await?;
         if normalized(new) == normalized(password) {
             return Err(Refusal::field("new_password", "the new password has to be another than the one so far"));
         }
+        self.check_second_factor(user.id, code).await?;
         let hash = self.parts.passwords.hash(new).await?;
         if once && !self.store().forget_secret(&one_time_key(user.id)).await.map_err(unavailable)? {
             return Err(unauthorized());
@@ -149,7 +154,7 @@ mod tests {
     #[test]
     fn a_one_time_password_is_one_that_may_be_set_and_never_comes_twice() {
         let (one, other) = (generate_password(), generate_password());
-        assert!(check_password(&one).is_ok() && one.len() == 19, "{one}");
+        assert!(crate::auth::name::check_password(&one).is_ok() && one.len() == 19, "{one}");
         assert_ne!(one, other);
         let once = OneTimePassword { password: one.clone(), expires_at: Timestamp(0) };
         assert!(!format!("{once:?}").contains(&one));

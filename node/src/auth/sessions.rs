@@ -109,6 +109,15 @@ impl Auth {
         self.start(user, self.new_session(device)).await.map(|(_, signed)| signed)
     }
 
+    /// The same, with the session's id.
+    pub(crate) async fn begin_session(
+        &self,
+        user: &User,
+        device: Device<'_>,
+    ) -> Result<(DeviceId, rest::SignedIn), Refusal> {
+        self.start(user, self.new_session(device)).await.map(|(session, signed)| (session.id, signed))
+    }
+
     /// Prepares a session for a sign-in on `device`.
     pub(super) fn new_session(&self, device: Device<'_>) -> NewSession {
         let name = device.name.chars().take(DEVICE_CHARS_KEPT).collect();
@@ -142,16 +151,21 @@ impl Auth {
         Ok((session, signed))
     }
 
-    pub(super) async fn enabled(&self, id: UserId) -> Result<User, Refusal> {
+    pub(crate) async fn enabled(&self, id: UserId) -> Result<User, Refusal> {
         let user = self.store().user(id).await;
         user.map_err(|error| store_refusal(&error))?.filter(|user| !user.disabled).ok_or_else(unauthorized)
     }
 
-    /// Rotates a refresh token. `address` is the client's address.
+    /// Rotates a refresh token. `address` is the client's address; for `key`, see `renewal_keys.rs`.
     ///
     /// # Errors
     /// `unauthorized` for an invalid token. Reusing a token revokes its whole family.
-    pub async fn refresh(&self, text: &str, address: Option<IpAddr>) -> Result<rest::SignedIn, Refusal> {
+    pub async fn refresh(
+        &self,
+        text: &str,
+        address: Option<IpAddr>,
+        key: Option<&str>,
+    ) -> Result<rest::SignedIn, Refusal> {
         let old = self.parts.refresh.read(text).ok_or_else(unauthorized)?;
         let lost = |error: StoreError| store_refusal(&error);
         let address = Device { name: "", address }.address();
@@ -166,6 +180,9 @@ impl Auth {
             match judge(&session, &old.hash(), now) {
                 Verdict::Rotate => {
                     let user = self.enabled(session.user).await?;
+                    if let Some(key) = key {
+                        self.note_renewal(&session, &old, key).await?;
+                    }
                     let ends = if session.token {
                         session.expires_at
                     } else {
@@ -186,12 +203,21 @@ impl Auth {
                     let issued = self.repeat_issued(used, now);
                     return self.answer(&user, &next, issued, life).await;
                 }
+                Verdict::Reused if self.is_last_renewal(&session, &old, key).await? => {
+                    return self.answer(&self.enabled(session.user).await?, &next, now, life).await;
+                }
                 Verdict::Reused if self.is_newer_than_backup(&session, &old).await => {
                     self.catch_up(&session, &old).await.map_err(lost)?;
                 }
                 Verdict::Reused => {
                     tracing::warn!(session.id = %old.sid, "a used refresh token came back");
                     self.end(old.sid).await?;
+                    let event = self.log().event(
+                        "session.token_reused",
+                        Some(session.user),
+                        &format!("session {}", old.sid),
+                    );
+                    self.log().record(rest::SecurityEvent { refused: true, address, ..event }).await;
                     return Err(unauthorized());
                 }
                 Verdict::Ended => return Err(unauthorized()),

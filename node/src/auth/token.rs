@@ -101,6 +101,12 @@ fn is_plain_header(header: &Header) -> bool {
         && header.x5c.is_none()
 }
 
+/// The key that a token names, if its header could be one of ours.
+#[must_use]
+pub fn key_id(token: &str) -> Option<String> {
+    decode_header(Some(token).filter(|token| token.len() <= TOKEN_BYTES_MAX)?).ok().filter(is_plain_header)?.kid
+}
+
 /// Reads the claims of a token that one of `keys` signed for `issuer` and `audience`.
 /// Its times are checked by [`check_times`].
 ///

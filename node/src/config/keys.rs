@@ -3,19 +3,22 @@
 //! The declaration makes the structs that components receive, and the list from which files,
 //! variables and flags are read and the reference is written. A key that is not here does not exist.
 
-use std::{net::SocketAddr, time::Duration};
+mod declaration;
+
+use std::{collections::BTreeMap, net::SocketAddr, time::Duration};
 
 use figment::value::Value;
 use hubbub_protocol::limits::HEARTBEAT_MS;
 
+use self::declaration::keys;
 use super::{
     log_filter,
     networks::Networks,
     peer_address::{PeerListen, host_port},
+    providers::ProviderSettings,
     setting::{Rule, Setting, Size, masked},
     urls,
-    values::{self, Connections, LogFormat, Registration},
-    values::{BackupFiles, Password},
+    values::{self, BackupFiles, Connections, LogFormat, Password, Registration},
 };
 
 /// One key.
@@ -64,57 +67,6 @@ pub fn variable(key: &str) -> String {
     format!("{}{}", PREFIX, key.to_uppercase().replace('.', "__"))
 }
 
-macro_rules! keys {
-    ($($(#[doc = $page:literal])+ $table:ident: $Table:ident {
-        $($(#[doc = $doc:literal])+ $key:ident: $Type:ty = $default:expr, $rule:expr $(, $number:ident in $unit:literal)?;)+
-    })+) => {
-        /// Everything that can be set.
-        #[derive(Debug, Clone, PartialEq, Eq, Default)]
-        pub struct NodeConfig {
-            $($(#[doc = $page])+ pub $table: $Table,)+
-        }
-
-        $(
-            $(#[doc = $page])+
-            #[derive(Debug, Clone, PartialEq, Eq)]
-            pub struct $Table {
-                $($(#[doc = $doc])+ pub $key: $Type,)+
-            }
-
-            impl Default for $Table {
-                fn default() -> Self {
-                    Self { $($key: $default,)+ }
-                }
-            }
-        )+
-
-        /// The tables with what each is about, in the order of the reference.
-        pub const TABLES: &[(&str, &[&str])] = &[$((stringify!($table), &[$($page),+]),)+];
-
-        /// The keys, in the order of the reference.
-        pub const KEYS: &[Key] = &[$($(
-            Key {
-                name: concat!(stringify!($table), ".", stringify!($key)),
-                meaning: &[$($doc),+],
-                number: keys!(@number $table $($number $unit)?),
-                accepts: || { let rule: Rule<$Type> = $rule; rule.words() },
-                set: |config, value| {
-                    let rule: Rule<$Type> = $rule;
-                    let Some(value) = <$Type>::read(value).filter(|value| rule.takes(value)) else { return false };
-                    config.$table.$key = value;
-                    true
-                },
-                toml: |config| config.$table.$key.toml(),
-                json: |config| config.$table.$key.json(),
-            },
-        )+)+];
-    };
-    (@number $table:ident) => { None };
-    (@number $table:ident $number:ident $unit:literal) => {
-        Some((concat!(stringify!($table), ".", stringify!($number)), $unit))
-    };
-}
-
 const ADDRESS: &str = "an address and a port, such as \"127.0.0.1:8080\"";
 const LABEL: &str = "a text of at most 64 bytes";
 const FILE: &str = "the path of a file, or empty";
@@ -131,13 +83,38 @@ keys! {
         /// Where clients connect.
         /// An address other than loopback lets other machines in: set `listen.tls_cert`, or put TLS in front of it.
         public: SocketAddr = ([127, 0, 0, 1], 8080).into(), Rule::Any(ADDRESS);
+        /// The node's name on the internet. It gets a certificate for it by itself, unless `listen.tls_cert` is set.
+        /// Moves the defaults of `listen.public` to port 443 and of `listen.http` to port 80, on all addresses.
+        domain: String = String::new(),
+            Rule::Where("empty, or a name such as \"chat.example\", in lower case ASCII", |name| urls::is_domain(name));
+        /// Where plain HTTP is answered by sending people to HTTPS, and where a certificate authority checks the domain.
+        http: String = "auto".to_owned(), Rule::Where(
+            "\"auto\", \"off\", or an address and a port, such as \"0.0.0.0:80\"",
+            |text| matches!(&**text, "auto" | "off") || text.parse::<SocketAddr>().is_ok()
+        );
+        /// The address at which people reach the node: for links in mails, sign-in providers and passkeys.
+        /// Empty is that of `listen.domain`. Set it behind a proxy.
+        url: String = String::new(),
+            Rule::Where("empty, or an address without a path, such as \"https://chat.example\"", |url| urls::is_origin(url));
         /// File with the certificate for `listen.public` and those between it and a root, in PEM. Empty is no TLS.
         /// It is looked at every 2 s: a renewed one is used without a restart. Turns `auth.cookies_secure` on.
         tls_cert: String = String::new(), Rule::Any(FILE);
         /// File with the private key of that certificate, in PEM and without a password.
+        /// Not needed if `listen.tls_cert` names one of certbot's folders in `live`.
         tls_key: String = String::new(), Rule::Any(FILE);
         /// Where operators read health and metrics. Keep it off the internet.
         admin: SocketAddr = ([127, 0, 0, 1], 8081).into(), Rule::Any(ADDRESS);
+    }
+
+    /// How the certificate for `listen.domain` is obtained. Using it accepts the authority's terms. See docs/https.md.
+    acme: AcmeSettings {
+        /// The directory of the certificate authority.
+        directory: String = "https://acme-v02.api.letsencrypt.org/directory".to_owned(),
+            Rule::Where("an address that begins with https://", |url| url.starts_with("https://") && urls::is_web_url(url));
+        /// A mail address at which the authority may contact the operator.
+        email: String = String::new(), Rule::Any("a mail address, or empty");
+        /// File with the root certificate that the directory is served under, for an authority of your own.
+        ca_file: String = String::new(), Rule::Any(FILE);
     }
 
     /// How clients' connections are treated.
@@ -193,6 +170,30 @@ keys! {
         /// Whether cookies are sent over encrypted connections alone.
         /// Turn it on where TLS ends before the node, at something that is not in `edge.trusted_proxies`.
         cookies_secure: bool = false, Rule::Any(SWITCH);
+        /// Whether a new password is refused if it is among the 100,000 most common ones.
+        refuse_common_passwords: bool = true, Rule::Any(SWITCH);
+        /// How long entries stay in the security log.
+        log_kept: Duration = days(365), Rule::Within("a time", days(1), days(3_650), "\"365 days\"");
+    }
+
+    /// Mail to members. See docs/mail.md.
+    mail: MailSettings {
+        /// The SMTP server. Empty sends no mail. With a password it is best set by the environment.
+        /// smtp:// needs STARTTLS, except on this machine or with `?tls=off`.
+        url: String = String::new(), Rule::Where(
+            "empty, or a URL as smtp://USER:PASSWORD@HOST:587 or smtps://USER:PASSWORD@HOST:465, with %40 for an @ in \
+             the user or the password",
+            |url| urls::is_mail_url(url)
+        );
+        /// The sender. Empty is `hubbub` at the host of the node's address.
+        from: String = String::new(), Rule::Where(
+            "empty, or a sender such as \"Lab <chat@lab.example>\"",
+            |from| from.is_empty() || from.parse::<lettre::message::Mailbox>().is_ok()
+        );
+        /// File with a root certificate that the server is trusted under, beside those of the system.
+        ca_file: String = String::new(), Rule::Any(FILE);
+        /// How long somebody is away before they get a digest, and the least time between two.
+        digest_after: Duration = days(1), Rule::Within("a time", Duration::from_secs(1), days(30), "\"1 day\"");
     }
 
     /// Where everything is kept.
@@ -353,6 +354,8 @@ keys! {
         allowed_networks: Networks = Networks::default(), Rule::Any(
             "a list of addresses and networks, such as [\"10.0.0.7\"], and not all addresses there are"
         );
+        /// Whether rooms may have previews of links, for which the node fetches the linked pages.
+        link_previews: bool = true, Rule::Any(SWITCH);
     }
 
     /// What the node measures, for `/metrics`.

@@ -9,6 +9,7 @@ use serde_json::json;
 use super::{
     NodeConfig,
     keys::{KEYS, Key, TABLES},
+    providers::{PROVIDER_KEYS, ProviderSettings},
 };
 
 const HEAD: &str = "\
@@ -22,6 +23,12 @@ const HEAD: &str = "\
 #   hubbub serve --config hubbub.toml          reads this file
 #   hubbub config check --config hubbub.toml   says what is wrong with it
 #   hubbub config show --config hubbub.toml    shows each value, and where it comes from
+";
+
+const PROVIDERS: &str = "
+# A provider that people sign in through; a table for each, under any name. See docs/sign-in.md.
+# The variable for `client_id` in this one is HUBBUB__OIDC__COMPANY__CLIENT_ID.
+# [oidc.company]
 ";
 
 /// The reference as TOML.
@@ -43,6 +50,13 @@ pub fn toml() -> String {
             push(&mut text, &format!(" Variable {}.", key.variable()));
             let _ = writeln!(text, "#{} = {}", own_name(key.name), key.display(&defaults));
         }
+    }
+    text.push_str(PROVIDERS);
+    for key in PROVIDER_KEYS {
+        text.push('\n');
+        key.meaning.iter().for_each(|line| push(&mut text, line));
+        push(&mut text, &format!(" Accepts {}.", key.accepts));
+        push(&mut text, &format!(" {} = {}", key.name, (key.toml)(&ProviderSettings::default())));
     }
     text
 }

@@ -168,3 +168,24 @@ fn a_parameter_that_a_database_has_not_is_told_with_those_it_has() {
     let sentence = problems_of("[store]\nurl = \"postgres://db/chat?sslmod=require\"");
     assert!(sentence.contains("sslmod=require") && sentence.contains("no parameters but sslmode"), "{sentence}");
 }
+
+#[test]
+fn providers_and_a_domain_are_read_from_variables_in_either_spelling() {
+    let given = [
+        ("HUBBUB__OIDC__MY_ID__CLIENT_ID", "a"),
+        ("HUBBUB_OIDC_MY_ID_CLIENT_SECRET", "b"),
+        ("HUBBUB__OIDC__MY_ID__ROLES", r#"["cn=x=0000000000001/A b"]"#),
+        ("HUBBUB__LISTEN__DOMAIN", "chat.example"),
+    ];
+    let given =
+        super::variables::of_variables(given.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())));
+    let config = PartialConfig::of(None, given).finish().expect("it is valid");
+    let provider = &config.oidc["my_id"];
+    assert_eq!((&*provider.client_id, &*provider.client_secret.0), ("a", "b"));
+    assert_eq!(
+        super::providers::role_rule(&provider.roles.0[0]).map(|(value, _, role)| (value, role)),
+        Some(("cn=x", Some("A b")))
+    );
+    let ports = (config.listen.public.port(), config.listen.http_address().map(|address| address.port()));
+    assert_eq!((ports, config.listen.public_url().as_deref()), ((443, Some(80)), Some("https://chat.example")));
+}

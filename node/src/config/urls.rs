@@ -46,3 +46,27 @@ pub fn is_web_url(url: &str) -> bool {
     let is_base = |url: reqwest::Url| matches!(url.scheme(), "http" | "https") && url.username().is_empty();
     url.is_empty() || url.is_ascii() && !url.contains(['?', '#', ' ', '"', ';']) && url.parse().is_ok_and(is_base)
 }
+
+/// Whether `url` is empty, or an HTTP address without a path.
+#[must_use]
+pub fn is_origin(url: &str) -> bool {
+    url.is_empty() || is_web_url(url) && url.parse().is_ok_and(|url: reqwest::Url| url.path() == "/")
+}
+
+/// Whether `name` is empty, or a host name that a certificate can be issued for.
+#[must_use]
+pub fn is_domain(name: &str) -> bool {
+    let is_plain = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+    let is_label = |label: &str| (1..64).contains(&label.len()) && label.bytes().all(is_plain);
+    name.is_empty() || name.split('.').all(is_label) && name.parse::<std::net::IpAddr>().is_err()
+}
+
+/// Whether `url` names an SMTP server or is empty.
+#[must_use]
+pub fn is_mail_url(url: &str) -> bool {
+    let is_smtp = |url: reqwest::Url| {
+        let is_plain = matches!(url.query(), None | Some("tls=off" | "tls=required")) && url.path().len() <= 1;
+        matches!(url.scheme(), "smtp" | "smtps") && url.has_host() && is_plain && url.fragment().is_none()
+    };
+    url.is_empty() || url.parse().is_ok_and(is_smtp)
+}

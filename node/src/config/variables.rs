@@ -11,6 +11,7 @@ use figment::value::{Dict, Value};
 use super::{
     given::{Origin, RawValue, flatten},
     keys::{KEYS, TABLES},
+    providers::{PROVIDER_KEYS, ProviderKey},
     reference::own_name,
 };
 
@@ -60,6 +61,12 @@ fn key_of(name: &str, value: &str) -> Option<String> {
     }
     if FLAGS.contains(&words) || is_of_containers(words, value) {
         return None;
+    }
+    if let Some(path) = words.strip_prefix("oidc_") {
+        let of_key = |key: &ProviderKey| {
+            Some(format!("oidc.{}.{}", path.strip_suffix(key.name)?.strip_suffix('_')?.trim_matches('_'), key.name))
+        };
+        return PROVIDER_KEYS.iter().find_map(of_key);
     }
     let within = |table: &str| Some(words.strip_prefix(table)?.strip_prefix('_')?.trim_start_matches('_'));
     let key = TABLES.iter().find_map(|(table, _)| Some(format!("{table}.{}", within(table)?)));

@@ -276,9 +276,10 @@ impl ClientConnection {
     }
 
     async fn verify(&self, token: &str) -> Result<Verified, CloseCode> {
-        self.edge.auth.verify(token).await.map_err(|error| match error {
+        self.edge.oidc.verify(token).await.map_err(|error| match error {
             VerifyError::Token(TokenError::Expired) => CloseCode::TokenExpired,
-            VerifyError::Token(TokenError::Invalid) => CloseCode::TokenRefused,
+            VerifyError::Refused(refusal) if refusal.retryable => CloseCode::GoingAway,
+            VerifyError::Token(TokenError::Invalid) | VerifyError::Refused(_) => CloseCode::TokenRefused,
             VerifyError::Store(error) => {
                 tracing::warn!(%error, "could not find out whether a session stands");
                 CloseCode::GoingAway
@@ -287,9 +288,10 @@ impl ClientConnection {
     }
 
     async fn reauth(&mut self, id: u32, token: &str) {
-        let verified = match self.edge.auth.verify(token).await {
+        let verified = match self.edge.oidc.verify(token).await {
             Ok(verified) => Some(verified),
-            Err(VerifyError::Token(_)) => None,
+            Err(VerifyError::Refused(refusal)) if refusal.retryable => return self.refuse(id, &refusal),
+            Err(VerifyError::Token(_) | VerifyError::Refused(_)) => None,
             Err(VerifyError::Store(error)) => {
                 tracing::warn!(%error, "could not find out whether a session stands");
                 return self.refuse(id, &Refusal::new(ErrorCode::Unavailable, "the store does not answer"));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hubbub_actors::Hub;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 
-use crate::{auth::Auth, clock::millis, config::NodeConfig, meters::EdgeMeters, state::App};
+use crate::{auth::Auth, clock::millis, config::NodeConfig, meters::EdgeMeters, oidc::Oidc, state::App};
 
 /// Connection settings.
 #[derive(Debug, Clone)]
@@ -29,6 +29,8 @@ pub struct Edge {
     pub hub: Hub,
     /// Verifies tokens.
     pub auth: Auth,
+    /// Verifies access tokens.
+    pub oidc: Oidc,
     /// Connection settings.
     pub config: EdgeConfig,
     /// Connection metrics.
@@ -46,6 +48,7 @@ impl Edge {
         Arc::new(Self {
             hub: app.hub.clone(),
             auth: app.auth.clone(),
+            oidc: app.oidc.clone(),
             config: EdgeConfig {
                 node: format!("n{}", app.placement.this_node()),
                 heartbeat_ms: millis(config.edge.heartbeat),

@@ -54,6 +54,7 @@ impl Scene {
         let edge = Arc::new(Edge {
             hub: world.app.hub.clone(),
             auth: world.app.auth.clone(),
+            oidc: world.app.oidc.clone(),
             config,
             meters: EdgeMeters::new(world.app.hub.meters().clone()),
             connections: TaskTracker::new(),

@@ -5,7 +5,7 @@ use std::{cmp::Reverse, fmt, str::FromStr};
 use axum::{
     Json,
     extract::State,
-    http::{HeaderMap, StatusCode, header, request::Parts},
+    http::{HeaderMap, StatusCode, request::Parts},
     response::{IntoResponse, Response},
 };
 use hubbub_actors::peers::Fact;
@@ -20,18 +20,14 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::{
     body::{ApiJson, MaybeJson},
     cookies::{self, REFRESH_COOKIE, from_our_page},
-    error::{ApiError, ApiResult},
-    guard::record_limit,
+    error::ApiResult,
     path::ApiPath,
     peer::Peer,
     query::{ApiQuery, PageQuery, paginate},
     signed_in::SignedIn,
+    signing_in::{count, device, language, note_account, signed_in},
 };
-use crate::{
-    auth::{accounts::NewAccount, sessions::Device},
-    net::proxies::OverHttps,
-    state::App,
-};
+use crate::{auth::accounts::NewAccount, state::App};
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(refresh)).routes(routes!(has_cookie))
@@ -47,33 +43,6 @@ pub(super) fn rare_routes() -> OpenApiRouter<App> {
         .routes(routes!(sessions, end_others))
         .routes(routes!(end_session))
         .routes(routes!(set_up))
-}
-
-/// The device that sent a request, under its self-reported name.
-pub(super) fn device(headers: &HeaderMap, peer: Peer) -> Device<'_> {
-    let agent = headers.get(header::USER_AGENT);
-    Device { name: agent.and_then(|agent| agent.to_str().ok()).unwrap_or(""), address: peer.0 }
-}
-
-/// The response to a sign-in. Our own web client gets cookies, and no refresh token in the body.
-pub(super) fn signed_in(app: &App, parts: &Parts, status: StatusCode, mut signed: rest::SignedIn) -> Response {
-    let config = app.auth.config();
-    let mut response_headers = HeaderMap::new();
-    if from_our_page(&parts.headers) {
-        let refresh = std::mem::take(&mut signed.refresh_token);
-        cookies::write(
-            &mut response_headers,
-            (&signed.access_token, signed.expires_in),
-            (&refresh, config.refresh_ttl.as_secs()),
-            config.cookies_secure || OverHttps::of(parts),
-        );
-    }
-    (status, response_headers, Json(signed)).into_response()
-}
-
-/// Counts an unauthenticated request.
-fn count(app: &App, parts: &Parts, peer: Peer, name: Option<&str>) -> Result<(), ApiError> {
-    record_limit(parts, app.limits.anonymous(peer.0, name, app.now()))
 }
 
 /// A refused registration may be a retry after a lost response: the same name and password, soon after the account
@@ -119,16 +88,26 @@ async fn register(
         email: body.email,
         owner: false,
     };
-    let user =
-        match app.auth.admit(app.hub.communities(), account, body.invite, peer.is_local(&parts.headers)).await {
-            Ok(user) => user,
-            Err(refusal) => repeat_registration(&app, &parts, peer, (&name, &password), refusal).await?,
-        };
+    let user = match app
+        .auth
+        .admit(
+            app.hub.communities(),
+            account,
+            (app.settings.registration, body.invite),
+            peer.is_local(&parts.headers),
+        )
+        .await
+    {
+        Ok(user) => user,
+        Err(refusal) => repeat_registration(&app, &parts, peer, (&name, &password), refusal).await?,
+    };
+    // Without a server or an address there is nothing to confirm, and the link can be asked for again.
+    drop(app.mail.send_confirmation(user.id, language(&parts.headers, None)).await);
     let signed = app.auth.begin(&user, device(&parts.headers, peer)).await?;
     Ok(signed_in(&app, &parts, StatusCode::CREATED, signed))
 }
 
-/// Signs in with name and password.
+/// Signs in with name and password. If the account has a second factor, the refusal names the field `totp`.
 #[utoipa::path(
     post, path = "/v1/auth/login", tag = "auth", security(()), request_body = rest::Login,
     responses(
@@ -147,7 +126,9 @@ async fn login(
 ) -> ApiResult<Response> {
     let name = body.name.to_ascii_lowercase();
     count(&app, &parts, peer, Some(&name))?;
-    let signed = app.auth.sign_in(&name, &body.password, device(&parts.headers, peer)).await?;
+    note_account(&app, &parts, &name).await?;
+    let signed =
+        app.auth.sign_in(&name, &body.password, body.totp.as_deref(), device(&parts.headers, peer)).await?;
     Ok(signed_in(&app, &parts, StatusCode::OK, signed))
 }
 
@@ -170,13 +151,15 @@ async fn replace_password(
 ) -> ApiResult<Response> {
     let name = body.name.to_ascii_lowercase();
     count(&app, &parts, peer, Some(&name))?;
-    let user = app.auth.replace_password(&name, &body.password, &body.new_password).await?;
+    note_account(&app, &parts, &name).await?;
+    let user = app.auth.replace_password(&name, &body.password, &body.new_password, body.totp.as_deref()).await?;
     let signed = app.auth.begin(&user, device(&parts.headers, peer)).await?;
     Ok(signed_in(&app, &parts, StatusCode::OK, signed))
 }
 
 /// Rotates the refresh token, taken from the body or the web client's cookie, and returns a new access token.
 /// Retrying with the token just used within 30 s returns the same response; any other reuse signs the device out.
+/// With the same random `Idempotency-Key` of 16 characters or more, it may be retried at any later time.
 #[utoipa::path(
     post, path = "/v1/auth/refresh", tag = "auth", security(()), request_body = rest::Refresh,
     responses(
@@ -197,7 +180,8 @@ async fn refresh(
         Some(token) => token.as_str(),
         None => token_of_cookie(&parts.headers)?,
     };
-    let signed = app.auth.refresh(token, peer.0).await?;
+    let key = parts.headers.get("idempotency-key").and_then(|key| key.to_str().ok()).filter(|key| key.len() >= 16);
+    let signed = app.auth.refresh(token, peer.0, key).await?;
     Ok(signed_in(&app, &parts, StatusCode::OK, signed))
 }
 

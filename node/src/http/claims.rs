@@ -11,7 +11,7 @@ use hubbub_archive::convert::links::imported_ids;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, EntryId, UserId},
-    limits::NAME_CHARS_MAX,
+    limits::{NAME_CHARS_MAX, PAGE_MAX},
     rest::{self, Page},
     text::optional_line,
 };
@@ -19,7 +19,6 @@ use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
-    auth,
     body::{ApiJson, MaybeJson},
     error::ApiResult,
     guard::record_limit,
@@ -28,8 +27,12 @@ use super::{
     personal_data,
     query::{ApiQuery, PageQuery, page},
     signed_in::SignedIn,
+    signing_in::{device, signed_in},
 };
-use crate::state::App;
+use crate::{
+    mail::{Language, Mailer},
+    state::App,
+};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -76,7 +79,17 @@ pub(super) async fn links(
     wanted: rest::NewClaimLinks,
 ) -> ApiResult<Json<Page<rest::ClaimLink>>> {
     let after = PageQuery { limit: None, cursor: wanted.cursor }.after()?;
-    Ok(Json(app.hub.communities().make_claim_links(action, wanted.person, after).await?))
+    let language = wanted.mail.as_deref().map(Language::of);
+    if language.is_some() {
+        app.mail.server(Mailer::CLAIM_BY_LINK)?;
+        app.mail.check_space(PAGE_MAX)?;
+    }
+    let mut links =
+        app.hub.communities().make_claim_links(action, wanted.person, after, language.is_some()).await?;
+    if let Some((language, community)) = language.zip(app.store().community(action.community).await?) {
+        app.mail.send_claim_links(&community.name, &mut links.items, language)?;
+    }
+    Ok(Json(links))
 }
 
 /// The people who came with an import. Only the owner sees their addresses.
@@ -311,8 +324,8 @@ async fn register_by_claim(
 ) -> ApiResult<Response> {
     record_limit(&parts, app.limits.anonymous(peer.0, None, app.now()))?;
     let user = app.auth.admit_by_claim(&app.hub.communities(), body).await?;
-    let signed = app.auth.begin(&user, auth::device(&parts.headers, peer)).await?;
-    Ok(auth::signed_in(&app, &parts, StatusCode::CREATED, signed))
+    let signed = app.auth.begin(&user, device(&parts.headers, peer)).await?;
+    Ok(signed_in(&app, &parts, StatusCode::CREATED, signed))
 }
 
 /// A link to a message on another platform.

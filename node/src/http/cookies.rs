@@ -33,9 +33,9 @@ pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
         .map(|(_, value)| value)
 }
 
-fn set(name: &str, value: &str, path: &str, age_s: u64, secure: bool) -> Option<HeaderValue> {
+fn set(name: &str, value: &str, path: &str, age_s: u64, (same_site, secure): (&str, bool)) -> Option<HeaderValue> {
     let secure = if secure { "; Secure" } else { "" };
-    let text = format!("{name}={value}; Path={path}; Max-Age={age_s}; HttpOnly; SameSite=Strict{secure}");
+    let text = format!("{name}={value}; Path={path}; Max-Age={age_s}; HttpOnly; SameSite={same_site}{secure}");
     let mut value = HeaderValue::from_str(&text).ok()?;
     value.set_sensitive(true);
     Some(value)
@@ -43,9 +43,16 @@ fn set(name: &str, value: &str, path: &str, age_s: u64, secure: bool) -> Option<
 
 /// Adds the cookies of a sign-in to an answer, or takes them away when the tokens are empty.
 pub fn write(headers: &mut HeaderMap, access: (&str, u64), refresh: (&str, u64), secure: bool) {
-    let access = set(ACCESS_COOKIE, access.0, "/v1", access.1, secure);
-    let refresh = set(REFRESH_COOKIE, refresh.0, "/v1/auth", refresh.1, secure);
+    let access = set(ACCESS_COOKIE, access.0, "/v1", access.1, ("Strict", secure));
+    let refresh = set(REFRESH_COOKIE, refresh.0, "/v1/auth", refresh.1, ("Strict", secure));
     for cookie in access.into_iter().chain(refresh) {
+        headers.append(header::SET_COOKIE, cookie);
+    }
+}
+
+/// Adds or takes away the cookie of a sign-in at a provider. It is `Lax`, since the browser comes back from another site.
+pub fn write_flow(headers: &mut HeaderMap, name: &str, (ticket, age_s): (&str, u64), secure: bool) {
+    if let Some(cookie) = set(name, ticket, "/v1/auth/oidc", age_s, ("Lax", secure)) {
         headers.append(header::SET_COOKIE, cookie);
     }
 }

@@ -23,7 +23,7 @@ use axum::{
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use tracing::Instrument;
 
-use super::error::ApiError;
+use super::{audited::Audit, error::ApiError, slowdown::WasSignedIn};
 use crate::{limits::Decision, meters::routes::OTHER, state::App};
 
 /// Longest time a request may take; the slowest of ours, a page of history, takes milliseconds.
@@ -40,7 +40,8 @@ const NEVER_CANCELLED: [&str; 7] = [
     "/v1/admin/communities",
 ];
 /// Routes whose time depends on the size or number of files or messages, and the longest that they may take.
-const LONG_ROUTES: [&str; 8] = [
+const LONG_ROUTES: [&str; 9] = [
+    "/v1/admin/security-log/verify",
     "/v1/admin/import/upload/content",
     "/v1/users/@me/erase",
     "/v1/admin/users/{id}/erase",
@@ -88,11 +89,20 @@ pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> R
         // The path itself may contain an invite, which is secret.
         path = path.as_ref().map_or(OTHER, MatchedPath::as_str),
     );
-    let must_finish =
-        !request.method().is_safe() && NEVER_CANCELLED.iter().any(|start| request.uri().path().starts_with(start));
+    let audit = Audit::begin(&mut request, path.as_ref().map_or(OTHER, MatchedPath::as_str), client);
+    let must_finish = audit.is_listed()
+        || !request.method().is_safe()
+            && NEVER_CANCELLED.iter().any(|start| request.uri().path().starts_with(start));
     let is_long = path.as_ref().is_some_and(|path| LONG_ROUTES.contains(&path.as_str()));
     let within = if is_long { LONG_REQUEST_TIME_MAX } else { REQUEST_TIME_MAX };
-    let work = tokio::time::timeout(within, next.run(request).instrument(span));
+    let node = app.clone();
+    let work = tokio::time::timeout(within, async move {
+        let mut response = next.run(request).instrument(span).await;
+        if audit.end(&node, response.status()).await {
+            response.extensions_mut().insert(WasSignedIn);
+        }
+        response
+    });
     let answer = if must_finish { tokio::spawn(work).await.ok().and_then(Result::ok) } else { work.await.ok() };
     let mut response = answer.unwrap_or_else(|| {
         tracing::warn!(request.id = %id, "a request took too long and was given up");

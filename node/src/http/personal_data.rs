@@ -188,13 +188,11 @@ async fn erase_my_account(
 ) -> ApiResult<Json<rest::Erased>> {
     let user = own_account(&app, caller).await?;
     record_limit(&parts, app.limits.anonymous(peer.0, Some(&user.name), app.now()))?;
-    app.auth.authenticate(&user.name, &wanted.password).await.map_err(|refusal| match refusal.code {
-        ErrorCode::Unauthorized => Refusal {
-            field: Some("password".to_owned()),
-            ..Refusal::new(ErrorCode::Forbidden, "this is not the account's password")
-        },
-        _ => refusal,
-    })?;
+    if app.auth.has_password(user.id).await? {
+        app.auth.confirm_password(caller, &wanted.password).await?;
+    } else {
+        app.auth.require_recent(caller).await?;
+    }
     erase(&app, &user, wanted.messages).await
 }
 

@@ -20,6 +20,7 @@ use hubbub_storage::{
 };
 
 use super::{
+    audited::note,
     cookies::{ACCESS_COOKIE, CSRF_HEADER, cookie, from_our_page},
     error::ApiError,
     guard::record_limit,
@@ -58,6 +59,8 @@ impl VerifyError {
         match self {
             Self::Token(refused) => Refusal::new(ErrorCode::Unauthorized, refused.to_string()),
             Self::Store(BatchLoadError::Store(error)) => store_refusal(error),
+            Self::Refused(refusal) if refusal.retryable => refusal.clone(),
+            Self::Refused(refusal) => Refusal::new(ErrorCode::Unauthorized, &refusal.message),
             Self::Store(BatchLoadError::Aborted) => store_unavailable(),
         }
     }
@@ -88,8 +91,9 @@ impl FromRequestParts<App> for SignedIn {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        let verified = app.auth.verify(token(parts)?).await;
+        let verified = app.oidc.verify(token(parts)?).await;
         let caller = verified.map_err(|error| error.refusal())?.caller;
+        note(parts, |notes| (notes.user, notes.is_signed_in) = (Some(caller.user), true));
         record_limit(parts, app.limits.user(caller.user, app.now()))?;
         Ok(Self(caller))
     }

@@ -4,7 +4,7 @@
 //! left long ago, and an id reveals no more than such a message does. Accounts cannot be enumerated; members are
 //! listed per community.
 
-use axum::{Json, extract::State};
+use axum::{Json, extract::State, http::request::Parts};
 use hubbub_actors::{briefs::user_brief, peers::Fact};
 use hubbub_protocol::{error::Refusal, ids::UserId, limits::PAGE_MAX, push::Push, rest};
 use hubbub_storage::facts::User;
@@ -12,7 +12,10 @@ use serde::Deserialize;
 use serde_json::Value;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::{body::ApiJson, error::ApiResult, path::ApiPath, query::ApiQuery, signed_in::SignedIn};
+use super::{
+    audited::note, body::ApiJson, error::ApiResult, path::ApiPath, query::ApiQuery, signed_in::SignedIn,
+    signing_in::language,
+};
 use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -67,11 +70,24 @@ async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Jso
 async fn update_me(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
+    parts: Parts,
     ApiJson(mut change): ApiJson<rest::UpdateMe>,
 ) -> ApiResult<Json<rest::Me>> {
+    let is_new_address = change.email.is_some()
+        && change.email != find_user(&app, caller.user).await?.email.or_else(|| Some(String::new()));
+    let action = if change.password.is_some() {
+        Some("password.changed")
+    } else {
+        is_new_address.then_some("address.changed")
+    };
+    note(&parts, |notes| notes.action = action);
     app.files.hold(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
     let user = app.auth.update(caller.user, caller.device, change).await?;
     app.hub.changed(vec![Fact::User(user.id)]).await;
+    if is_new_address && app.mail.is_on() && app.auth.require_recent(caller).await.is_ok() {
+        // The link can be asked for again.
+        drop(app.mail.send_confirmation(user.id, language(&parts.headers, None)).await);
+    }
     let me = me_of(&user);
     if let Ok(Value::Object(changed)) = serde_json::to_value(&me) {
         app.hub.push(user.id, &Push::User { changed });

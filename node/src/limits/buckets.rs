@@ -15,7 +15,7 @@ const BUCKETS_MAX: usize = 100_000;
 const UNCOUNTED_MAX: usize = 10_000;
 
 /// A key with a name that is unique across all kinds of buckets.
-pub(super) trait BucketKey: Eq + Hash + Clone {
+pub trait BucketKey: Eq + Hash + Clone {
     /// The name.
     fn name(&self) -> Vec<u8>;
 }

@@ -26,6 +26,12 @@ impl BucketKey for UserId {
     }
 }
 
+impl BucketKey for String {
+    fn name(&self) -> Vec<u8> {
+        named(b't', self.as_bytes())
+    }
+}
+
 impl BucketKey for ClientNetwork {
     fn name(&self) -> Vec<u8> {
         named(b'a', &self.0.to_be_bytes())

@@ -9,6 +9,7 @@
 //! in progress.
 
 use std::{
+    net::IpAddr,
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering},
@@ -16,7 +17,10 @@ use std::{
     time::Duration,
 };
 
-use hubbub_protocol::error::{ErrorCode, Refusal};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ports::Clock,
+};
 use serde_json::json;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
@@ -24,7 +28,11 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
 };
 
-use crate::config::values::Connections;
+use crate::{
+    clock::SystemClock,
+    config::values::Connections,
+    limits::{CONNECTIONS, ClientNetwork, KeyLimit, is_own_machine},
+};
 
 /// The most refusals in progress at once.
 const REFUSALS_MAX: usize = 64;
@@ -40,6 +48,7 @@ pub struct ConnectionLimit {
     free: Arc<Semaphore>,
     refusals: Arc<Semaphore>,
     refused: AtomicU64,
+    by_address: KeyLimit<ClientNetwork>,
 }
 
 /// The permit of one connection, released when the last clone is dropped.
@@ -52,18 +61,25 @@ impl ConnectionLimit {
     /// At most `max` connections.
     #[must_use]
     pub fn new(max: u64) -> Arc<Self> {
+        Self::with(max, false)
+    }
+
+    /// The same, and with `limits_addresses` a limit on how often each address connects.
+    #[must_use]
+    pub fn with(max: u64, limits_addresses: bool) -> Arc<Self> {
         let places = usize::try_from(max).unwrap_or(usize::MAX).min(Semaphore::MAX_PERMITS);
         Arc::new(Self {
             max,
             free: Arc::new(Semaphore::new(places)),
             refusals: Arc::new(Semaphore::new(REFUSALS_MAX)),
             refused: AtomicU64::new(0),
+            by_address: KeyLimit::new(CONNECTIONS, limits_addresses),
         })
     }
 
     /// The configured limit, capped by the open-file limit.
     #[must_use]
-    pub fn configured(wanted: Connections, files: Option<u64>) -> Arc<Self> {
+    pub fn configured(wanted: Connections, files: Option<u64>, rate_limits: bool) -> Arc<Self> {
         let connections = wanted.of(files);
         if let Connections::AtMost(wanted) = wanted
             && connections < wanted
@@ -73,7 +89,7 @@ impl ConnectionLimit {
             );
         }
         tracing::info!("clients may hold {connections} connections");
-        Self::new(connections)
+        Self::with(connections, rate_limits)
     }
 
     /// The maximum number of connections.
@@ -98,6 +114,14 @@ impl ConnectionLimit {
     #[must_use]
     pub fn refused(&self) -> u64 {
         self.refused.load(Ordering::Relaxed)
+    }
+
+    /// Counts a new connection from `address`, and says whether that has made few enough.
+    #[must_use]
+    pub fn admits(&self, address: IpAddr) -> bool {
+        let admits = is_own_machine(address) || self.by_address.take(address.into(), SystemClock.now()).is_ok();
+        self.refused.fetch_add(u64::from(!admits), Ordering::Relaxed);
+        admits
     }
 
     /// A permit, if one is free.

@@ -78,6 +78,12 @@ impl Proxies {
         self.recent.lock().shared_address()
     }
 
+    /// Whether `address` is that of a trusted proxy.
+    #[must_use]
+    pub fn trusts(&self, address: IpAddr) -> bool {
+        self.trusted.contains(address.to_canonical())
+    }
+
     /// Identifies the client behind a connection from `peer`, waiting up to `silence` for its first bytes. `None`
     /// when the connection has ended or must be closed.
     pub async fn welcome(&self, stream: &mut TcpStream, peer: SocketAddr, silence: Duration) -> Option<Remote> {

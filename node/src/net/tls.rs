@@ -4,6 +4,8 @@
 //! either has changed and the two match, new handshakes use the new certificate; established connections keep the
 //! old one.
 //!
+//! Without them, a node that has a domain gets its certificate from [`crate::acme`].
+//!
 //! # Failure
 //!
 //! * At startup, unusable files stop the node with a one-sentence error. Later they are logged, and the previous
@@ -57,7 +59,8 @@ type Changed = [Option<(SystemTime, i64, i64)>; 2];
 pub struct Tls {
     certificate: PathBuf,
     key: PathBuf,
-    current: RwLock<Arc<ServerConfig>>,
+    /// None until a certificate authority has issued one.
+    current: RwLock<Option<Arc<ServerConfig>>>,
     /// The files' change times when they were last read.
     read: Mutex<Changed>,
     turns: Semaphore,
@@ -69,15 +72,22 @@ impl Tls {
     /// # Errors
     /// A sentence with the remedy: only one of the two is set, a file cannot be read, or they do not match.
     pub fn open(listen: &ListenConfig, now: Timestamp) -> Result<Option<Arc<Self>>, Failure> {
-        let (certificate, key) = (PathBuf::from(&listen.tls_cert), PathBuf::from(&listen.tls_key));
-        match (listen.tls_cert.is_empty(), listen.tls_key.is_empty()) {
-            (true, true) => return Ok(None),
+        let (mut certificate, mut key) = (PathBuf::from(&listen.tls_cert), PathBuf::from(&listen.tls_key));
+        if certificate.is_dir() && listen.tls_key.is_empty() {
+            (key, certificate) = (certificate.join("privkey.pem"), certificate.join("fullchain.pem"));
+        }
+        match (listen.tls_cert.is_empty(), key.as_os_str().is_empty()) {
+            (true, true) if listen.domain.is_empty() => return Ok(None),
+            (true, true) => {}
             (false, false) => {}
             (true, false) => return Err(half("listen.tls_cert", "listen.tls_key")),
             (false, true) => return Err(half("listen.tls_key", "listen.tls_cert")),
         }
         let changed = changed(&certificate, &key);
-        let config = load(&certificate, &key, now).map_err(Failure::Failed)?;
+        let config = (!listen.tls_cert.is_empty())
+            .then(|| load(&certificate, &key, now))
+            .transpose()
+            .map_err(Failure::Failed)?;
         Ok(Some(Arc::new(Self {
             certificate,
             key,
@@ -91,10 +101,23 @@ impl Tls {
     pub async fn accept(&self, stream: TcpStream) -> Option<TlsStream<TcpStream>> {
         let shaken = async {
             let _turn = self.turns.acquire().await.ok()?;
-            let config = self.current.read().clone();
+            let config = self.current.read().clone()?;
             TlsAcceptor::from(config).accept(stream).await.ok()
         };
         timeout(HANDSHAKE_WITHIN, shaken).await.ok().flatten()
+    }
+
+    /// Shows this chain from now on, with its key; both are in PEM.
+    ///
+    /// # Errors
+    /// They cannot be used.
+    pub fn install(&self, chain: &str, key: &str) -> Result<(), String> {
+        let chain = CertificateDer::pem_slice_iter(chain.as_bytes())
+            .collect::<Result<_, _>>()
+            .map_err(|error| error.to_string())?;
+        let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|error| error.to_string())?;
+        *self.current.write() = Some(configure(chain, key).map_err(|error| error.to_string())?);
+        Ok(())
     }
 
     /// Reloads the files if they have changed.
@@ -105,7 +128,7 @@ impl Tls {
         }
         match load(&self.certificate, &self.key, now) {
             Ok(config) => {
-                *self.current.write() = config;
+                *self.current.write() = Some(config);
                 tracing::info!("a new certificate is shown from now on: {}", self.certificate.display());
             }
             Err(why) => tracing::warn!("the certificate before stays in use: {why}"),
@@ -166,12 +189,18 @@ fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Arc<ServerConf
         }
         error => format!("{} and {} cannot be used: {error}", certificate.display(), key.display()),
     };
-    let mut config =
-        ServerConfig::builder().with_no_client_auth().with_single_cert(chain, private).map_err(unfit)?;
+    configure(chain, private).map_err(unfit)
+}
+
+fn configure(
+    chain: Vec<CertificateDer<'static>>,
+    key: PrivateKeyDer<'static>,
+) -> Result<Arc<ServerConfig>, rustls::Error> {
+    let mut config = ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key)?;
     config.alpn_protocols = SPOKEN.map(<[u8]>::to_vec).to_vec();
     // Session tickets make reconnecting cheap without server-side state, which matters because all clients
     // reconnect after a node dies.
-    config.ticketer = Ticketer::new().map_err(|error| format!("TLS cannot be set up: {error}"))?;
+    config.ticketer = Ticketer::new()?;
     config.send_tls13_tickets = 1;
     Ok(Arc::new(config))
 }
@@ -278,19 +307,22 @@ mod tests {
         let folder = TempDir::new().expect("a folder");
         let (listen, _) = write(&folder, 30);
         let tls = Tls::open(&listen, now()).expect("good").expect("set");
-        let first = tls.current.read().clone();
+        let first = tls.current.read().clone().expect("it has one");
         tls.reload_if_changed(now());
-        assert!(Arc::ptr_eq(&first, &tls.current.read()), "nothing has changed");
+        assert!(Arc::ptr_eq(&first, tls.current.read().as_ref().expect("it has one")), "nothing has changed");
         let later = SystemTime::now() + Duration::from_secs(5);
         let touch =
             |path: &str, at| fs::File::options().write(true).open(path).and_then(|file| file.set_modified(at));
         fs::write(&listen.tls_key, "half of a key").expect("a writable folder");
         touch(&listen.tls_key, later).expect("a time");
         tls.reload_if_changed(now());
-        assert!(Arc::ptr_eq(&first, &tls.current.read()), "the one before stays in use");
+        assert!(
+            Arc::ptr_eq(&first, tls.current.read().as_ref().expect("it has one")),
+            "the one before stays in use"
+        );
         write(&folder, 60);
         touch(&listen.tls_key, later + Duration::from_secs(5)).expect("a time");
         tls.reload_if_changed(now());
-        assert!(!Arc::ptr_eq(&first, &tls.current.read()), "the new one is taken");
+        assert!(!Arc::ptr_eq(&first, tls.current.read().as_ref().expect("it has one")), "the new one is taken");
     }
 }

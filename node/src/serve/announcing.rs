@@ -28,7 +28,8 @@ pub(super) async fn announce(
     // A browser cannot open the address that stands for all of a machine's, or of a container's.
     let here = SocketAddr::new(Ipv4Addr::LOCALHOST.into(), address.port());
     let reached = if address.ip().is_unspecified() { here } else { address };
-    let link = move |token| format!("make the owner account at {scheme}://{reached}/setup#{token}");
+    let origin = app.url.clone().unwrap_or_else(|| format!("{scheme}://{reached}"));
+    let link = move |token| format!("make the owner account at {origin}/setup#{token}");
     let listening = format!("listening on {scheme}://{address}");
 
     match app.auth.setup_token().await {

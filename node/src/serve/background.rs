@@ -12,7 +12,7 @@ use crate::{
 
 /// The tasks.
 #[derive(Debug)]
-pub(super) struct Background([JoinHandle<()>; 8]);
+pub(super) struct Background([JoinHandle<()>; 9]);
 
 impl Background {
     /// Starts them. They end when `edge` stops.
@@ -28,6 +28,7 @@ impl Background {
             tokio::spawn(notify(app.clone(), stopping.clone())),
             tokio::spawn(continue_files(app.clone(), stopping.clone())),
             tokio::spawn(send_webhooks(app.clone(), stopping.clone())),
+            tokio::spawn(keep_accounts(app.clone(), stopping.clone())),
             tokio::spawn(stay_connected(app.clone(), stopping.clone())),
         ])
     }
@@ -75,4 +76,9 @@ async fn continue_files(app: App, stopping: CancellationToken) {
 
 async fn send_webhooks(app: App, stopping: CancellationToken) {
     stopping.run_until_cancelled(Box::pin(app.webhooks.run())).await;
+}
+
+/// Sends mail, follows the signing keys, and cleans up credentials and the security log.
+async fn keep_accounts(app: App, stopping: CancellationToken) {
+    stopping.run_until_cancelled(Box::pin(async { tokio::join!(app.mail.run(), app.auth.run_upkeep()) })).await;
 }

@@ -9,6 +9,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{announcing::announce, starting::StartupRouter};
 use crate::{
+    acme::{Acme, plain_http},
     clock::SystemClock,
     config::NodeConfig,
     datadir::socket,
@@ -25,16 +26,20 @@ use crate::{
     web,
 };
 
+/// Connections for plain HTTP at once. Each lasts for a redirect.
+const PLAIN_CONNECTIONS_MAX: u64 = 1_024;
+
 /// The listeners of a node.
 pub(super) struct Listeners {
     startup: Arc<Startup>,
     started: Timestamp,
     limit: Arc<ConnectionLimit>,
     tls: Option<Arc<Tls>>,
+    acme: Option<Arc<Acme>>,
     readiness: Arc<Readiness>,
     clients: Arc<StartupRouter>,
     operators: Arc<StartupRouter>,
-    tasks: [JoinHandle<()>; 3],
+    tasks: Vec<JoinHandle<()>>,
 }
 
 impl Listeners {
@@ -44,7 +49,11 @@ impl Listeners {
         mut config: NodeConfig,
         stopping: &CancellationToken,
     ) -> Result<Self, Failure> {
-        let limit = ConnectionLimit::configured(config.limits.connections, net::raise_open_files());
+        let limit = ConnectionLimit::configured(
+            config.limits.connections,
+            net::raise_open_files(),
+            config.edge.rate_limits,
+        );
         let tls = Tls::open(&config.listen, SystemClock.now())?;
         let public = net::listen(config.listen.public)?;
         let admin = net::listen(config.listen.admin)?;
@@ -66,7 +75,7 @@ impl Listeners {
         let admin_limit = ConnectionLimit::new(net::ADMIN_CONNECTIONS_MAX);
         // A separate instance, so that `doctor`'s findings about proxies cover only clients.
         let before_admin = Proxies::of(&config.edge.trusted_proxies);
-        let tasks = [
+        let mut tasks = vec![
             serve(before_admin, admin, None, admin_limit, net::HEAD_WITHIN, health::admin_router(&readiness)),
             serve(
                 startup.proxies.clone(),
@@ -78,7 +87,28 @@ impl Listeners {
             ),
             tokio::spawn(serve_socket(socket, operator_routes, stopping.clone())),
         ];
-        Ok(Self { startup, started: SystemClock.now(), limit, tls, readiness, clients, operators, tasks })
+        let acme = Acme::of(&config, tls.as_ref());
+        if let Some(address) = config.listen.http_address() {
+            let unknown = || {
+                Failure::Usage(
+                    "`listen.http` needs `listen.domain` or `listen.url`, to send people there: set one".to_owned(),
+                )
+            };
+            let routes = web::with_headers(
+                plain_http::router(config.listen.public_url().ok_or_else(unknown)?, acme.clone()),
+                false,
+            );
+            let limit = ConnectionLimit::with(PLAIN_CONNECTIONS_MAX, config.edge.rate_limits);
+            tasks.push(serve(
+                Proxies::of(&config.edge.trusted_proxies),
+                net::listen(address)?,
+                None,
+                limit,
+                net::HEAD_WITHIN,
+                routes,
+            ));
+        }
+        Ok(Self { startup, started: SystemClock.now(), limit, tls, acme, readiness, clients, operators, tasks })
     }
 
     /// The node's startup state, including the addresses it listens on.
@@ -92,7 +122,11 @@ impl Listeners {
             Parts { app: app.clone(), edge: edge.clone(), limit: self.limit.clone(), started: self.started };
         let metrics = Metrics::new(parts).map_err(|error| Failure::Failed(error.to_string()))?;
         self.readiness.set_started(app.clone(), metrics);
-        if let Some(tls) = &self.tls {
+        if let Some(acme) = self.acme.clone() {
+            let app = app.clone();
+            let renewing = async move { acme.run(app.auth.credentials(), &*app.clock).await };
+            tokio::spawn(edge.stopping.clone().run_until_cancelled_owned(Box::pin(renewing)));
+        } else if let Some(tls) = &self.tls {
             tokio::spawn(tls.clone().watch(app.clock.clone(), edge.stopping.clone()));
         }
         self.operators.open(http::over_socket(app).merge(health::router(&self.readiness)));
@@ -119,7 +153,7 @@ fn public_routes(app: &App, edge: &Arc<Edge>, readiness: &Arc<Readiness>, api: R
         .with_state(edge.clone())
         .merge(health::router(readiness))
         .fallback_service(pages::around(app, web::around(app, api)));
-    http::path::by_plain_paths(web::with_headers(routes))
+    http::path::by_plain_paths(web::with_headers(http::slowdown::around(app, routes), app.settings.tls))
 }
 
 async fn serve_socket(listener: UnixListener, routes: Router, stopping: CancellationToken) {

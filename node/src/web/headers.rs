@@ -12,7 +12,8 @@ use crate::net::proxies::OverHttps;
 
 /// The policy for responses that are not our pages: opened in a browser, they may do nothing.
 const NOTHING: &str = "default-src 'none'; frame-ancestors 'none'";
-const HEADERS: [(HeaderName, &str); 5] = [
+const HEADERS: [(HeaderName, &str); 6] = [
+    (HeaderName::from_static("permissions-policy"), "camera=(), geolocation=(), microphone=(), payment=()"),
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     (header::REFERRER_POLICY, "no-referrer"),
     (header::CONTENT_SECURITY_POLICY, NOTHING),
@@ -23,6 +24,9 @@ const HEADERS: [(HeaderName, &str); 5] = [
 
 /// Only over HTTPS: elsewhere browsers ignore it, and complain about it on every page.
 const OPENER: (HeaderName, &str) = (HeaderName::from_static("cross-origin-opener-policy"), "same-origin");
+
+/// Only over HTTPS, and not for `localhost`, whose other ports it would lock to HTTPS as well.
+const STRICT: (HeaderName, &str) = (header::STRICT_TRANSPORT_SECURITY, "max-age=31536000");
 
 /// Lets a page exchange files with `origins`, which are separated by spaces.
 pub(crate) fn allow_files_from(origins: &str, response: &mut Response) {
@@ -39,12 +43,16 @@ pub(crate) fn allow_files_from(origins: &str, response: &mut Response) {
 }
 
 /// Adds any of these headers that the responses of `routes` lack.
-pub fn with_headers(routes: Router) -> Router {
-    routes.layer(middleware::from_fn(async |request: Request, next: Next| {
-        let over_https = request.extensions().get().is_some_and(|OverHttps(is)| *is);
+pub fn with_headers(routes: Router, has_tls: bool) -> Router {
+    routes.layer(middleware::from_fn(move |request: Request, next: Next| async move {
+        let over_https = has_tls || request.extensions().get().is_some_and(|OverHttps(is)| *is);
+        let host = request.uri().host().or_else(|| request.headers().get(header::HOST)?.to_str().ok());
+        let is_strict = over_https && host.and_then(|host| host.split(':').next()) != Some("localhost");
         let mut response = next.run(request).await;
         if response.status() != StatusCode::SWITCHING_PROTOCOLS {
-            for (name, value) in HEADERS.into_iter().chain(over_https.then_some(OPENER)) {
+            for (name, value) in
+                HEADERS.into_iter().chain(over_https.then_some(OPENER)).chain(is_strict.then_some(STRICT))
+            {
                 response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
             }
         }

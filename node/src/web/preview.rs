@@ -5,10 +5,10 @@
 
 use std::{fmt::Write as _, time::Duration};
 
-use axum::http::{HeaderMap, header, request::Parts};
+use axum::http::{HeaderMap, request::Parts};
 use hubbub_protocol::ids::{CommunityId, RoomId};
 
-use crate::{config::values::Registration, net::proxies::OverHttps, state::App};
+use crate::{config::values::Registration, state::App};
 
 /// The longest a page waits for its preview data.
 const KNOWN_WITHIN: Duration = Duration::from_secs(1);
@@ -36,7 +36,7 @@ pub(super) async fn head(app: &App, request: &Parts) -> Option<String> {
         .flatten()
         .unwrap_or_else(|| Preview { title: "Hubbub".to_owned(), description: "Chat for communities".to_owned() });
     let mut lines = String::new();
-    let image = origin(app, request).map(|origin| format!("{origin}/icon-512.png"));
+    let image = app.origin(request).map(|origin| format!("{origin}/icon-512.png"));
     let tags = [("title", Some(title)), ("description", Some(description)), ("image", image)];
     for (name, value) in tags.into_iter().filter_map(|(name, value)| Some((name, value?))) {
         let _ = writeln!(lines, r#"<meta property="og:{name}" content="{}" />"#, escaped(&value));
@@ -47,14 +47,6 @@ pub(super) async fn head(app: &App, request: &Parts) -> Option<String> {
 
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;").replace('>', "&gt;")
-}
-
-/// The origin of the request, needed because preview images require absolute URLs.
-pub(crate) fn origin(app: &App, request: &Parts) -> Option<String> {
-    let host = request.uri.authority().map(|authority| authority.as_str());
-    let host = host.or_else(|| request.headers.get(header::HOST)?.to_str().ok())?;
-    let scheme = if app.settings.tls || OverHttps::of(request) { "https" } else { "http" };
-    Some(format!("{scheme}://{host}"))
 }
 
 /// The community that an address leads to, if anyone with the address may see it.

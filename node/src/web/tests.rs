@@ -22,7 +22,7 @@ const CLIENT: &[(&str, &[u8])] = &[
 async fn routes(client: Client) -> Router {
     let api = Router::new().route("/v1/me", get(async || "ada")).fallback(async || StatusCode::NOT_FOUND);
     let pages = Arc::new(Pages { app: World::new().await.app, client, first: FirstPage::new() });
-    with_headers(Router::new().fallback_service(api).layer(middleware::from_fn_with_state(pages, answer)))
+    with_headers(Router::new().fallback_service(api).layer(middleware::from_fn_with_state(pages, answer)), false)
 }
 
 /// The status, the header `wanted` and the body of a response.

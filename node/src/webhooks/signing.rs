@@ -11,7 +11,7 @@ use crate::outgoing::{OutgoingClient, OutgoingError};
 const REDIRECTS_MAX: usize = 3;
 
 /// The value of `webhook-signature`.
-pub(super) fn signature(secret: &str, id: &str, seconds: i64, body: &[u8]) -> String {
+pub(crate) fn signature(secret: &str, id: &str, seconds: i64, body: &[u8]) -> String {
     let key = STANDARD.decode(secret.trim_start_matches("whsec_")).unwrap_or_default();
     let signed = [format!("{id}.{seconds}.").as_bytes(), body].concat();
     format!("v1,{}", STANDARD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), &signed)))

@@ -86,7 +86,7 @@ pub struct Login {
     pub name: String,
     /// Its password.
     pub password: String,
-    /// A one-time code, where the account asks for one.
+    /// A one-time code or a recovery code, if the account has a second factor.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub totp: Option<String>,
 }
@@ -176,4 +176,7 @@ pub struct ReplacePassword {
     pub password: String,
     /// At least 10 characters, and another.
     pub new_password: String,
+    /// A one-time code or a recovery code, if the account has a second factor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub totp: Option<String>,
 }

@@ -46,6 +46,9 @@ pub struct NewClaimLinks {
     /// Where to continue: `next` from the previous page.
     #[serde(default)]
     pub cursor: Option<String>,
+    /// Makes links only for people with an address, and mails them in this language, such as `en`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mail: Option<String>,
 }
 
 /// The token of a claim link.

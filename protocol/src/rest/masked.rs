@@ -77,7 +77,7 @@ impl fmt::Debug for UpdateMe {
 
 impl fmt::Debug for ReplacePassword {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { name, password: _, new_password: _ } = self;
+        let Self { name, password: _, new_password: _, totp: _ } = self;
         let mut shown = f.debug_struct("ReplacePassword");
         shown.field("name", name).field("password", &Masked).field("new_password", &Masked).finish()
     }

@@ -51,6 +51,9 @@ pub struct UpdateRole {
     /// Whether anyone may mention it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mentionable: Option<bool>,
+    /// Whether it grants its rights only to members with a second factor. Only the owner changes this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub needs_second_factor: Option<bool>,
 }
 
 /// `PUT /v1/communities/{c}/members/{user}/permissions`.

@@ -61,6 +61,9 @@ pub struct UpdateRoom {
     /// Whether a forum's posts need a tag.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_tag: Option<bool>,
+    /// Whether links in its messages, and in those of its threads, get previews.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link_previews: Option<bool>,
     /// Whether only those who manage threads may write in this thread.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub locked: Option<bool>,

@@ -80,6 +80,7 @@ pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn
         position: 1,
         listed_separately: false,
         mentionable: false,
+        needs_second_factor: false,
     };
     let policy = Policy { roles: vec![role], ..Policy::default() };
     moderate(&store, vec![PutPolicy(Policy::default()), PutPolicy(policy.clone())]).await;

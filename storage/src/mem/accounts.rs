@@ -51,6 +51,11 @@ impl AccountStore for MemStore {
         Ok(id.and_then(|id| facts.users.get(id)).cloned())
     }
 
+    async fn users_by_email(&self, email: &str, limit: usize) -> Result<Vec<User>, StoreError> {
+        let has_it = |user: &&User| user.email.as_ref().is_some_and(|own| own.eq_ignore_ascii_case(email));
+        Ok(self.read("users").await?.facts.users.values().filter(has_it).take(limit).cloned().collect())
+    }
+
     async fn list_users(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {
         let facts = &self.read("accounts").await?.facts;
         let users = facts.users.range((after.map_or(Unbounded, Excluded), Unbounded));

@@ -19,6 +19,7 @@ use hubbub_protocol::{
 use super::{file_facts::FileFacts, moderation_facts::ModerationFacts};
 use crate::{
     claims::{Claim, ClaimLink, ClaimRequest},
+    credentials::Credential,
     effect::{Effect, but_for},
     error::StoreError,
     facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, SanctionKind, Session, User},
@@ -30,6 +31,7 @@ use crate::{
     read_state::UnreadMentions,
     saved::Saved,
     scheduled::Scheduled,
+    security_log::SecurityEntry,
     threads::Follow,
 };
 
@@ -81,6 +83,8 @@ pub(super) struct Facts {
     pub(super) integrations: BTreeMap<EntryId, Integration>,
     pub(super) deliveries: BTreeMap<EntryId, Delivery>,
     pub(super) webhook_positions: BTreeMap<ShardId, ShardSeq>,
+    pub(super) credentials: BTreeMap<(String, String), Credential>,
+    pub(super) security_log: BTreeMap<u64, SecurityEntry>,
 }
 
 impl Facts {
@@ -132,7 +136,11 @@ impl Facts {
                 let place = (member.community, member.user);
                 let held = self.members.get(&place).into_iter().flat_map(|known| &known.roles);
                 let roles: BTreeSet<_> = held.chain(&member.roles).copied().collect();
-                self.members.insert(place, Member { roles: roles.into_iter().collect(), ..member.clone() });
+                let has_second_factor = self.has_second_factor(member.user);
+                self.members.insert(
+                    place,
+                    Member { roles: roles.into_iter().collect(), has_second_factor, ..member.clone() },
+                );
             }
             Effect::Moderation(community, effect) => self.moderate(*community, effect),
             Effect::RemoveMember { community, user } => self.remove_member(*community, *user),
@@ -223,6 +231,7 @@ impl Facts {
     }
 
     fn erase_user(&mut self, user: UserId) {
+        self.credentials.retain(|_, one| one.user != Some(user));
         self.password_hashes.remove(&user);
         self.push_subscriptions
             .retain(|device, _| self.sessions.get(device).is_none_or(|session| session.user != user));

@@ -16,6 +16,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0007_notifications.sql"),
     include_str!("schema/0008_files.sql"),
     include_str!("schema/0009_claims_webhooks.sql"),
+    include_str!("schema/0010_credentials.sql"),
 ];
 
 /// The schema this program writes.

@@ -64,6 +64,11 @@ impl<D: Database> AccountStore for D {
         Ok(users(self, from("user_account u WHERE u.name = $1").bind(name)).await?.pop())
     }
 
+    async fn users_by_email(&self, email: &str, limit: usize) -> Result<Vec<User>, StoreError> {
+        let sql = "user_account u WHERE u.email IS NOT NULL AND lower(u.email) = $1 ORDER BY u.id LIMIT $2";
+        users(self, from(sql).bind(email.to_ascii_lowercase().as_str()).bind(limit_of(limit))).await
+    }
+
     async fn list_users(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {
         let found = from("user_account u WHERE u.id > $1 ORDER BY u.id LIMIT $2");
         users(self, found.bind(after_of(after)).bind(limit_of(limit))).await

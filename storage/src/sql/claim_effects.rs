@@ -31,6 +31,7 @@ pub(super) fn delete_claim(person: UserId) -> Vec<Statement> {
 pub(super) fn erase_user(user: UserId) -> Vec<Statement> {
     let texts = [
         "DELETE FROM user_password WHERE user_id = $1",
+        "DELETE FROM credential WHERE user_id = $1",
         "DELETE FROM session WHERE user_id = $1",
         "DELETE FROM resume_state WHERE user_id = $1",
         "DELETE FROM push_subscription WHERE user_id = $1",

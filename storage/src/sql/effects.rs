@@ -212,15 +212,16 @@ fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {
 fn put_room(room: &Room) -> Statement {
     let sql = "INSERT INTO room (id, community_id, kind, name, topic, private, parent_room, parent_seq, category, \
                position, slow_mode_s, archived, created_at, published, overwrites, tags, require_tag, locked, solved, \
-               auto_archive_s) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20) \
+               auto_archive_s, link_previews) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21) \
                ON CONFLICT (id) DO UPDATE SET \
                community_id = excluded.community_id, kind = excluded.kind, name = excluded.name, \
                topic = excluded.topic, private = excluded.private, parent_room = excluded.parent_room, \
                parent_seq = excluded.parent_seq, category = excluded.category, position = excluded.position, \
                slow_mode_s = excluded.slow_mode_s, archived = excluded.archived, created_at = excluded.created_at, \
                published = excluded.published, tags = excluded.tags, require_tag = excluded.require_tag, \
-               locked = excluded.locked, solved = excluded.solved, auto_archive_s = excluded.auto_archive_s";
+               locked = excluded.locked, solved = excluded.solved, auto_archive_s = excluded.auto_archive_s, \
+               link_previews = excluded.link_previews";
     let statement = Statement::of(sql).bind(room.id.to_sql()).bind(room.community.map(CommunityId::to_sql));
     let statement = statement.bind(room.kind.as_str()).bind(room.name.as_str()).bind(room.topic.as_str());
     let statement = statement.bind(room.private).bind(room.parent.map(|parent| parent.room.to_sql()));
@@ -229,7 +230,7 @@ fn put_room(room: &Room) -> Statement {
     let statement =
         statement.bind(room.created_at.0).bind(room.published).bind(&rows::overwrites_text(&room.overwrites));
     let statement = statement.bind(&rows::tags_text(&room.tags)).bind(room.require_tag).bind(room.locked);
-    statement.bind(room.solved).bind(room.auto_archive_s.map(i64::from))
+    statement.bind(room.solved).bind(room.auto_archive_s.map(i64::from)).bind(room.link_previews)
 }
 
 fn put_invite(invite: &Invite) -> Statement {

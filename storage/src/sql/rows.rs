@@ -23,17 +23,18 @@ pub(crate) const COMMUNITY: &str =
 /// Columns of a membership, in the order of [`member`].
 pub(crate) const MEMBER: &str = "m.community_id, m.user_id, m.extra_permissions, m.joined_at, m.timed_out_until, \
      m.invite, (SELECT string_agg(CAST(held.role_id AS text), ',') FROM member_role held \
-     WHERE held.community_id = m.community_id AND held.user_id = m.user_id), m.rules_pending";
+     WHERE held.community_id = m.community_id AND held.user_id = m.user_id), m.rules_pending, \
+     EXISTS (SELECT 1 FROM credential factor WHERE factor.user_id = m.user_id AND factor.kind = 'second_factor')";
 /// The number of columns in [`MEMBER`].
-pub(crate) const MEMBER_COLUMNS: usize = 8;
+pub(crate) const MEMBER_COLUMNS: usize = 9;
 /// Columns of an invite, in the order of [`invite`].
 pub(crate) const INVITE: &str = "code, community_id, made_by, max_uses, uses, expires_at, created_at, roles";
 /// Columns of a room, in the order of [`room`].
 pub(crate) const ROOM: &str = "r.id, r.community_id, r.kind, r.name, r.topic, r.private, r.parent_room, \
      r.parent_seq, r.category, r.position, r.slow_mode_s, r.archived, r.created_at, r.published, r.overwrites, \
-     r.tags, r.require_tag, r.locked, r.solved, r.auto_archive_s";
+     r.tags, r.require_tag, r.locked, r.solved, r.auto_archive_s, r.link_previews";
 /// The number of columns in [`ROOM`].
-pub(crate) const ROOM_COLUMNS: usize = 20;
+pub(crate) const ROOM_COLUMNS: usize = 21;
 
 pub(crate) fn user(row: &impl Columns, at: usize) -> User {
     User {
@@ -100,6 +101,7 @@ pub(crate) fn member(row: &impl Columns) -> Member {
         invite: row.maybe_text(5),
         roles: roles(&row.text(6)),
         rules_pending: row.flag(7),
+        has_second_factor: row.flag(8),
     }
 }
 
@@ -158,6 +160,7 @@ pub(crate) fn room(row: &impl Columns) -> Room {
         locked: row.flag(17),
         solved: row.flag(18),
         auto_archive_s: row.maybe_number(19).map(small),
+        link_previews: row.flag(20),
     }
 }
 

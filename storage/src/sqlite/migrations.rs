@@ -13,6 +13,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0009_notifications.sql"),
     include_str!("schema/0010_files.sql"),
     include_str!("schema/0011_claims_webhooks.sql"),
+    include_str!("schema/0012_credentials.sql"),
 ];
 
 /// The schema this program writes.

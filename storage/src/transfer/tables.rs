@@ -138,6 +138,7 @@ pub(super) const TABLES: &[Table] = &[
             ("solved", Flag),
             ("auto_archive_s", Number),
             ("active_at", Number),
+            ("link_previews", Flag),
         ],
     ),
     table("room_member", &[("room_id", Number), ("user_id", Number)]),
@@ -328,6 +329,11 @@ pub(super) const TABLES: &[Table] = &[
         ],
     ),
     table("webhook_position", &[("shard_id", Number), ("shard_seq", Number)]),
+    table(
+        "credential",
+        &[("kind", Text), ("name", Text), ("user_id", Number), ("body", Text), ("expires_at", Number)],
+    ),
+    table("security_log", &[("seq", Number), ("body", Text), ("hash", Text)]),
 ];
 
 /// A row that can also return its UUID keys.

@@ -12,10 +12,7 @@ import { Shell } from "./shell.tsx";
 
 const SignIn = lazy(() => import("@/features/sign-in/sign-in.tsx").then(({ SignIn }) => ({ default: SignIn })));
 const Register = lazy(() => import("@/features/sign-in/register.tsx"));
-const SetUp = lazy(() => import("@/features/sign-in/set-up.tsx"));
-const NewPassword = lazy(() => import("@/features/sign-in/new-password.tsx"));
-const Claim = lazy(() => import("@/features/sign-in/claim.tsx"));
-const Invite = lazy(() => import("@/features/sign-in/invite.tsx"));
+const Links = lazy(() => import("@/features/sign-in/links.tsx"));
 const Tooltips = soon(() => import("@/ui/tooltips.tsx").then(({ Tooltips }) => ({ default: Tooltips })));
 
 export function App() {
@@ -32,10 +29,7 @@ export function App() {
                             <Redirect to={routes.invite(oldInvite)} replace />
                         </Route>
                     )}
-                    <Route path="/setup" component={SetUp} />
-                    <Route path="/reset" component={NewPassword} />
-                    <Route path="/invite/:code" component={Invite} />
-                    <Route path="/claim" component={Claim} />
+                    <Route path={/^\/(setup|reset|claim|mail|signed-in|invite\/[^/]+)\/?$/} component={Links} />
                     {!isSignedIn && <Route path={routes.register} component={Register} />}
                     {!isSignedIn && <Route component={SignIn} />}
                     <Route path={/^\/(sign-in|register)$/}>

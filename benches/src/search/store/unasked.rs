@@ -16,10 +16,11 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     AccountStore, Activation, AppendBatch, AppendOutcome, AuditFilter, BackupSource, BlockStore, CommunityStore,
-    Effect, EffectStore, ImportStore, InviteStore, LogStore, MemberStore, MessagePage, ModerationStore,
-    NewestMessage, NotificationStore, ReadStateStore, RecentKey, ResumeStore, RoomStore, SecretStore, SessionStore,
-    StoreError, StoredEvent, Window,
+    CredentialStore, Effect, EffectStore, ImportStore, InviteStore, LogStore, MemberStore, MessagePage,
+    ModerationStore, NewestMessage, NotificationStore, ReadStateStore, RecentKey, ResumeStore, RoomStore,
+    SecretStore, SecurityLogStore, SessionStore, StoreError, StoredEvent, Window,
     claims::{Claim, ClaimLink, ClaimRequest, ClaimStore},
+    credentials::Credential,
     effect::ImportKind,
     facts::{
         Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind,
@@ -34,6 +35,7 @@ use hubbub_storage::{
     push::{PushStore, PushSubscription},
     saved::{Saved, SavedStore},
     scheduled::{Scheduled, ScheduledStore},
+    security_log::SecurityEntry,
     threads::{Follow, ThreadCursor, ThreadFilter, ThreadStore},
 };
 
@@ -91,6 +93,7 @@ part! {
     set_password_hash(UserId, &str) -> ();
     users(&[UserId]) -> Vec<User>;
     user_by_name(&str) -> Option<User>;
+    users_by_email(&str, usize) -> Vec<User>;
     list_users(Option<UserId>, usize) -> Vec<User>;
     count_users() -> u64;
     owners(Option<UserId>, usize) -> Vec<User>;
@@ -309,6 +312,24 @@ part! {
     put_claim_request(&ClaimRequest) -> ();
     claim_requests(CommunityId, Option<UserId>, Option<EntryId>, usize) -> Vec<ClaimRequest>;
     delete_claim_request(CommunityId, Option<UserId>, EntryId) -> bool;
+}
+
+part! {
+    CredentialStore {}
+    credential(&str, &str) -> Option<Credential>;
+    credentials(&str, Option<UserId>, &str, usize) -> Vec<Credential>;
+    put_credential(&Credential) -> ();
+    add_credential(&Credential, Timestamp) -> bool;
+    replace_credential(&Credential, &str) -> bool;
+    delete_credential(&str, &str) -> bool;
+    forget_credentials(Timestamp, usize) -> u64;
+}
+
+part! {
+    SecurityLogStore {}
+    security_entries(u64, usize) -> Vec<SecurityEntry>;
+    last_security_entry() -> Option<SecurityEntry>;
+    add_security_entries(&[SecurityEntry], u64) -> ();
 }
 
 part! {

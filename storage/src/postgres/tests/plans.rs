@@ -38,6 +38,8 @@ const FILL: &str = "
     INSERT INTO user_password SELECT g, 'hash' FROM generate_series(1000, 9000) g;
     INSERT INTO session SELECT g, g % 3000, 'd', '\\x01', NULL, NULL, g, g, g, CASE WHEN g % 2 = 0 THEN g END
         FROM generate_series(1000, 9000) g;
+    INSERT INTO credential SELECT 'k' || g % 9, 'n' || g, g % 3000, '', g FROM generate_series(1000, 20000) g;
+    INSERT INTO security_log SELECT g, '', '' FROM generate_series(1, 9000) g;
     INSERT INTO secret SELECT 's' || g, '\\x01' FROM generate_series(1, 3000) g;
     INSERT INTO integration SELECT g, g % 400, false, '{}' FROM generate_series(1000, 3000) g;
     INSERT INTO webhook_delivery SELECT g, 1000 + g % 2000, g, 1, 'e', g, 1 FROM generate_series(1000, 20000) g;

@@ -200,6 +200,8 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         "integration",
         "webhook_delivery",
         "webhook_position",
+        "credential",
+        "security_log",
     ];
     let without = newer.map(|name| shapes.iter().position(|shape| shape.name == name).expect("a table"));
     let earlier = changed(&whole, &without, |header| {
@@ -226,6 +228,7 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
                 "auto_archive_s",
                 "active_at",
                 "rules_pending",
+                "link_previews",
                 "invisible",
             ];
             let is_community = table["name"] == "community";

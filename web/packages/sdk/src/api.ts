@@ -10,6 +10,7 @@
 
 import { patiently } from "./backoff.ts";
 import { encode } from "./encode.ts";
+import { newKey } from "./key.ts";
 import { Refusal } from "./refusal.ts";
 import { plainTimers } from "./timers.ts";
 import type { InvitePreview, Page, SignedIn } from "./types.ts";
@@ -20,6 +21,7 @@ const OVER = ["unauthorized", "forbidden", "bad_request"];
 const REPEATABLE = ["GET", "PUT", "DELETE"];
 /** A token that expires within this time is renewed first. No request takes longer. */
 const TOKEN_LEFT_MS_MIN = 30_000;
+const RENEWAL = "hubbub.renewal";
 const ANSWER_MS_MAX = 30_000;
 /** A tab that takes longer than this to renew the session has been suspended. */
 const TURN_MS_MAX = 35_000;
@@ -50,6 +52,8 @@ export class Api {
     private accessToken: string | null = null;
     private expiresAt = 0;
     private refreshing: Promise<void> | null = null;
+    /** The key of a renewal that has got no answer. With it, the server repeats that answer at any later time. */
+    private renewalKey = "";
     /** The refresh token, when cookies are not used. Store it to stay signed in after a restart. */
     refreshToken: string | null = null;
 
@@ -62,7 +66,7 @@ export class Api {
         this.now = options.now ?? Date.now;
     }
 
-    signIn(body: { name: string; password: string }): Promise<SignedIn> {
+    signIn(body: { name: string; password: string; totp?: string }): Promise<SignedIn> {
         return this.enter("/v1/auth/login", body);
     }
 
@@ -80,7 +84,7 @@ export class Api {
         return this.enter("/v1/setup", body);
     }
 
-    replacePassword(body: { name: string; password: string; new_password: string }): Promise<SignedIn> {
+    replacePassword(body: { name: string; password: string; new_password: string; totp?: string }): Promise<SignedIn> {
         return this.enter("/v1/auth/password", body);
     }
 
@@ -179,7 +183,9 @@ export class Api {
             if (!this.cookies && !this.refreshToken) throw Refusal.signedOut();
             const body = this.cookies ? undefined : { refresh_token: this.refreshToken };
             try {
-                this.keep(await this.request<SignedIn>("POST", "/v1/auth/refresh", body));
+                const headers = { "idempotency-key": this.renewal(newKey(this.now())) };
+                this.keep(await this.request<SignedIn>("POST", "/v1/auth/refresh", body, { headers }));
+                this.renewal("");
             } catch (refusal) {
                 // Trust only a Hubbub server's refusal: a captive portal may answer 403 as well.
                 const isOver = refusal instanceof Refusal && OVER.includes(refusal.code);
@@ -192,6 +198,20 @@ export class Api {
             this.refreshing = null;
         });
         return this.refreshing;
+    }
+
+    /** Keeps `fresh` unless a key is kept already, and returns that; an empty one forgets it. Tabs share it, as the cookie. */
+    private renewal(fresh: string): string {
+        this.renewalKey = fresh && (this.renewalKey || fresh);
+        try {
+            if (this.cookies) {
+                this.renewalKey = fresh && (localStorage.getItem(RENEWAL) || this.renewalKey);
+                localStorage.setItem(RENEWAL, this.renewalKey);
+            }
+        } catch {
+            // It then lasts as long as the page.
+        }
+        return this.renewalKey;
     }
 
     /** Tabs take turns, because they share the cookie. */

@@ -115,7 +115,7 @@ export class Client extends Emitter<ClientEvents> {
 
     // ── Signing in and out ───────────────────────────────────────────────────────────────────────
 
-    async signIn(body: { name: string; password: string }): Promise<SignedIn> {
+    async signIn(body: { name: string; password: string; totp?: string }): Promise<SignedIn> {
         const answer = await this.api.signIn(body);
         this.start();
         return answer;

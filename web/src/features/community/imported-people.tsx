@@ -10,8 +10,10 @@ import {
 } from "@hubbub/sdk";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
+import { language } from "@/lib/text/language.ts";
 import { text } from "@/lib/text/text.ts";
 import { usePaged } from "@/lib/use-paged.ts";
+import { useSignInOptions } from "@/parts/account/sign-in-options.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
@@ -19,6 +21,7 @@ import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
 import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Switch } from "@/ui/switch.tsx";
+import { toast } from "@/ui/toasts.tsx";
 import { ClaimRequests } from "./claim-requests.tsx";
 import css from "./community.module.css";
 import { PagedRows } from "./paged-rows.tsx";
@@ -26,7 +29,7 @@ import type { SectionProps } from "./section-props.ts";
 import type { Secrets } from "./shown-once.tsx";
 import { ShownOnce } from "./shown-once.tsx";
 
-type Asked = { kind: "ask" | "undo" | "remove"; person: ImportedPerson } | { kind: "links" };
+type Asked = { kind: "ask" | "undo" | "remove"; person: ImportedPerson } | { kind: "links" | "mail" };
 
 /** A spreadsheet would run a field that begins like a formula. */
 const csvField = (value: string) => `"${value.replace(/^[=+\-@\t]/, "'$&").replaceAll('"', '""')}"`;
@@ -43,6 +46,7 @@ function download(links: readonly ClaimLink[]): void {
 
 /** The owner hands imported people's history over; a member asks for their own. */
 export function ImportedPeople({ id, rights: { isOwner } }: SectionProps) {
+    const { mail } = useSignInOptions();
     const [query, setQuery] = useState("");
     const people = usePaged(`${id} ${query}`, (cursor) => importedPeople(client.api, id, query, cursor));
     const requests = usePaged(id, (cursor) => claimRequests(client.api, id, cursor));
@@ -82,6 +86,7 @@ export function ImportedPeople({ id, rights: { isOwner } }: SectionProps) {
                     onChange={(event) => setQuery(event.currentTarget.value)}
                 />
                 {isOwner && <Button onClick={() => ask({ kind: "links" })}>{text("claims.allLinks")}</Button>}
+                {isOwner && mail && <Button onClick={() => ask({ kind: "mail" })}>{text("mail.claimAll")}</Button>}
             </div>
             <Panel>
                 <PagedRows list={people} none={text("claims.none")}>
@@ -116,6 +121,22 @@ export function ImportedPeople({ id, rights: { isOwner } }: SectionProps) {
                     onClose={close}
                 >
                     <p>{text("claims.allLinksAsk")}</p>
+                </Confirm>
+            )}
+            {asked?.kind === "mail" && (
+                <Confirm
+                    title={text("mail.claimAll")}
+                    action={text("mail.sendAll")}
+                    run={async () =>
+                        toast(
+                            text("mail.claimsSent", {
+                                number: (await makeClaimLinks(client.api, id, undefined, language())).length,
+                            }),
+                        )
+                    }
+                    onClose={close}
+                >
+                    <p>{text("mail.claimAllAsk")}</p>
                 </Confirm>
             )}
             {asked?.kind === "ask" && (

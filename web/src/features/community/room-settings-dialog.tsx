@@ -14,6 +14,7 @@ import { FormNote } from "@/ui/form-note.tsx";
 import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
+import { PreviewField, previewChanges } from "./preview-field.tsx";
 import { ThreadFields, threadChanges } from "./thread-fields.tsx";
 
 /** The choices for slow mode, in seconds between a member's messages. */
@@ -59,6 +60,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                 category: category.trim(),
                 slow_mode_s: Number(slow),
                 ...threadChanges(rest),
+                ...previewChanges(rest),
                 private: rest.private === "on",
                 archived: rest.archived === "on",
                 ...(isOwner ? { published: rest.published === "on" && rest.private !== "on" } : {}),
@@ -135,6 +137,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                         ))}
                 </Select>
                 <ThreadFields room={room.id} mistakes={form.mistakes} />
+                <PreviewField room={room.id} />
                 <Switch
                     name="private"
                     label={text("room.private")}

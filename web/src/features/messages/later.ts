@@ -4,6 +4,7 @@ export { Announcer } from "./announcer.tsx";
 export { BlockedNote } from "./blocked-note.tsx";
 export { DayPill } from "./day-pill.tsx";
 export { LastReply } from "./last-reply.tsx";
+export { LinkPreviews } from "./link-previews.tsx";
 export { RoomNotices } from "./notices.tsx";
 export { OutgoingNote } from "./outgoing-note.tsx";
 export { PresentPill, UnreadPill } from "./pills.tsx";

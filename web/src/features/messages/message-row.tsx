@@ -23,6 +23,7 @@ import { ThreadSummary } from "./thread-summary.tsx";
 
 const OutgoingNote = lazy(() => import("./later.ts").then((later) => ({ default: later.OutgoingNote })));
 const BlockedNote = lazy(() => import("./later.ts").then((later) => ({ default: later.BlockedNote })));
+const LinkPreviews = lazy(() => import("./later.ts").then((later) => ({ default: later.LinkPreviews })));
 const Poll = lazy(() => import("./poll.tsx"));
 const Origin = lazy(() => import("./origin.tsx"));
 const MessageEditor = lazy(() => import("@/parts/composer/message-editor.tsx"));
@@ -162,6 +163,11 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
                 </Part>
             )}
             {!deleted && !isEditing && <Words text={message.text} end={edited_at && <Edited message={message} />} />}
+            {message.text.includes("://") && (
+                <Part instead={null}>
+                    <LinkPreviews message={message} />
+                </Part>
+            )}
             {message.files.length > 0 && <Attachments room={room} files={message.files} />}
             {!deleted && !!message.files_removed && <p className={css.deleted}>{text("messages.fileRemoved")}</p>}
             {!deleted && message.poll && (

@@ -16,6 +16,7 @@ import { Dialog } from "@/ui/dialog.tsx";
 import { Field, Select } from "@/ui/field.tsx";
 import { Failed } from "@/ui/states.tsx";
 import css from "./dialogs.module.css";
+import { InviteByMail } from "./invite-by-mail.tsx";
 
 const ENDS = [HOUR, DAY, 7 * DAY, 30 * DAY] as const;
 const USES = [1, 5, 25, 100] as const;
@@ -73,6 +74,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
                     />
                 </div>
             )}
+            {invite && <InviteByMail community={id} code={invite.code} />}
             {"share" in navigator && (
                 <Button
                     disabled={!link}

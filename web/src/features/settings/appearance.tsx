@@ -1,6 +1,9 @@
+import { changeMailSettings, mailSettings } from "@hubbub/sdk";
+import { client } from "@/lib/client.ts";
 import { type Preferences, setPreferences, usePreferences } from "@/lib/preferences.ts";
-import { chooseLanguage, languages } from "@/lib/text/language.ts";
+import { chooseLanguage, language, languages } from "@/lib/text/language.ts";
 import { text } from "@/lib/text/text.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { Segments } from "@/ui/segments.tsx";
 import css from "./appearance.module.css";
@@ -80,7 +83,7 @@ export function Appearance() {
                         onChange={(event) => {
                             const chosen = event.currentTarget.value;
                             setPreferences({ language: chosen });
-                            void chooseLanguage(chosen);
+                            void chooseLanguage(chosen).then(tellMailLanguage);
                         }}
                     >
                         <option value="">
@@ -126,4 +129,10 @@ function ThemePicture({ theme }: { theme: (typeof THEMES)[number] }) {
             ))}
         </span>
     );
+}
+
+/** Mails follow the page's language. Without a confirmed address there is nothing to change. */
+async function tellMailLanguage(): Promise<void> {
+    const settings = await mailSettings(client.api).catch(() => null);
+    if (settings?.confirmed) attempt(changeMailSettings(client.api, { language: language() }));
 }

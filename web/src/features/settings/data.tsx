@@ -1,8 +1,9 @@
-import { eraseAccount } from "@hubbub/sdk";
+import { eraseAccount, signInMethods } from "@hubbub/sdk";
 import { useState } from "react";
 import { client, useMe } from "@/lib/client.ts";
 import { signOut } from "@/lib/sign-out.ts";
 import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -18,6 +19,7 @@ async function download(): Promise<void> {
 
 export function Data() {
     const [isAsking, setAsking] = useState(false);
+    const hasPassword = useLoaded("methods", () => signInMethods(client.api)).value?.password ?? true;
     const name = useMe()?.name ?? "";
     return (
         <>
@@ -45,13 +47,15 @@ export function Data() {
                     {(mistakes) => (
                         <>
                             <Switch name="messages" label={text("data.messages")} hint={text("data.messagesHint")} />
-                            <PasswordField
-                                name="password"
-                                label={text("signIn.password")}
-                                error={mistakes.password}
-                                autoComplete="current-password"
-                                required
-                            />
+                            {hasPassword && (
+                                <PasswordField
+                                    name="password"
+                                    label={text("signIn.password")}
+                                    error={mistakes.password}
+                                    autoComplete="current-password"
+                                    required
+                                />
+                            )}
                         </>
                     )}
                 </Confirm>

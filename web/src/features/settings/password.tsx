@@ -1,4 +1,4 @@
-import { listDevices, updateMe } from "@hubbub/sdk";
+import { listDevices, signInMethods, updateMe } from "@hubbub/sdk";
 import { useState } from "react";
 import { client, useMe } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
@@ -19,12 +19,13 @@ export function Password() {
     const { value: devices, reload } = useLoaded("devices", () => listDevices(client.api));
     // Fields that hold a password are made anew once it is changed.
     const [changes, setChanges] = useState(0);
+    const hasPassword = useLoaded(`methods ${changes}`, () => signInMethods(client.api)).value?.password ?? true;
     const others = devices ? devices.length - 1 : null;
     const form = useForm({
         check: ({ password = "" }) => ({
             password: charsLeft(password) ? text("account.passwordMistake") : undefined,
         }),
-        run: async ({ current_password = "", password = "", keep }) => {
+        run: async ({ current_password, password = "", keep }) => {
             await updateMe(client.api, { current_password, password, keep_sessions: keep === "on" });
             setChanges(changes + 1);
             toast(text("password.done"));
@@ -40,13 +41,15 @@ export function Password() {
             <Panel isForm>
                 {/* Tells password managers whose password it is. */}
                 <input name="username" autoComplete="username" value={me?.name ?? ""} readOnly hidden />
-                <PasswordField
-                    name="current_password"
-                    label={text("password.current")}
-                    error={form.mistakes.current_password}
-                    autoComplete="current-password"
-                    required
-                />
+                {hasPassword && (
+                    <PasswordField
+                        name="current_password"
+                        label={text("password.current")}
+                        error={form.mistakes.current_password}
+                        autoComplete="current-password"
+                        required
+                    />
+                )}
                 <NewPasswordField name="password" label={text("password.new")} error={form.mistakes.password} />
                 <Switch
                     name="keep"

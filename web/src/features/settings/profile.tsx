@@ -12,6 +12,7 @@ import { Panel } from "@/ui/panel.tsx";
 import { SaveBar } from "@/ui/save-bar.tsx";
 import { Loading } from "@/ui/states.tsx";
 import { toast } from "@/ui/toasts.tsx";
+import { MailPanel } from "./mail-panel.tsx";
 import css from "./settings.module.css";
 import { WebName } from "./web-name.tsx";
 
@@ -26,6 +27,7 @@ export function Profile() {
                 save={async (avatar) => learnMe(await updateMe(client.api, { avatar }))}
             />
             <ProfileForm me={me} />
+            {"email" in me && me.email && <MailPanel email={me.email} />}
             <WebName me={me} />
         </>
     );

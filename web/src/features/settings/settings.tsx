@@ -9,6 +9,7 @@ import {
     Palette,
     Paperclip,
     Server,
+    ShieldCheck,
     Terminal,
     UserRound,
 } from "lucide-react";
@@ -28,6 +29,7 @@ import { Files } from "./files.tsx";
 import { Notifications } from "./notifications.tsx";
 import { Password } from "./password.tsx";
 import { Profile } from "./profile.tsx";
+import { Security } from "./security.tsx";
 import css from "./settings.module.css";
 import { Shortcuts } from "./shortcuts.tsx";
 import { Tokens } from "./tokens.tsx";
@@ -35,6 +37,7 @@ import { Tokens } from "./tokens.tsx";
 const SECTIONS = {
     profile: Profile,
     password: Password,
+    security: Security,
     devices: Devices,
     tokens: Tokens,
     blocks: Blocks,
@@ -68,6 +71,7 @@ export default function Settings({ section: asked }: { section: string }) {
                     items: [
                         item("profile", <UserRound />),
                         item("password", <KeyRound />),
+                        item("security", <ShieldCheck />),
                         item("devices", <MonitorSmartphone />),
                         item("tokens", <Terminal />),
                         item("blocks", <Ban />),

@@ -21,6 +21,7 @@ import { Loading } from "@/ui/states.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { withNext } from "./next-address.ts";
+import { Notice } from "./notice.tsx";
 
 const KEY = "hubbub.claim";
 
@@ -39,15 +40,7 @@ export default function Claim() {
     const [token] = useState(tokenHere);
     const { value, refusal, reload } = useLoaded(token, () => previewClaim(client.api, token));
     if (refusal?.code === "not_found") {
-        return (
-            <Gate title={text("claims.overTitle")} lead={text("claims.over")}>
-                <div className={css.form}>
-                    <Link href={routes.home} className={css.button}>
-                        {text("invite.home")}
-                    </Link>
-                </div>
-            </Gate>
-        );
+        return <Notice title={text("claims.overTitle")} lead={text("claims.over")} />;
     }
     if (!value) {
         return (

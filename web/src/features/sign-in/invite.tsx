@@ -15,20 +15,13 @@ import { Loading } from "@/ui/states.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { withNext } from "./next-address.ts";
+import { Notice } from "./notice.tsx";
 
 /** `/invite/CODE`: shows the community to anyone, and lets a signed-in person join with one click. */
 export default function Invite({ params: { code } }: { params: { code: string } }) {
     const { value, refusal, reload } = useLoaded(code, () => client.api.previewInvite(code));
     if (refusal?.code === "not_found") {
-        return (
-            <Gate title={text("invite.overTitle")} lead={text("invite.over")}>
-                <div className={css.form}>
-                    <Link href={routes.home} className={css.button}>
-                        {text("invite.home")}
-                    </Link>
-                </div>
-            </Gate>
-        );
+        return <Notice title={text("invite.overTitle")} lead={text("invite.over")} />;
     }
     if (!value) {
         return (

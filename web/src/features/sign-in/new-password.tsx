@@ -9,6 +9,7 @@ import { charsLeft } from "@/parts/account/account-rules.ts";
 import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
 import { Button } from "@/ui/button.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
+import { CodeField, explainCode } from "./code-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 
@@ -19,12 +20,14 @@ export default function NewPassword() {
         check: ({ new_password = "" }) => ({
             new_password: charsLeft(new_password) ? text("account.passwordMistake") : undefined,
         }),
-        run: async ({ new_password = "" }) => {
-            await client.api.replacePassword({ name, password, new_password });
+        run: async ({ new_password = "", totp }) => {
+            await client.api.replacePassword({ name, password, new_password, ...(totp ? { totp } : {}) });
             navigate(routes.home, { replace: true });
             signedIn();
         },
-        explain: (refusal) => (refusal.code === "unauthorized" ? { form: text("reset.over") } : undefined),
+        explain: (refusal, values) =>
+            explainCode(refusal, values) ??
+            (refusal.code === "unauthorized" ? { form: text("reset.over") } : undefined),
     });
     if (!name) {
         return (
@@ -43,6 +46,7 @@ export default function NewPassword() {
                 {/* Tells password managers whose password it is. */}
                 <input name="username" autoComplete="username" value={name} readOnly hidden />
                 <NewPasswordField name="new_password" label={text("reset.field")} error={form.mistakes.new_password} />
+                <CodeField error={form.mistakes.totp} />
                 <FormNote form={form} />
                 <Button kind="primary" type="submit" busy={form.isBusy}>
                     {text("reset.submit")}

@@ -10,6 +10,7 @@ import { useForm } from "@/lib/use-form.ts";
 import { AccountNameField } from "@/parts/account/account-name-field.tsx";
 import { accountMistakes, accountName, inviteCode, nameIsTaken } from "@/parts/account/account-rules.ts";
 import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
+import { useSignInOptions } from "@/parts/account/sign-in-options.ts";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
@@ -17,6 +18,7 @@ import { DisplayNameField } from "./display-name-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { nextAddress, withNext } from "./next-address.ts";
+import { OtherWays } from "./other-ways.tsx";
 import { useDestination } from "./use-destination.ts";
 
 export default function Register() {
@@ -49,6 +51,7 @@ export default function Register() {
             return nameIsTaken(refusal, values);
         },
     });
+    const { providers } = useSignInOptions();
     const destination = useDestination(next);
     const community = invited?.community.name ?? destination ?? "";
     const lead = invited ? "register.introInvite" : destination ? "register.introCommunity" : "register.intro";
@@ -75,6 +78,11 @@ export default function Register() {
                     {text("register.submit")}
                 </Button>
             </form>
+            <OtherWays
+                providers={providers}
+                next={invited ? routes.community(invited.community.id) : next}
+                invite={given}
+            />
             <div className={css.more}>
                 {!hasInvite && !given && (
                     <button type="button" className={css.link} onClick={() => setHasInvite(true)}>

@@ -5,13 +5,16 @@ import { routes } from "@/lib/routes.ts";
 import { signedIn, useSession } from "@/lib/session.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
+import { useSignInOptions } from "@/parts/account/sign-in-options.ts";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { PasswordField } from "@/ui/password-field.tsx";
+import { CodeField, explainCode } from "./code-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { nextAddress, withNext } from "./next-address.ts";
+import { OtherWays, PasskeyButton } from "./other-ways.tsx";
 import { useDestination } from "./use-destination.ts";
 
 /** Shown at any address while signed out. After signing in, the requested page replaces it. */
@@ -19,13 +22,17 @@ export function SignIn() {
     const hasEnded = useSession() === "ended";
     const isAsked = location.pathname !== routes.signIn;
     const next = isAsked ? location.pathname + location.search : nextAddress(location.search);
+    const { providers, mail } = useSignInOptions();
+    const enter = () => {
+        if (!isAsked) navigate(next, { replace: true });
+        signedIn();
+    };
     const form = useForm({
-        run: async ({ name = "", password = "" }) => {
-            await client.api.signIn({ name: name.trim(), password });
-            if (!isAsked) navigate(next, { replace: true });
-            signedIn();
-        },
-        explain: (refusal, { name = "", password = "" }) => {
+        run: ({ name = "", password = "", totp }) =>
+            client.api.signIn({ name: name.trim(), password, ...(totp ? { totp } : {}) }).then(enter),
+        explain: (refusal, values) => {
+            const { name = "", password = "" } = values;
+            if (refusal.field === "totp") return explainCode(refusal, values);
             if (refusal.code === "unauthorized") return { password: text("signIn.mistake") };
             if (refusal.code !== "password_change_required") return undefined;
             navigate(`/reset#${name.trim()}:${password}`);
@@ -54,19 +61,29 @@ export function SignIn() {
                     autoComplete="current-password"
                     required
                 />
+                <CodeField error={form.mistakes.totp} />
                 <FormNote form={form} />
                 <Button kind="primary" type="submit" busy={form.isBusy}>
                     {text("signIn.submit")}
                 </Button>
             </form>
+            <OtherWays providers={providers} next={next} />
+            <PasskeyButton onSignedIn={enter} />
             <div className={css.more}>
                 <p>
                     {text("signIn.new")} <Link href={withNext(routes.register, next)}>{text("signIn.toRegister")}</Link>
                 </p>
-                <details>
-                    <summary>{text("signIn.forgotten")}</summary>
-                    <p>{text("signIn.forgottenHelp")}</p>
-                </details>
+                {mail ? (
+                    <>
+                        <Link href="/mail#forgotten">{text("signIn.forgotten")}</Link>
+                        <Link href="/mail#moved">{text("mail.movedLink")}</Link>
+                    </>
+                ) : (
+                    <details>
+                        <summary>{text("signIn.forgotten")}</summary>
+                        <p>{text("signIn.forgottenHelp")}</p>
+                    </details>
+                )}
             </div>
         </Gate>
     );

@@ -383,6 +383,28 @@ const german: Record<Key, string> = {
     "avatar.hint": "PNG, JPEG, GIF oder WebP. Ein quadratisches sieht am besten aus.",
     "avatar.choose": "Bild wählen",
     "avatar.remove": "Bild entfernen",
+    "factors.title": "Zweiter Faktor",
+    "factors.hint": "Damit reicht dein Passwort allein nicht mehr. Der erste meldet deine anderen Geräte ab.",
+    "factors.required": "Deine Rolle {role} in {community} braucht einen.",
+    "factors.suspended": "Deine Rolle {role} in {community} gibt dir keine Rechte, bis du einen einrichtest.",
+    "factors.app": "Authenticator-App",
+    "factors.appHint": "Eine App, die alle 30 Sekunden einen neuen Code zeigt.",
+    "factors.on": "An",
+    "factors.setUp": "Einrichten",
+    "factors.turnOn": "Einschalten",
+    "factors.scan": "Scanne das mit der App oder gib ihr den Schlüssel. Tippe dann den Code ein, den sie zeigt.",
+    "factors.qr": "QR-Code für die App",
+    "factors.key": "Schlüssel",
+    "factors.code": "Code",
+    "factors.codeHint": "Aus deiner Authenticator-App oder einer deiner Ersatzcodes.",
+    "factors.needed": "Gib den Code aus deiner App oder einen Ersatzcode ein, oder nimm deinen Passkey.",
+    "factors.wrong": "Der Code ist falsch oder verbraucht. Warte auf den nächsten und prüfe die Uhr deines Geräts.",
+    "factors.recovery": "Ersatzcodes",
+    "factors.left": "Übrig: {number} von 10.",
+    "factors.renew": "Neue erzeugen",
+    "factors.keep":
+        "Jeder davon lässt dich einmal hinein, wenn du deinen zweiten Faktor verlierst. Bewahre sie sicher auf: Sie werden nicht noch einmal gezeigt.",
+    "factors.kept": "Ich habe sie gesichert",
     "gallery.title": "Bilder",
     "gallery.place": "{at} von {count}",
     "gallery.previous": "Vorheriges Bild",
@@ -766,6 +788,38 @@ const german: Record<Key, string> = {
 
     "lists.more": "Mehr anzeigen",
 
+    "mail.title": "E-Mail",
+    "mail.unconfirmed": "Deine Adresse ist nicht bestätigt",
+    "mail.unconfirmedHint":
+        "Bestätige sie, um ein vergessenes Passwort zurückzusetzen und Zusammenfassungen zu bekommen.",
+    "mail.send": "Link senden",
+    "mail.again": "Noch einmal senden",
+    "mail.sendAll": "Senden",
+    "mail.sent": "Eine Mail ist unterwegs an {address}.",
+    "mail.perhapsSent":
+        "Wenn {address} hier bekannt ist, ist ein Link unterwegs. Kommt keiner an, schau in den Spam-Ordner oder frage, wer diesen Server betreibt.",
+    "mail.digests": "Zusammenfassungen",
+    "mail.digestsHint":
+        "Wenn du weg warst, nennt dir eine Mail an {address} Erwähnungen, Antworten und Direktnachrichten.",
+    "mail.forgottenTitle": "Passwort zurücksetzen",
+    "mail.forgottenLead": "Wir senden einen Link an die Adresse, die du bestätigt hast.",
+    "mail.movedLink": "Ist deine Community hierher umgezogen?",
+    "mail.movedTitle": "Übernimm deine Nachrichten",
+    "mail.movedLead":
+        "Gib die Adresse ein, die du auf der alten Plattform hattest. Wir senden deinen persönlichen Link dorthin.",
+    "mail.confirmTitle": "Deine Adresse ist bestätigt",
+    "mail.confirmLead":
+        "Du kannst damit jetzt dein Passwort zurücksetzen und bekommst Zusammenfassungen, wenn du weg bist.",
+    "mail.stopTitle": "Keine Zusammenfassungen mehr",
+    "mail.stopLead": "Du kannst sie in deinem Profil wieder einschalten.",
+    "mail.overTitle": "Dieser Link gilt nicht mehr",
+    "mail.over": "Er ist abgelaufen oder wurde schon benutzt. Fordere einen neuen an.",
+    "mail.newLink": "Neuen Link anfordern",
+    "mail.invite": "Oder per E-Mail senden",
+    "mail.claimAll": "Allen ihren Link mailen",
+    "mail.claimAllAsk":
+        "Alle, die noch nicht übernommen sind und im Export eine Adresse haben, bekommen einen persönlichen Link. Ihre früheren Links gelten dann nicht mehr.",
+    "mail.claimsSent": "Mails unterwegs: {number}.",
     "markdown.role": "@Rolle",
     "markdown.unknownRoom": "unbekannter Raum",
     "markdown.spoiler": "(Spoiler)",
@@ -1010,6 +1064,14 @@ const german: Record<Key, string> = {
     "page.back": "Zurück zum Chat",
     "page.skip": "Zum Inhalt springen",
 
+    "passkeys.title": "Passkeys",
+    "passkeys.hint": "Melde dich mit Fingerabdruck, Gesicht oder PIN an, ohne Passwort.",
+    "passkeys.unavailable": "Sie brauchen einen aktuellen Browser und einen Server mit Namen und HTTPS.",
+    "passkeys.add": "Passkey hinzufügen",
+    "passkeys.use": "Passkey verwenden",
+    "passkeys.used": "Passkey, zuletzt benutzt {ago}",
+    "passkeys.known": "Dieses Gerät hat schon einen Passkey für dein Konto.",
+    "passkeys.cancelled": "Es wurde kein Passkey verwendet. Versuche es noch einmal und bestätige auf deinem Gerät.",
     "password.lead": "Ein neues gilt sofort.",
     "password.current": "Jetziges Passwort",
     "password.new": "Neues Passwort",
@@ -1105,6 +1167,8 @@ const german: Record<Key, string> = {
     "polls.withdraw": "Stimme zurückziehen",
     "polls.close": "Umfrage beenden",
 
+    "previews.title": "Linkvorschauen",
+    "previews.hint": "Der Server ruft verlinkte Seiten ab und zeigt ihren Titel und ihr Bild.",
     "profile.lead": "Wer du hier für alle bist.",
     "profile.preview": "So sehen dich andere",
     "profile.sample": "Ist schon jemand am Hafen?",
@@ -1119,6 +1183,19 @@ const german: Record<Key, string> = {
     "profile.webNameHint":
         "Wem eine offene Community gehört, kann Räume für alle lesbar veröffentlichen. Ohne deinen Namen steht dort „a member“.",
 
+    "providers.continue": "Weiter mit {name}",
+    "providers.title": "Verknüpfte Konten",
+    "providers.hint":
+        "Darüber kannst du dich anmelden. Hat eines hier zu einem anderen Konto geführt, führt es zu diesem, bis du es entfernst.",
+    "providers.link": "{name} verknüpfen",
+    "providers.failed": "Das hat nicht geklappt",
+    "providers.noAccount":
+        "Du hast hier noch kein Konto. Öffne eine Einladung, oder melde dich anders an und verknüpfe dieses in deinen Einstellungen.",
+    "providers.disabled": "Dieses Konto darf sich nicht anmelden. Frage, wer diesen Server betreibt.",
+    "providers.taken": "Das führt hier zu einem anderen Konto. Melde dich dort an und entferne zuerst die Verknüpfung.",
+    "providers.away": "Der Anbieter ist gerade nicht erreichbar. Versuche es gleich noch einmal.",
+    "providers.again":
+        "Die Anmeldung wurde abgebrochen, hat zu lange gedauert, oder Cookies sind gesperrt. Fang noch einmal an.",
     "push.label": "Auch wenn Hubbub geschlossen ist",
     "push.hint": "Ungelesene Nachrichten werden verschlüsselt über den Push-Dienst deines Browsers gesendet.",
     "push.unsupported":
@@ -1271,6 +1348,9 @@ const german: Record<Key, string> = {
     "roles.separate": "Mitglieder getrennt auflisten",
     "roles.mentionable": "Alle dürfen sie erwähnen",
 
+    "roles.factor": "Braucht einen zweiten Faktor",
+    "roles.factorHint":
+        "Wer keinen hat, bekommt aus dieser Rolle keine Rechte; sag also vorher Bescheid. Nur der Besitzer ändert das.",
     "room.settings": "Einstellungen von {room}",
     "room.name": "Name",
     "room.taken": "So heißt schon ein anderer Raum.",
@@ -1470,6 +1550,13 @@ const german: Record<Key, string> = {
     "search.offline": "Zum Suchen braucht es eine Verbindung.",
     "search.offlineNote": "Sobald sie wieder da ist, geht es von selbst weiter.",
 
+    "security.lead": "Die Wege in dein Konto.",
+    "security.confirm": "Passwort bestätigen",
+    "security.continue": "Weiter",
+    "security.signInAgain": "Melde dich zuerst ab und wieder an, damit wir wissen, dass du es bist.",
+    "security.remove": "Entfernen",
+    "security.removeOf": "{name} entfernen",
+    "security.removeAsk": "Danach kannst du dich nicht mehr damit anmelden.",
     "setUp.step": "Schritt {step} von 2",
     "setUp.title": "Willkommen bei Hubbub",
     "setUp.intro": "Dieser Server ist neu, und er gehört dir. Lege ein Konto für dich an: Es darf hier alles.",
@@ -1504,6 +1591,7 @@ const german: Record<Key, string> = {
     "settings.files": "Dateien",
     "settings.data": "Deine Daten",
 
+    "settings.security": "Anmeldung und Sicherheit",
     "shell.skip": "Zum Schreiben springen",
     "shell.resize": "Breite der Seitenleiste",
     "shell.reload": "Neu laden",

@@ -20,13 +20,14 @@ const of = (id: CommunityId) => `/v1/communities/${id}`;
 export const importedPeople = (api: Api, id: CommunityId, q: string, cursor = ""): Promise<Page<ImportedPerson>> =>
     api.page(`${of(id)}/people${query({ q })}`, cursor);
 
-/** Makes a link for one person, or for all who are unclaimed. Their earlier links stop working. */
-export async function makeClaimLinks(api: Api, id: CommunityId, person?: UserId): Promise<ClaimLink[]> {
+/** Makes a link for one person, or for all who are unclaimed. Their earlier links stop working.
+ * With `mail`, a language, they are sent to the addresses in the export. */
+export async function makeClaimLinks(api: Api, id: CommunityId, person?: UserId, mail?: string): Promise<ClaimLink[]> {
     const links: ClaimLink[] = [];
     let cursor: string | undefined;
     do {
         const page = await api
-            .call<Page<ClaimLink>>("POST", `${of(id)}/claim-links`, { person, cursor })
+            .call<Page<ClaimLink>>("POST", `${of(id)}/claim-links`, { person, cursor, mail })
             .catch(async (refusal) => {
                 if (refusal.code !== "rate_limited") throw refusal;
                 await new Promise((resolve) => setTimeout(resolve, 1_000));

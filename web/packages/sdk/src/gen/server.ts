@@ -355,6 +355,12 @@ export type ClaimOffer = {
     person: User;
 };
 
+/** `POST /v1/claims/mail/open`. */
+export type ClaimPath = {
+    /** The path of the person's claim link. */
+    path: Secret;
+};
+
 /** A member's request to claim an imported person. */
 export type ClaimRequest = {
     /** When. */
@@ -455,6 +461,12 @@ export type Community = {
 
 /** An opaque id: 13 characters of Crockford base32. */
 export type CommunityId = string;
+
+/** The password, for a session whose sign-in was more than ten minutes ago. */
+export type ConfirmPassword = {
+    /** The account's password. */
+    password?: Secret | undefined;
+};
 
 /** A word that no message has. */
 export type Correction = {
@@ -692,6 +704,14 @@ export type DecidingRule = "not_granted" | "not_member" | "owner" | "administrat
 /** How far a delivery is. */
 export type DeliveryState = "pending" | "delivered" | "failed";
 
+/** `POST /v1/auth/totp/disable`. Without either field the sign-in must be recent. */
+export type DisableTotp = {
+    /** A one-time code or a recovery code. */
+    code?: Secret | undefined;
+    /** The account's password. */
+    password?: Secret | undefined;
+};
+
 /** The result of examining a node. */
 export type DoctorReport = {
     /** The findings. */
@@ -754,7 +774,7 @@ export type ErrorBody = {
 };
 
 /** Why a request was not carried out, in a word a program can act on. */
-export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "password_change_required" | "registration_closed" | "file_not_ready" | "file_rejected" | "file_storage_failed" | "quota_exceeded" | "unknown";
+export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "password_change_required" | "confirmation_required" | "registration_closed" | "file_not_ready" | "file_rejected" | "file_storage_failed" | "quota_exceeded" | "unknown";
 
 /** A page of a log. */
 export type EventPage = {
@@ -860,6 +880,14 @@ export type Finding = {
     remedy: string | null;
     /** The severity. */
     state: State;
+};
+
+/** `POST /v1/auth/second-factor`. */
+export type FinishSignIn = {
+    /** From the address that a provider's sign-in ended at. */
+    ticket: Secret;
+    /** A one-time code or a recovery code. */
+    totp: Secret;
 };
 
 /** Whether the caller follows a thread. */
@@ -1134,6 +1162,32 @@ export type Limits = {
     text_chars: number;
 };
 
+/** What a page says about itself. */
+export type LinkPreview = {
+    /** A description; may be empty. */
+    description: string;
+    /** A small picture, as a `data:` address. */
+    image: string | null;
+    /** The host that answered. */
+    site: string;
+    /** The title. */
+    title: string;
+    /** The link. */
+    url: string;
+};
+
+/** An account at a provider through which one signs in. */
+export type LinkedIdentity = {
+    /** What the provider calls the account. */
+    account: string;
+    /** When it was linked. */
+    created_at: Timestamp;
+    /** Its id here. */
+    id: string;
+    /** The provider's label, or its issuer if it is no longer configured. */
+    provider: string;
+};
+
 /** A thread in a list. */
 export type ListedThread = {
     /** When its newest message was sent, or else when it was started. */
@@ -1164,8 +1218,13 @@ export type Login = {
     name: string;
     /** Its password. */
     password: string;
-    /** A one-time code, where the account asks for one. */
+    /** A one-time code or a recovery code, if the account has a second factor. */
     totp?: string | undefined;
+};
+
+/** The form of a back-channel logout. */
+export type LogoutForm = {
+    logout_token: string;
 };
 
 /** A bot with its credentials, which are shown once. */
@@ -1198,6 +1257,28 @@ export type MadeWebhook = Webhook & {
     path: string | null;
     /** Incoming: the last part of `path`. Outgoing: the key of its signatures, `whsec_…`. */
     secret: string;
+};
+
+/** The language of a mail. */
+export type MailLanguage = {
+    /** Such as `de`; by default, that of `Accept-Language`. */
+    language?: string | undefined;
+};
+
+/** `GET /v1/users/@me/mail`. */
+export type MailSettings = {
+    /** Whether the server sends mail. */
+    available: boolean;
+    /** Whether the account's address is confirmed. */
+    confirmed: boolean;
+    /** Whether it gets digests. */
+    digests: boolean;
+};
+
+/** The token of a link in a mail. */
+export type MailToken = {
+    /** What follows the dot in the link's fragment. */
+    token: Secret;
 };
 
 /** `PUT /v1/rooms/{r}/unread`. */
@@ -1444,6 +1525,8 @@ export type NewBackup = {
 export type NewClaimLinks = {
     /** Where to continue: `next` from the previous page. */
     cursor?: string | undefined;
+    /** Makes links only for people with an address, and mails them in this language, such as `en`. */
+    mail?: string | undefined;
     /** One person. Without it, a page of all who are unclaimed and neither bots nor deactivated. */
     person?: UserId | undefined;
 };
@@ -1454,6 +1537,16 @@ export type NewClaimRequest = {
     note?: string | undefined;
     /** The imported person whom the caller claims to be. */
     person: UserId;
+};
+
+/** `POST /v1/auth/passkeys`: the browser's response, with bytes in base64url. */
+export type NewPasskey = {
+    /** Its `attestationObject`. */
+    attestation: string;
+    /** Its `clientDataJSON`. */
+    client_data: string;
+    /** What to call it. */
+    name: string;
 };
 
 /** A poll as its author asks for it. */
@@ -1559,6 +1652,42 @@ export type Parent = {
     room: RoomId;
     /** Its position in that room. */
     seq: Seq;
+};
+
+/** A passkey. */
+export type Passkey = {
+    /** When it was added. */
+    created_at: Timestamp;
+    /** Its id here. */
+    id: string;
+    /** What its owner calls it. */
+    name: string;
+    /** When it was last used. */
+    used_at: Timestamp;
+};
+
+/** `POST /v1/auth/passkeys/sign-in`: the browser's response, with bytes in base64url. */
+export type PasskeyAssertion = {
+    /** Its `authenticatorData`. */
+    authenticator_data: string;
+    /** Its `clientDataJSON`. */
+    client_data: string;
+    /** Its `rawId`. */
+    id: string;
+    /** Its `signature`. */
+    signature: Secret;
+};
+
+/** What the browser needs to create or use a passkey. Bytes are in base64url. */
+export type PasskeyChallenge = {
+    /** Valid once, for five minutes. */
+    challenge: string;
+    /** The credential ids that the account has already. */
+    exclude: string[];
+    /** The relying party's id. */
+    rp_id: string;
+    /** The account's handle; empty when signing in. */
+    user_handle: string;
 };
 
 /** An account whose password was reset. */
@@ -1689,6 +1818,12 @@ export type Progress = {
     titles: number;
     /** Accounts created. */
     users: number;
+};
+
+/** `POST /v1/auth/oidc/{provider}/link`. */
+export type ProviderLink = {
+    /** Where the browser goes next. */
+    url: Secret;
 };
 
 /** Any push other than a room event. */
@@ -1850,6 +1985,12 @@ export type ReadMarker = {
     read: Seq;
 };
 
+/** Codes that each replace a second factor once. They are shown only here. */
+export type RecoveryCodes = {
+    /** The codes; empty if the account keeps those that it has. */
+    recovery_codes: Secret[];
+};
+
 /** `POST /v1/auth/refresh`. */
 export type Refresh = {
     /** The refresh token; the web client sends it in a cookie instead. */
@@ -1935,6 +2076,8 @@ export type ReplacePassword = {
     new_password: string;
     /** The password so far, or the one-time password that an operator handed over. */
     password: string;
+    /** A one-time code or a recovery code, if the account has a second factor. */
+    totp?: string | undefined;
 };
 
 /** One line of the answer to `POST /v1/admin/import`. */
@@ -1951,6 +2094,24 @@ export type Report = {
 
 /** A moderator's verdict on a report. */
 export type ReportOutcome = "upheld" | "dismissed";
+
+/** A role that needs a second factor. */
+export type RequiringRole = {
+    /** The name of its community. */
+    community: string;
+    /** Its name. */
+    role: string;
+};
+
+/** `POST /v1/auth/reset`. */
+export type ResetByMail = {
+    /** The new password. */
+    password: Secret;
+    /** The token of the link. */
+    token: Secret;
+    /** A one-time code or a recovery code, if the account has a second factor. */
+    totp?: Secret | undefined;
+};
 
 /** `POST /v1/admin/users/{id}/reset-password`. */
 export type ResetPassword = {
@@ -2014,6 +2175,8 @@ export type Role = {
     mentionable?: boolean;
     /** Its name. */
     name: string;
+    /** Whether it grants its rights only to members with a second factor. */
+    needs_second_factor?: boolean;
     /** What it grants. */
     permissions: string;
     /** Its rank: a role manages those with a lower position. The role of everyone has 0. */
@@ -2041,6 +2204,8 @@ export type Room = {
     id: RoomId;
     /** What it is for. */
     kind: RoomKind;
+    /** Whether links in its messages, and in those of its threads, get previews. */
+    link_previews?: boolean;
     /** Whether only those who manage threads may write in this thread. */
     locked?: boolean;
     /** Its name; empty for conversations. */
@@ -2139,6 +2304,18 @@ export type RoomState = {
     read: Seq;
     /** The room. */
     room: RoomId;
+};
+
+/** `POST /v1/admin/keys/rotate`. */
+export type RotateKeys = {
+    /** Refuses the earlier keys at once. Devices renew their tokens; programs need new ones. */
+    revoke?: boolean | undefined;
+};
+
+/** The result of a rotation. */
+export type RotatedKeys = {
+    /** The id of the key that signs from now on. */
+    kid: string;
 };
 
 /** `POST /v1/rooms/{r}/commands`. */
@@ -2314,6 +2491,55 @@ export type SearchedThread = {
     title: string;
 };
 
+/** A text that `Debug` does not show. */
+export type Secret = string;
+
+/** Something that happened. */
+export type SecurityEvent = {
+    /** What, such as `sign_in.password`. */
+    action: string;
+    /** The client's address; none for a command on the node's machine. */
+    address: string | null;
+    /** The request's method and path, or what else it concerned. */
+    detail: string;
+    /** Whether the attempt was refused. */
+    refused: boolean;
+    /** When. */
+    ts: Timestamp;
+    /** The account that acted, or that somebody tried to sign in to. */
+    user: UserId | null;
+};
+
+/** `GET /v1/admin/security-log/verify`. */
+export type SecurityLogCheck = {
+    /** How many entries were read. */
+    entries: number;
+    /** The first place where the log was changed. */
+    fault: string | null;
+    /** The newest of them as `SEQ:HASH`, to be noted elsewhere and given to a later check. */
+    head: string | null;
+    /** Losses that the log itself records. */
+    notices: string[];
+};
+
+/** An entry of the security log. */
+export type SecurityLogEntry = {
+    /** Its content; none if that cannot be read. */
+    event: SecurityEvent | null;
+    /** Its hash. */
+    hash: string;
+    /** Its number. */
+    seq: number;
+};
+
+/** A request for a mail. */
+export type SendMail = {
+    /** The address. */
+    email: string;
+    /** Such as `de`; by default, that of `Accept-Language`. */
+    language?: string | undefined;
+};
+
 /** The answer to `send`. */
 export type Sent = {
     /** Set when the key had been used before. */
@@ -2424,6 +2650,38 @@ export type Shard = {
 
 /** An event's position in its shard's feed, from 1 without gaps. */
 export type ShardSeq = number;
+
+/** `GET /v1/auth/methods`: how the caller can sign in. */
+export type SignInMethods = {
+    /** The linked accounts at providers. */
+    identities: LinkedIdentity[];
+    /** The passkeys. */
+    passkeys: Passkey[];
+    /** Whether there is a password. */
+    password: boolean;
+    /** How many recovery codes are left. */
+    recovery_codes: number;
+    /** The caller's roles that need a second factor. */
+    required_by: RequiringRole[];
+    /** Whether an authenticator app is set up. */
+    totp: boolean;
+};
+
+/** `GET /v1/auth/options`. */
+export type SignInOptions = {
+    /** Whether the server sends mail. */
+    mail: boolean;
+    /** The providers that people can sign in through. */
+    providers: SignInProvider[];
+};
+
+/** A provider that people can sign in through. */
+export type SignInProvider = {
+    /** Its name on buttons. */
+    label: string;
+    /** Its name in paths. */
+    name: string;
+};
 
 /** What signing in gives. */
 export type SignedIn = {
@@ -2597,6 +2855,20 @@ export type Token = {
 /** What a node may become. */
 export type TokenRole = "worker" | "voter";
 
+/** `POST /v1/auth/totp/confirm`. */
+export type TotpCode = {
+    /** The code that the app shows. */
+    code: Secret;
+};
+
+/** `POST /v1/auth/totp/enroll`. */
+export type TotpEnrollment = {
+    /** The key in base32. Codes have six digits, change every 30 s, and use SHA-1. */
+    secret: Secret;
+    /** The same as an `otpauth:` address, for a QR code. */
+    uri: Secret;
+};
+
 /** `PATCH /v1/communities/{c}`. */
 export type UpdateCommunity = {
     /** The id of a picture that the caller has uploaded; empty for none. */
@@ -2613,6 +2885,14 @@ export type UpdateCommunity = {
 export type UpdateFile = {
     /** What it shows; empty for no description. */
     description: string;
+};
+
+/** `PATCH /v1/users/@me/mail`. */
+export type UpdateMailSettings = {
+    /** Whether to get digests. */
+    digests?: boolean | undefined;
+    /** The language of mails, such as `de`. */
+    language?: string | undefined;
 };
 
 /** `PATCH /v1/users/@me`. */
@@ -2643,6 +2923,8 @@ export type UpdateRole = {
     mentionable?: boolean | undefined;
     /** Its name. */
     name?: string | undefined;
+    /** Whether it grants its rights only to members with a second factor. Only the owner changes this. */
+    needs_second_factor?: boolean | undefined;
     /** What it grants. */
     permissions?: string | undefined;
     /** Its rank, from 1. */
@@ -2657,6 +2939,8 @@ export type UpdateRoom = {
     auto_archive_s?: number | undefined;
     /** The category it is listed under; empty for none. */
     category?: string | undefined;
+    /** Whether links in its messages, and in those of its threads, get previews. */
+    link_previews?: boolean | undefined;
     /** Whether only those who manage threads may write in this thread. */
     locked?: boolean | undefined;
     /** Its name. */

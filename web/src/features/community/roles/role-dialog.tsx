@@ -1,6 +1,6 @@
 import { type CommunityId, createRole, type Role, updateRole } from "@hubbub/sdk";
 import { useState } from "react";
-import { client } from "@/lib/client.ts";
+import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { useRights } from "@/lib/rights.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
@@ -29,6 +29,7 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
     const [rights, setRights] = useState(BigInt(role?.permissions ?? 0));
     const [colour, setColour] = useState(role?.colour ?? "");
     const isEveryone = role?.id === community;
+    const isOwner = useCommunities().get(community)?.owner === useMe()?.id;
     const save = async (values: Values) => {
         const basics = {
             name: values.name?.trim() ?? "",
@@ -38,7 +39,9 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
         };
         if (!role) await createRole(client.api, community, colour ? { ...basics, colour } : basics, values.reason);
         else {
-            const changes = isEveryone ? { permissions: basics.permissions } : { ...basics, colour };
+            const changes = isEveryone
+                ? { permissions: basics.permissions }
+                : { ...basics, colour, ...(isOwner ? { needs_second_factor: values.factor === "on" } : {}) };
             await updateRole(client.api, community, role.id, changes, values.reason);
         }
         attempt(readRoles(community));
@@ -87,6 +90,15 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
                                 label={text("roles.mentionable")}
                                 defaultChecked={role?.mentionable ?? false}
                             />
+                            {role && (
+                                <Switch
+                                    name="factor"
+                                    label={text("roles.factor")}
+                                    hint={text("roles.factorHint")}
+                                    defaultChecked={role.needs_second_factor ?? false}
+                                    disabled={!isOwner}
+                                />
+                            )}
                         </>
                     )}
                     <RightSwitches value={rights} may={may} onChange={setRights} />

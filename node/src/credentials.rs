@@ -1,0 +1,158 @@
+//! Typed access to the store's credentials. One that has ended is never returned.
+
+use std::{sync::Arc, time::Duration};
+
+use hubbub_actors::secrets;
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::UserId,
+    ports::Clock,
+};
+use hubbub_storage::{Store, StoreError, credentials::Credential, refusal::store_refusal};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::json;
+
+use crate::clock::millis;
+
+/// The most credentials of one kind that are read at once.
+pub const LIST_MAX: usize = 1_000;
+/// Attempts at a change that keeps losing a race.
+const TRIES_MAX: usize = 20;
+
+/// The body of a kind of credential. Its JSON is a stored format: fields may only be added, with defaults.
+pub trait Kind: Serialize + DeserializeOwned + Send + Sync {
+    /// The kind's name in the store.
+    const KIND: &'static str;
+}
+
+/// A credential as it was read.
+#[derive(Debug)]
+pub struct Stored<T> {
+    /// Its body.
+    pub value: T,
+    /// Its row.
+    pub row: Credential,
+}
+
+/// See the module. Every method fails with `unavailable`.
+#[derive(Debug, Clone)]
+pub struct Credentials {
+    store: Arc<dyn Store>,
+    clock: Arc<dyn Clock>,
+}
+
+/// The result of a call to the store, as a refusal.
+pub(crate) fn stored<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
+    result.map_err(|error| store_refusal(&error))
+}
+
+impl Credentials {
+    pub(crate) fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
+        Self { store, clock }
+    }
+
+    fn row<T: Kind>(&self, name: &str, user: Option<UserId>, value: &T, life: Option<Duration>) -> Credential {
+        let expires_at = life.map(|life| self.clock.now().plus_ms(millis(life).cast_signed()));
+        Credential {
+            kind: T::KIND.to_owned(),
+            name: name.to_owned(),
+            user,
+            body: json!(value).to_string(),
+            expires_at,
+        }
+    }
+
+    /// An unreadable body is an error: taken as missing, it could turn a second factor off.
+    fn decode<T: Kind>(&self, rows: impl IntoIterator<Item = Credential>) -> Result<Vec<Stored<T>>, Refusal> {
+        let unreadable = |_| Refusal::new(ErrorCode::Internal, format!("a stored `{}` cannot be read", T::KIND));
+        let valid = rows.into_iter().filter(|row| row.is_valid(self.clock.now()));
+        valid.map(|row| Ok(Stored { value: serde_json::from_str(&row.body).map_err(unreadable)?, row })).collect()
+    }
+
+    pub(crate) async fn get<T: Kind>(&self, name: &str) -> Result<Option<Stored<T>>, Refusal> {
+        Ok(self.decode(stored(self.store.credential(T::KIND, name).await)?)?.pop())
+    }
+
+    pub(crate) async fn of<T: Kind>(&self, user: UserId) -> Result<Vec<Stored<T>>, Refusal> {
+        self.decode(stored(self.store.credentials(T::KIND, Some(user), "", LIST_MAX).await)?)
+    }
+
+    pub(crate) async fn page<T: Kind>(&self, after: &str) -> Result<Vec<Stored<T>>, Refusal> {
+        self.decode(stored(self.store.credentials(T::KIND, None, after, LIST_MAX).await)?)
+    }
+
+    pub(crate) async fn put<T: Kind>(
+        &self,
+        name: &str,
+        user: Option<UserId>,
+        value: &T,
+        life: Option<Duration>,
+    ) -> Result<(), Refusal> {
+        stored(self.store.put_credential(&self.row(name, user, value, life)).await)
+    }
+
+    /// Returns whether the name was free.
+    pub(crate) async fn add<T: Kind>(
+        &self,
+        name: &str,
+        user: Option<UserId>,
+        value: &T,
+        life: Option<Duration>,
+    ) -> Result<bool, Refusal> {
+        stored(self.store.add_credential(&self.row(name, user, value, life), self.clock.now()).await)
+    }
+
+    /// Returns whether `before` was still current.
+    pub(crate) async fn replace<T: Kind>(&self, before: &Stored<T>, value: &T) -> Result<bool, Refusal> {
+        let after = Credential { body: json!(value).to_string(), ..before.row.clone() };
+        stored(self.store.replace_credential(&after, &before.row.body).await)
+    }
+
+    /// Atomically creates or changes a credential, and returns the new body. Without `user` it keeps its account.
+    pub(crate) async fn update<T: Kind + Default>(
+        &self,
+        name: &str,
+        user: Option<UserId>,
+        life: Option<Duration>,
+        mut change: impl FnMut(&mut T) -> Result<(), Refusal> + Send,
+    ) -> Result<T, Refusal> {
+        for _ in 0..TRIES_MAX {
+            let (mut value, before) =
+                self.get(name).await?.map_or((T::default(), None), |found| (found.value, Some(found.row)));
+            change(&mut value)?;
+            let is_written = match before {
+                Some(before) => {
+                    let after = self.row(name, user.or(before.user), &value, life);
+                    stored(self.store.replace_credential(&after, &before.body).await)?
+                }
+                None => self.add(name, user, &value, life).await?,
+            };
+            if is_written {
+                return Ok(value);
+            }
+        }
+        Err(Refusal::new(ErrorCode::Busy, "others change this at the same time"))
+    }
+
+    /// Returns whether it existed.
+    pub(crate) async fn delete<T: Kind>(&self, name: &str) -> Result<bool, Refusal> {
+        stored(self.store.delete_credential(T::KIND, name).await)
+    }
+
+    /// Returns `true` for only the first who asks for `name` within `life`, on any node.
+    pub(crate) async fn claim_once(&self, name: &str, life: Duration) -> Result<bool, Refusal> {
+        self.add(&secrets::hash(name), None, &Once, Some(life)).await
+    }
+
+    /// Makes a name of [`Credentials::claim_once`] free again. If that fails, it is free at its end.
+    pub(crate) async fn release(&self, name: &str) {
+        drop(self.delete::<Once>(&secrets::hash(name)).await);
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Once;
+
+impl Kind for Once {
+    const KIND: &'static str = "once";
+}

@@ -1,0 +1,175 @@
+//! The SMTP server, and the form in which it gets a mail.
+
+use std::{net::IpAddr, time::Duration};
+
+use hubbub_actors::secrets;
+use hubbub_archive::textfile;
+use lettre::{
+    AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor,
+    message::{
+        Mailbox, MultiPart,
+        header::{HeaderName, HeaderValue},
+    },
+    transport::smtp::{
+        Error,
+        authentication::Credentials,
+        client::{Certificate, Tls, TlsParameters},
+        extension::ClientId,
+    },
+};
+use reqwest::Url;
+
+use super::letter::Letter;
+use crate::{
+    auth::webauthn::rp_id,
+    config::{NodeConfig, urls::is_domain},
+};
+
+/// The time for one mail, with connecting.
+const SENT_WITHIN: Duration = Duration::from_secs(30);
+
+/// A configured server.
+pub struct Smtp {
+    transport: AsyncSmtpTransport<Tokio1Executor>,
+    from: Mailbox,
+    /// The address of the node, which links begin with.
+    pub(super) origin: String,
+    /// Its host.
+    pub(super) site: String,
+}
+
+impl std::fmt::Debug for Smtp {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Smtp").field("origin", &self.origin).finish_non_exhaustive()
+    }
+}
+
+/// Why the server did not take a mail.
+#[derive(Debug)]
+pub(super) struct NotSent {
+    pub(super) reason: String,
+    /// Whether another attempt is pointless.
+    pub(super) is_final: bool,
+}
+
+/// The server's own words are left out, since they may hold the recipient's address.
+fn not_sent(error: &Error) -> NotSent {
+    let reason = match error.status().map(u16::from) {
+        Some(code @ (530 | 534 | 535)) => format!(
+            "the mail server refuses to sign the node in ({code}): check the user and password in `mail.url`"
+        ),
+        Some(code) => format!(
+            "the mail server refuses the sender or the recipient ({code}): check `mail.from`, and the server's log"
+        ),
+        None => format!(
+            "the mail server cannot be used ({error}): check `mail.url`, with smtps:// for port 465, and `mail.ca_file`"
+        ),
+    };
+    NotSent { reason, is_final: error.is_permanent() }
+}
+
+fn decoded(text: &str) -> String {
+    let escaped = text.replace('+', "%2B").replace('&', "%26").replace('=', "%3D");
+    form_urlencoded::parse(escaped.as_bytes()).next().map(|(text, _)| text.into_owned()).unwrap_or_default()
+}
+
+impl Smtp {
+    /// The configured server, if there is one.
+    ///
+    /// # Errors
+    /// What the settings lack.
+    pub fn of(config: &NodeConfig) -> Result<Option<Self>, String> {
+        let Ok(url) = config.mail.url.parse::<Url>() else { return Ok(None) };
+        let origin = config.listen.link_url();
+        let origin =
+            origin.ok_or("`mail.url` needs `listen.url` or `listen.domain`, for the links in mails: set one")?;
+        let (site, host) = (rp_id(&origin), url.host_str().unwrap_or_default().trim_matches(['[', ']']));
+        let mut tls = TlsParameters::builder(host.to_owned());
+        if !config.mail.ca_file.is_empty() {
+            let unread = |error: &dyn std::fmt::Display| {
+                format!("`mail.ca_file` {} cannot be used: {error}", config.mail.ca_file)
+            };
+            let pem = std::fs::read(&config.mail.ca_file).map_err(|error| unread(&error))?;
+            tls = tls.add_root_certificate(
+                Certificate::from_pem(&textfile::plain(pem)).map_err(|error| unread(&error))?,
+            );
+        }
+        let tls =
+            || tls.build_rustls().map_err(|error| format!("TLS to the mail server cannot be set up: {error}"));
+        let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+        let (tls, port) = match (url.scheme(), url.query()) {
+            ("smtps", _) => (Tls::Wrapper(tls()?), 465),
+            (_, Some("tls=off")) => (Tls::None, 25),
+            (_, None) if is_local => (Tls::None, 25),
+            _ => (Tls::Required(tls()?), 587),
+        };
+        let has_name = is_domain(&site);
+        let domain = if has_name { site.clone() } else { "localhost".to_owned() };
+        let mut builder =
+            AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(host).port(url.port().unwrap_or(port)).tls(tls);
+        if !url.username().is_empty() {
+            builder = builder.credentials(Credentials::new(
+                decoded(url.username()),
+                decoded(url.password().unwrap_or_default()),
+            ));
+        }
+        let from = if config.mail.from.is_empty() {
+            format!("Hubbub <hubbub@{domain}>")
+        } else {
+            config.mail.from.clone()
+        };
+        let from = from.parse().map_err(|error| format!("`mail.from` cannot be used: {error}"))?;
+        Ok(Some(Self { transport: builder.hello_name(ClientId::Domain(domain)).build(), from, origin, site }))
+    }
+
+    /// The mail for a letter; `None` if `to` is no address.
+    pub(super) fn message(&self, to: &str, letter: &Letter) -> Option<Message> {
+        let id = format!("<{}@{}>", secrets::token(), self.from.email.domain());
+        let header = |name, value: &str| HeaderValue::new(HeaderName::new_from_ascii_str(name), value.to_owned());
+        let mut builder = Message::builder()
+            .from(self.from.clone())
+            .to(Mailbox::new(None, to.parse().ok()?))
+            .subject(&letter.subject);
+        builder = builder.message_id(Some(id)).raw_header(header("Auto-Submitted", "auto-generated"));
+        if let Some([.., url]) = &letter.stop {
+            builder = builder.raw_header(header("List-Unsubscribe", &format!("<{url}>")));
+            builder = builder.raw_header(header("List-Unsubscribe-Post", "List-Unsubscribe=One-Click"));
+        }
+        builder.multipart(MultiPart::alternative_plain_html(letter.text(), letter.html())).ok()
+    }
+
+    pub(super) async fn send(&self, message: Message) -> Result<(), NotSent> {
+        let late =
+            |_| NotSent { reason: "the mail server does not answer: check `mail.url`".to_owned(), is_final: false };
+        tokio::time::timeout(SENT_WITHIN, self.transport.send(message))
+            .await
+            .map_err(late)?
+            .map(drop)
+            .map_err(|error| not_sent(&error))
+    }
+
+    /// Connects and signs in; with `to`, also sends a test mail there.
+    ///
+    /// # Errors
+    /// What is wrong, with the remedy.
+    pub async fn check(&self, to: Option<&str>) -> Result<(), String> {
+        let Some(to) = to else {
+            let connected = tokio::time::timeout(Duration::from_secs(10), self.transport.test_connection()).await;
+            let connected = connected
+                .map_err(|_| "the mail server does not answer: check `mail.url`, with smtps:// for port 465")?;
+            return connected.map(drop).map_err(|error| not_sent(&error).reason);
+        };
+        let (subject, lead) =
+            (format!("A test from {}", self.site), "Mail from Hubbub reaches this address.".to_owned());
+        let letter = Letter {
+            language: "en",
+            subject,
+            lead,
+            action: ("Open Hubbub".to_owned(), self.origin.clone()),
+            ..Letter::default()
+        };
+        self.send(self.message(to, &letter).ok_or_else(|| format!("{to} is no mail address"))?)
+            .await
+            .map_err(|failure| failure.reason)
+    }
+}

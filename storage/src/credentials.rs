@@ -1,0 +1,72 @@
+//! What people and nodes prove themselves with, apart from passwords: second factors, identities at other providers,
+//! confirmed addresses, certificates. The node defines each kind and its body; an account's are erased with it.
+
+use std::fmt::Debug;
+
+use async_trait::async_trait;
+use hubbub_protocol::{ids::UserId, time::Timestamp};
+
+use crate::error::StoreError;
+
+/// The kind of credential that an account has, under its id, exactly while it has a second factor.
+pub const SECOND_FACTOR: &str = "second_factor";
+
+/// One credential.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Credential {
+    /// Its kind.
+    pub kind: String,
+    /// What identifies it within its kind.
+    pub name: String,
+    /// Its account, unless it belongs to the installation.
+    pub user: Option<UserId>,
+    /// Its content, as JSON.
+    pub body: String,
+    /// When it ends. It may be returned for some time after that.
+    pub expires_at: Option<Timestamp>,
+}
+
+impl Debug for Credential {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Credential").field("kind", &self.kind).field("user", &self.user).finish_non_exhaustive()
+    }
+}
+
+impl Credential {
+    /// Whether it has not ended at `now`.
+    #[must_use]
+    pub fn is_valid(&self, now: Timestamp) -> bool {
+        self.expires_at.is_none_or(|end| end > now)
+    }
+}
+
+/// Credentials.
+#[async_trait]
+pub trait CredentialStore: Send + Sync + Debug {
+    /// One credential.
+    async fn credential(&self, kind: &str, name: &str) -> Result<Option<Credential>, StoreError>;
+
+    /// The credentials of a kind, optionally only those of `user`; by name after `after`, at most `limit`.
+    async fn credentials(
+        &self,
+        kind: &str,
+        user: Option<UserId>,
+        after: &str,
+        limit: usize,
+    ) -> Result<Vec<Credential>, StoreError>;
+
+    /// Creates or replaces a credential.
+    async fn put_credential(&self, credential: &Credential) -> Result<(), StoreError>;
+
+    /// Creates a credential, unless one of its name is valid at `now`. Returns whether it did.
+    async fn add_credential(&self, credential: &Credential, now: Timestamp) -> Result<bool, StoreError>;
+
+    /// Replaces a credential if its body is still `before`. Returns whether it did.
+    async fn replace_credential(&self, credential: &Credential, before: &str) -> Result<bool, StoreError>;
+
+    /// Deletes a credential. Returns whether it existed.
+    async fn delete_credential(&self, kind: &str, name: &str) -> Result<bool, StoreError>;
+
+    /// Deletes up to `limit` credentials that have ended at `now`. Returns how many.
+    async fn forget_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError>;
+}

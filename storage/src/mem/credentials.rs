@@ -1,0 +1,82 @@
+//! [`CredentialStore`] in memory.
+
+use async_trait::async_trait;
+use hubbub_protocol::{ids::UserId, time::Timestamp};
+
+use super::{MemStore, facts::Facts};
+use crate::{
+    credentials::{Credential, CredentialStore, SECOND_FACTOR},
+    error::StoreError,
+};
+
+impl Facts {
+    /// Whether an account has a second factor.
+    pub(super) fn has_second_factor(&self, user: UserId) -> bool {
+        self.credentials.contains_key(&(SECOND_FACTOR.to_owned(), user.to_string()))
+    }
+
+    fn set_credential(&mut self, kind: &str, name: &str, new: Option<&Credential>) -> bool {
+        let key = (kind.to_owned(), name.to_owned());
+        let old = match new {
+            Some(new) => self.credentials.insert(key, new.clone()),
+            None => self.credentials.remove(&key),
+        };
+        if let Some(user) = new.or(old.as_ref()).and_then(|one| one.user).filter(|_| kind == SECOND_FACTOR) {
+            let own = self.members.values_mut().filter(|member| member.user == user);
+            own.for_each(|member| member.has_second_factor = new.is_some());
+        }
+        old.is_some()
+    }
+
+    fn put_credential_if(&mut self, new: &Credential, wanted: impl Fn(Option<&Credential>) -> bool) -> bool {
+        let is_wanted = wanted(self.credentials.get(&(new.kind.clone(), new.name.clone())));
+        if is_wanted {
+            self.set_credential(&new.kind, &new.name, Some(new));
+        }
+        is_wanted
+    }
+}
+
+#[async_trait]
+impl CredentialStore for MemStore {
+    async fn credential(&self, kind: &str, name: &str) -> Result<Option<Credential>, StoreError> {
+        Ok(self.read("credentials").await?.facts.credentials.get(&(kind.to_owned(), name.to_owned())).cloned())
+    }
+
+    async fn credentials(
+        &self,
+        kind: &str,
+        user: Option<UserId>,
+        after: &str,
+        limit: usize,
+    ) -> Result<Vec<Credential>, StoreError> {
+        let all = &self.read("credentials").await?.facts.credentials;
+        let is_wanted =
+            |one: &&Credential| one.kind == kind && *one.name > *after && (user.is_none() || one.user == user);
+        Ok(all.values().filter(is_wanted).take(limit).cloned().collect())
+    }
+
+    async fn put_credential(&self, credential: &Credential) -> Result<(), StoreError> {
+        self.write("a credential").await?.facts.put_credential_if(credential, |_| true);
+        Ok(())
+    }
+
+    async fn add_credential(&self, credential: &Credential, now: Timestamp) -> Result<bool, StoreError> {
+        let facts = &mut self.write("a credential").await?.facts;
+        Ok(facts.put_credential_if(credential, |old| old.is_none_or(|old| !old.is_valid(now))))
+    }
+
+    async fn replace_credential(&self, credential: &Credential, before: &str) -> Result<bool, StoreError> {
+        let facts = &mut self.write("a credential").await?.facts;
+        Ok(facts.put_credential_if(credential, |old| old.is_some_and(|old| old.body == before)))
+    }
+
+    async fn delete_credential(&self, kind: &str, name: &str) -> Result<bool, StoreError> {
+        Ok(self.write("a credential").await?.facts.set_credential(kind, name, None))
+    }
+
+    async fn forget_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError> {
+        let all = &mut self.write("credentials").await?.facts.credentials;
+        Ok(all.extract_if(.., |_, one| !one.is_valid(now)).take(limit).count() as u64)
+    }
+}

@@ -1,0 +1,99 @@
+/** Another site gets a preview in a room, and gets nothing from a browser that is signed in. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { button, inOwnCommunity } from "../club.mjs";
+import { freePort, startNode } from "../node.mjs";
+
+const PAGE =
+    '<title>Tide tables</title><meta property="og:description" content="High &lt;b&gt;water"><meta property="og:image" content="/a.png">';
+const HEADERS = {
+    "content-security-policy": /default-src '(self|none)'.*frame-ancestors 'none'/,
+    "x-content-type-options": /nosniff/,
+    "referrer-policy": /no-referrer|same-origin/,
+    "permissions-policy": /camera=\(\)/,
+    "cross-origin-resource-policy": /same-origin/,
+};
+
+/** Runs in the other site's page, and returns what it has got. */
+async function attempts(url) {
+    const socket = new WebSocket(`${url.replace("http", "ws")}/v1/ws`, "hubbub.v1.json");
+    const isOpen = new Promise((resolve) => {
+        socket.onopen = () => resolve(true);
+        socket.onerror = () => resolve(false);
+    });
+    const ask = (path, more) =>
+        fetch(url + path, { credentials: "include", ...more }).then(
+            () => true,
+            () => false,
+        );
+    await ask("/v1/auth/logout", { method: "POST", mode: "no-cors" });
+    return [
+        await isOpen,
+        await ask("/v1/users/@me"),
+        await ask("/v1/auth/refresh", { method: "POST", headers: { "x-csrf": "1" } }),
+    ];
+}
+
+export default async function otherSites({ visit }) {
+    const [picture, port] = [await readFile(new URL("../../public/icon-512.png", import.meta.url)), await freePort()];
+    const site = createServer(({ url }, response) =>
+        response.setHeader("content-type", "text/html").end(url === "/a.png" ? picture : PAGE),
+    );
+    await new Promise((listening) => site.listen(port, "127.0.0.1", listening));
+    const node = await startNode({ env: { HUBBUB__OUTGOING__ALLOWED_NETWORKS: "127.0.0.1" } });
+    try {
+        await inOwnCommunity(node, ["sam"], async ({ id, room, as, settings }) => {
+            const sam = await visit(node).open("sam", { path: `/rooms/${room}` });
+            await as("sam", "POST", `/v1/rooms/${room}/messages`, { text: `See http://127.0.0.1:${port}/tides` });
+            await sam.getByText("/tides").waitFor();
+            await sam.getByRole("button", { name: /Room settings/ }).click();
+            await sam.getByRole("switch", { name: "Link previews" }).check();
+            await button(sam.getByRole("dialog"), "Save").click();
+            await sam
+                .getByRole("link", { name: /Tide tables High <b>water/ })
+                .locator("img")
+                .waitFor();
+
+            // The same site as the node, so its cookies are sent: only the origin differs.
+            const other = await sam.context().newPage();
+            await other.goto(`http://127.0.0.1:${port}/`);
+            assert.deepEqual(await other.evaluate(attempts, node.url), [false, false, false]);
+            await sam.reload();
+            await sam.getByText("Tide tables").waitFor();
+
+            await as("sam", "PATCH", `/v1/rooms/${room}`, { published: true });
+            const { open } = visit(node);
+            const page = await open("sam", { serviceWorkers: "block" });
+            const pages = [
+                "/",
+                "/settings/security",
+                "/operator",
+                "/inbox",
+                "/mail",
+                "/claim",
+                "/setup",
+                "/reset",
+                "/invite/none",
+                settings,
+            ];
+            for (const path of [
+                ...pages,
+                `/c/${id}/${room}`,
+                "/c/none",
+                "/first/",
+                "/v1/openapi.json",
+                "/v1/none",
+                "/healthz",
+            ]) {
+                const headers = (await page.goto(node.url + path)).headers();
+                for (const [name, form] of Object.entries(HEADERS))
+                    assert.match(headers[name] ?? "", form, `${name} of ${path}`);
+            }
+        });
+    } finally {
+        site.close().closeAllConnections();
+        await node.stop();
+    }
+}
