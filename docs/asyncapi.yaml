@@ -1487,6 +1487,7 @@ components:
         - too_many_reactions
         - too_many_pins
         - password_change_required
+        - confirmation_required
         - registration_closed
         - file_not_ready
         - file_rejected

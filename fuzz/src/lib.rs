@@ -1,4 +1,4 @@
-//! What both targets share: the inputs that a run begins with.
+//! What the targets share: the inputs that a run begins with.
 
 use std::{env, fs, path::PathBuf};
 

@@ -14,6 +14,7 @@ mod verifying;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
 use data_encoding::HEXLOWER;
+use hubbub_cluster::disk;
 use hubbub_protocol::{
     ids::UserId,
     ports::Clock,
@@ -173,14 +174,9 @@ impl SecurityLog {
     }
 
     async fn keep_head(&self, head: String) {
-        let Some(file) = &self.0.head_file else { return };
-        let fresh = file.with_extension("new");
-        let written = async {
-            tokio::fs::OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&fresh).await?;
-            tokio::fs::write(&fresh, head).await?;
-            tokio::fs::rename(&fresh, file).await
-        };
-        if let Err(error) = written.await {
+        let Some(file) = self.0.head_file.clone() else { return };
+        let written = tokio::task::spawn_blocking(move || disk::replace(&file, head.as_bytes())).await;
+        if let Ok(Err(error)) = written {
             tracing::debug!(%error, "could not note the newest entry of the security log");
         }
     }
@@ -199,17 +195,11 @@ impl SecurityLog {
         self.append(&[self.event(PRUNED, None, &head_of(last))], last.seq).await
     }
 
-    /// Up to `limit` entries, oldest first: those after `after`, or else the newest.
+    /// Up to `limit` entries after `after`, oldest first.
     ///
     /// # Errors
     /// Those of the store.
-    pub async fn entries(&self, after: Option<u64>, limit: usize) -> Result<Vec<SecurityLogEntry>, StoreError> {
-        let after = match after {
-            Some(after) => after,
-            None => {
-                self.0.store.last_security_entry().await?.map_or(0, |last| last.seq.saturating_sub(limit as u64))
-            }
-        };
+    pub async fn entries(&self, after: u64, limit: usize) -> Result<Vec<SecurityLogEntry>, StoreError> {
         let shown = |entry: SecurityEntry| SecurityLogEntry {
             event: body_of(&entry).map(|body| body.event),
             seq: entry.seq,

@@ -37,7 +37,7 @@ fn wildcards_open_a_word_at_their_end_and_allowed_words_are_exceptions() {
 }
 
 #[test]
-fn patterns_that_explode_in_other_engines_are_matched_in_linear_time() {
+fn s22_patterns_that_explode_in_other_engines_are_matched_in_linear_time() {
     let (fails_late, matches) = ("a".repeat(7_999) + "!", "A".repeat(8_000));
     assert_matches(json!({"patterns": ["^(a+)+$", "^(a|aa)+$", "^(.*a){20}$"]}), &[&matches], &[&fails_late]);
 }

@@ -92,7 +92,7 @@ fn decide_send(grant: &str, marks: [&str; 4], circumstances: &str) -> (bool, Rig
 }
 
 #[test]
-fn every_case_of_the_table_is_decided_by_its_rule() {
+fn s5_every_case_of_the_table_is_decided_by_its_rule() {
     let cases = include_str!("cases.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     assert!(cases.clone().count() >= 200);
     for case in cases {

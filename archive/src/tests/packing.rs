@@ -93,7 +93,7 @@ fn files_in_grid_fs_are_joined_from_their_chunks() {
 }
 
 #[test]
-fn a_bomb_a_cut_zip_and_a_changed_byte_are_refused() {
+fn s11_a_bomb_a_cut_zip_and_a_changed_byte_are_refused() {
     let whole = zipped(&samples::gitter(), "");
     let error = |bytes: &[u8]| converted(bytes).expect_err("an error").0;
     assert!(error(&whole[..whole.len() / 2]).contains("cut off or damaged"));

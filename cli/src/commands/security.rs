@@ -97,8 +97,7 @@ impl Audit {
     }
 
     async fn tail(&self, link: &AdminLink, lines: u64, follows: bool) -> Result<(), Failure> {
-        let newest: Page<SecurityLogEntry> = link.get(&format!("{LOG}?limit=1")).await?;
-        let mut after = newest.items.last().map_or(0, |entry| entry.seq.saturating_sub(lines));
+        let mut after = link.get::<u64>(&format!("{LOG}/newest")).await?.saturating_sub(lines);
         loop {
             let page: Page<SecurityLogEntry> = link.get(&format!("{LOG}?limit=100&cursor={after}")).await?;
             for entry in &page.items {

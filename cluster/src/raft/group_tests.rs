@@ -135,8 +135,11 @@ async fn a_node_whose_snapshot_was_deleted_does_not_start() {
     })
     .await;
     group.stop(FOUNDER).await;
-    std::fs::remove_file(group.path(FOUNDER).join("raft.snapshot")).expect("there");
-    let refused = group.try_start(FOUNDER, 0).await.expect_err("its facts are gone");
+    // The last trigger may outlive the node and write its snapshot again, so the files move out of its reach.
+    let moved = NodeId(9);
+    std::fs::rename(group.path(FOUNDER), group.path(moved)).expect("a directory");
+    std::fs::remove_file(group.path(moved).join("raft.snapshot")).expect("there");
+    let refused = group.try_start(moved, 0).await.expect_err("its facts are gone");
     assert!(matches!(refused, StartError::SnapshotMissing { .. }), "{refused}");
     assert!(refused.to_string().contains("join again"));
 }

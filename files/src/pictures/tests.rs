@@ -95,7 +95,7 @@ fn an_animation_keeps_its_frames_and_their_times() {
 }
 
 #[test]
-fn limits_are_read_from_the_headers() {
+fn s15_limits_are_read_from_the_headers() {
     let refusal = |bytes: &[u8]| open(ImageFormat::Gif, bytes).expect_err("beyond a limit").to_string();
     assert!(refusal(&moving_square(1_001, 1)).contains("1001 frames"));
     let mut wide = moving_square(1, 1);

@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn only_our_own_pages_and_those_named_may_connect() {
+    fn s20_only_our_own_pages_and_those_named_may_connect() {
         for origin in ["http://chat.example:8080", "https://chat.example:8080", "https://app.example"] {
             assert_eq!(status(&[("origin", origin)]), None, "{origin}");
         }

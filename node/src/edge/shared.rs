@@ -27,7 +27,7 @@ pub struct EdgeConfig {
 pub struct Edge {
     /// The actors.
     pub hub: Hub,
-    /// Verifies tokens.
+    /// Accounts and sessions.
     pub auth: Auth,
     /// Verifies access tokens.
     pub oidc: Oidc,

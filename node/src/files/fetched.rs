@@ -8,6 +8,8 @@ use hubbub_files::{
 };
 use hubbub_protocol::ids::UserId;
 use sha2::{Digest, Sha256};
+use tempfile::TempPath;
+use tokio::{fs::File, io::AsyncWriteExt};
 
 use super::Files;
 
@@ -15,11 +17,17 @@ use super::Files;
 const THUMBNAIL_BYTES_MAX: usize = 48 * 1024;
 
 impl Files {
+    async fn temp_copy(&self, bytes: &[u8]) -> Option<TempPath> {
+        let path = self.storage.temp_file().ok()?;
+        let mut file = File::options().write(true).open(&path).await.ok()?;
+        file.write_all(bytes).await.ok()?;
+        file.flush().await.ok().map(|()| path)
+    }
+
     /// A small WebP of a picture, which is not stored.
     pub(crate) async fn thumbnail(&self, picture: &[u8]) -> Option<Vec<u8>> {
-        let [given, cleaned, small] = [(); 3].map(|()| self.storage.temp_file().ok());
-        let (given, cleaned, small) = (given?, cleaned?, small?);
-        tokio::fs::write(&given, picture).await.ok()?;
+        let given = self.temp_copy(picture).await?;
+        let (cleaned, small) = (self.storage.temp_file().ok()?, self.storage.temp_file().ok()?);
         media_type::is_picture(&self.decoder.run(Job::Inspect, &given, None).await.ok()?.media_type)
             .then_some(())?;
         self.decoder.run(Job::Clean, &given, Some(&cleaned)).await.ok()?;
@@ -29,8 +37,7 @@ impl Files {
 
     /// Stores a picture as a file that `user` may have as an avatar, and returns its id.
     pub(crate) async fn add_avatar(&self, user: UserId, picture: &[u8]) -> Option<String> {
-        let given = self.storage.temp_file().ok()?;
-        tokio::fs::write(&given, picture).await.ok()?;
+        let given = self.temp_copy(picture).await?;
         let named = LineFile {
             name: "avatar".to_owned(),
             sha256: HEXLOWER.encode(&Sha256::digest(picture)),

@@ -19,6 +19,7 @@ use crate::state::App;
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(security_log))
+        .routes(routes!(newest_security_entry))
         .routes(routes!(verify_security_log))
         .routes(routes!(rotate_keys))
         .routes(routes!(reset_factors))
@@ -32,7 +33,7 @@ struct HeadQuery {
     head: Option<String>,
 }
 
-/// The security log, oldest first: the entries after the one whose number is `cursor`, or else the newest.
+/// The security log, oldest first. A cursor is the number of an entry.
 #[utoipa::path(
     get, path = "/v1/admin/security-log", tag = "admin",
     params(PageQuery),
@@ -47,9 +48,17 @@ async fn security_log(
     _: Operator,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<rest::Page<rest::SecurityLogEntry>>> {
-    let (after, limit) = (query.after::<u64>()?, query.limit()?);
-    let entries = app.auth.log().entries(after, limit + usize::from(after.is_some())).await?;
-    Ok(Json(page(entries, limit, |entry| entry.seq)))
+    let (after, limit) = (query.after()?.unwrap_or(0), query.limit()?);
+    Ok(Json(page(app.auth.log().entries(after, limit + 1).await?, limit, |entry| entry.seq)))
+}
+
+/// The number of the security log's newest entry; 0 if there is none.
+#[utoipa::path(
+    get, path = "/v1/admin/security-log/newest", tag = "admin",
+    responses((status = 200, description = "The number", body = u64, content_type = "application/json"))
+)]
+async fn newest_security_entry(State(app): State<App>, _: Operator) -> ApiResult<Json<u64>> {
+    Ok(Json(app.store().last_security_entry().await?.map_or(0, |entry| entry.seq)))
 }
 
 /// Checks the security log's chain of hashes.

@@ -141,7 +141,9 @@ async fn start_sign_in(
             && !next[1..].starts_with(['/', '\\'])
             && !next.contains(char::is_control)
     };
-    let invite = query.invite.filter(|code| (1..100).contains(&code.len()));
+    let invite = query
+        .invite
+        .filter(|code| (1..100).contains(&code.len()) && code.bytes().all(|byte| byte.is_ascii_graphic()));
     match begin(
         &app,
         &parts,

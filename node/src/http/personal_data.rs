@@ -102,7 +102,10 @@ async fn write_data(app: &App, user: &User, bundle: Bundle) -> Result<(), Refusa
     let lost = |error: StoreError| store_refusal(&error);
     let claimed: Vec<UserId> =
         app.store().claims_of(user.id).await.map_err(lost)?.iter().map(|claim| claim.person.user).collect();
-    bundle.file("account.json", zipped::pretty(&account_json(app, user, &claimed).await.map_err(lost)?)).await?;
+    let mut account = account_json(app, user, &claimed).await.map_err(lost)?;
+    (account["linked_accounts"], account["passkeys"]) =
+        (json!(app.oidc.identities(user.id).await?), json!(app.auth.passkeys(user.id).await?));
+    bundle.file("account.json", zipped::pretty(&account)).await?;
     bundle.file("activity.jsonl", Vec::new()).await?;
     let (mut content, mut files) = (BTreeMap::new(), Vec::new());
     for person in claimed.into_iter().chain([user.id]) {

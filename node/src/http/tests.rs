@@ -1,6 +1,7 @@
 //! Checks the API description against the router, and the rules that apply to every request.
 
 mod answered;
+mod attacks;
 mod automod;
 mod backups;
 mod bots;

@@ -48,7 +48,7 @@ const SPOKEN: [&[u8]; 2] = [b"h2", b"http/1.1"];
 const WARN_BEFORE_MS: i64 = 7 * 24 * 3_600 * 1_000;
 /// The remedy for files that only root can read.
 const UNREADABLE: &str = "the node's user must be allowed to read it, and certbot leaves its files to root alone; have \
-                          its --deploy-hook copy them with `install -g hubbub -m 640`, as docs/node.md shows, and name \
+                          its --deploy-hook copy them with `install -g hubbub -m 640`, as docs/https.md shows, and name \
                           the copies";
 
 /// When each of the two files last changed: its content, and its owner or mode.

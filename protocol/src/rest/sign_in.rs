@@ -110,6 +110,7 @@ pub struct TotpEnrollment {
 #[serde(deny_unknown_fields)]
 pub struct TotpCode {
     /// The code that the app shows.
+    #[serde(alias = "totp")]
     pub code: Secret,
 }
 
@@ -118,7 +119,7 @@ pub struct TotpCode {
 #[serde(deny_unknown_fields)]
 pub struct DisableTotp {
     /// A one-time code or a recovery code.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none", alias = "totp")]
     pub code: Option<Secret>,
     /// The account's password.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -34,6 +34,7 @@ mod rewinding;
 mod search;
 mod serve;
 mod service;
+mod signing_out;
 mod starting;
 mod strangers;
 mod talk;

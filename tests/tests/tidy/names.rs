@@ -15,6 +15,8 @@ pub(crate) fn unknown(repository: &Repository) -> Vec<String> {
         let is_known = |code: &str| match (code.ends_with(".rs"), is_item(code)) {
             (true, _) => repository.all().any(|path| path == code || path.ends_with(&format!("/{code}"))),
             (false, true) => code.split("::").all(|word| words.contains(word)),
+            // The evidence for security is the names of tests.
+            (false, false) if document == "docs/security.md" && is_test(code) => words.contains(code),
             (false, false) => true,
         };
         let unknown = text.lines().flat_map(in_backticks).filter(|code| !is_known(code));
@@ -37,6 +39,10 @@ fn is_item(code: &str) -> bool {
         code.starts_with(|c: char| c.is_ascii_uppercase()) && code.contains(|c: char| c.is_ascii_lowercase());
     (is_type || code.contains("::"))
         && code.split("::").all(|word| !word.is_empty() && word.chars().all(is_in_word))
+}
+
+fn is_test(code: &str) -> bool {
+    code.chars().all(is_in_word) && code.matches('_').count() >= 3
 }
 
 #[test]

@@ -38,10 +38,8 @@ export default async function mail({ visit }) {
         const { id } = await as("olga", "POST", "/v1/communities", { name: "Lab <b>" });
         const [room] = (await as("olga", "GET", `/v1/communities/${id}/rooms`)).items;
         const olga = await open("olga", { path: `/rooms/${room.id}` });
-        await olga
-            .getByRole("button", { name: /Invite/ })
-            .first()
-            .click();
+        await olga.getByRole("button", { name: "Lab <b>" }).first().click();
+        await olga.getByRole("menuitem", { name: /Invite/ }).click();
         await olga.getByLabel("Or send it by mail").fill("new@lab.example");
         await button(olga.getByRole("dialog"), "Send").click();
         const invite = await mailbox.next("new@lab.example");
@@ -71,7 +69,7 @@ export default async function mail({ visit }) {
 
         await page.goto(`${node.url}/sign-in`);
         await page.getByRole("link", { name: "Forgotten your password?" }).click();
-        await page.getByLabel("Email").fill(GRETA.toUpperCase());
+        await page.getByLabel("E-mail").fill(GRETA.toUpperCase());
         await button(page, "Send a link").click();
         // As if the server had accepted the first and lost it.
         const lost = await mailbox.next(GRETA);
@@ -98,7 +96,7 @@ export default async function mail({ visit }) {
         assert.match((await mailbox.next("Olaf@lab.example")).link, /\/claim#/);
         const olaf = await open(null);
         await olaf.getByRole("link", { name: "Has your community moved here?" }).click();
-        await olaf.getByLabel("Email").fill("olaf@lab.example");
+        await olaf.getByLabel("E-mail").fill("olaf@lab.example");
         await button(olaf, "Send a link").click();
         await olaf.goto((await mailbox.next("Olaf@lab.example")).link);
         await olaf.getByRole("heading", { name: /olaf/ }).waitFor();

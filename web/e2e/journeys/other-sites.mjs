@@ -48,7 +48,8 @@ export default async function otherSites({ visit }) {
             const sam = await visit(node).open("sam", { path: `/rooms/${room}` });
             await as("sam", "POST", `/v1/rooms/${room}/messages`, { text: `See http://127.0.0.1:${port}/tides` });
             await sam.getByText("/tides").waitFor();
-            await sam.getByRole("button", { name: /Room settings/ }).click();
+            await button(sam, "More").click();
+            await sam.getByRole("menuitem", { name: "Room settings…" }).click();
             await sam.getByRole("switch", { name: "Link previews" }).check();
             await button(sam.getByRole("dialog"), "Save").click();
             await sam

@@ -14,9 +14,7 @@ import { Part } from "@/ui/part.tsx";
 import { RoomPage } from "./room-page.tsx";
 import css from "./shell.module.css";
 
-const Settings = lazy(() => import("@/features/settings/settings.tsx"));
-const CommunitySettings = lazy(() => import("@/features/community/community-settings.tsx"));
-const Operator = lazy(() => import("@/features/operator/operator.tsx"));
+const SettingsPages = lazy(() => import("./settings-pages.tsx"));
 const Inbox = lazy(() => import("@/features/inbox/inbox.tsx"));
 const Home = lazy(() => import("./home.tsx").then(({ Home }) => ({ default: Home })));
 const MyCard = soon(() => import("@/features/people/my-card.tsx").then(({ MyCard }) => ({ default: MyCard })));
@@ -28,13 +26,10 @@ export function Shell() {
     return (
         <>
             <Switch>
-                <Route path="/settings/:section?">{({ section }) => <Settings section={section ?? "profile"} />}</Route>
-                <Route path="/communities/:id/settings/:section?">
-                    {({ id, section }) => <CommunitySettings id={id} section={section ?? "overview"} />}
-                </Route>
-                <Route path="/operator/:section?">
-                    {({ section }) => <Operator section={section ?? "overview"} />}
-                </Route>
+                <Route
+                    path={/^\/(settings|operator|communities\/[^/]+\/settings)(\/[^/]+)?\/?$/}
+                    component={SettingsPages}
+                />
                 <Route>
                     <Chat />
                 </Route>

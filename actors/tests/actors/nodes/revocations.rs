@@ -145,7 +145,7 @@ async fn a_thousand_revocations_race_ten_thousand_messages_on_three_nodes() {
 }
 
 #[tokio::test]
-async fn a_member_without_history_is_not_sent_what_was_said_before() {
+async fn s3_a_member_without_history_is_not_sent_what_was_said_before() {
     let stage = Stage::new().await;
     let (world, denial) =
         (stage.nodes.node(3), SetOverwrite { deny: Permissions::HISTORY, ..SetOverwrite::default() });

@@ -206,7 +206,7 @@ fn words(frames: &[Value]) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn deleted_words_are_sent_to_nobody_who_comes_later() {
+async fn s4_deleted_words_are_sent_to_nobody_who_comes_later() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;

@@ -12,7 +12,7 @@ use super::{
 };
 
 #[tokio::test]
-async fn a_bot_has_no_more_than_its_creator_could_give_and_a_new_token_ends_the_old() {
+async fn s17_a_bot_has_no_more_than_its_creator_could_give_and_a_new_token_ends_the_old() {
     let lab = Lab::new().await;
     let wanted = |permissions: P| json!({"name": "Deckhand", "permissions": permissions});
     assert_eq!(lab.code(&lab.bob, "POST ~/bots", wanted(P::NONE)).await, "forbidden");

@@ -262,7 +262,7 @@ async fn an_operator_sees_how_single_actors_stand() {
 }
 
 #[tokio::test]
-async fn an_account_disabled_while_it_signs_in_ends_without_a_session() {
+async fn s6_an_account_disabled_while_it_signs_in_ends_without_a_session() {
     let world = World::new().await;
     world.register("ada").await;
     let auth = &world.app.auth;

@@ -189,7 +189,7 @@ async fn rooms_follow_their_category_until_they_are_changed_and_after_a_copy() {
 }
 
 #[tokio::test]
-async fn an_invite_gives_its_roles_while_its_creator_still_could() {
+async fn s17_an_invite_gives_its_roles_while_its_creator_still_could() {
     let lab = Lab::new().await;
     let (manager, guest) =
         (lab.role("manager", P::MANAGE_ROLES, 2, &[&lab.bob]).await, lab.role("guest", P::PIN, 1, &[]).await);

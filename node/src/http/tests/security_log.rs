@@ -13,7 +13,7 @@ use super::rooms::{Lab, id_of};
 use crate::{http::audited, security_log::SecurityLog, testing::World};
 
 async fn events(world: &World) -> Vec<(String, bool)> {
-    let entries = world.app.auth.log().entries(Some(0), 100).await.expect("a read");
+    let entries = world.app.auth.log().entries(0, 100).await.expect("a read");
     entries.into_iter().filter_map(|entry| entry.event).map(|event| (event.action, event.refused)).collect()
 }
 
@@ -53,6 +53,7 @@ async fn sign_ins_failures_and_changes_of_rights_are_logged_without_what_was_typ
     );
     assert!(!entries[3].body.contains("mistyped"));
     assert_eq!(lab.code(&lab.ada, "GET /v1/admin/security-log", Null).await, "forbidden");
+    assert_eq!(lab.one_by_one(&lab.world.owner("olga").await, "/v1/admin/security-log").await.len(), 7);
 }
 
 #[tokio::test]

@@ -57,7 +57,7 @@ async fn a_taken_name_is_a_conflict() {
 }
 
 #[tokio::test]
-async fn a_wrong_name_and_a_wrong_password_are_answered_alike() {
+async fn s19_a_wrong_name_and_a_wrong_password_are_answered_alike() {
     let world = World::new().await;
     world.register("ada").await;
     let login = |name: &str, password: &str| {

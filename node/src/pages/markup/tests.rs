@@ -157,7 +157,7 @@ fn hostile() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    fn nobodys_words_become_markup(text in hostile()) {
+    fn s24_nobodys_words_become_markup(text in hostile()) {
         for tag in tags(&shown(&text)) {
             let is_known = KNOWN.split(' ').any(|known| known == tag) || KNOWN_WITH_ATTRIBUTES.contains(&&*tag)
                 || ["h4 dir=' class='", "h5 dir=' class='", "h6 dir=' class='"].contains(&&*tag);

@@ -99,7 +99,7 @@ async fn every_file_has_its_expected_result_in_bounded_time_and_memory() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_name_is_shown_without_paths_and_controls_and_is_never_a_path() {
+async fn s11_a_name_is_shown_without_paths_and_controls_and_is_never_a_path() {
     let mut names =
         vec!["../../up.png".to_owned(), "a\r\nb\u{202e}.png".to_owned(), format!("{}.png", "é".repeat(300))];
     if let Some(collection) = collection() {

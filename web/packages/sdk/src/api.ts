@@ -234,6 +234,10 @@ export class Api {
         { headers = {}, signal, keepalive = false }: CallOptions = {},
         token?: string,
     ): Promise<T> {
+        // An id from a crafted link must not lead to another route. URLs read `\` as `/` and skip tabs.
+        if (/^[^?]*([\\\t-\r]|\/(\.|%2e)+([/?]|$))/i.test(path)) {
+            throw new Refusal({ code: "not_found", message: "There is no such id.", retryable: false });
+        }
         const timeout = AbortSignal.timeout(ANSWER_MS_MAX);
         const init: RequestInit = {
             method,

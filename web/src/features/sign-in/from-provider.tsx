@@ -10,7 +10,7 @@ import { useForm } from "@/lib/use-form.ts";
 import { Button } from "@/ui/button.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { Loading } from "@/ui/states.tsx";
-import { CodeField } from "./code-field.tsx";
+import { CodeField, explainCode } from "./code-field.tsx";
 import css from "./gate.module.css";
 import { Gate } from "./gate.tsx";
 import { nextAddress } from "./next-address.ts";

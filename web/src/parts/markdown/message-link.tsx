@@ -12,7 +12,9 @@ interface MessageLinkProps {
 /** A link that says where it leads: by its tip, and beside its words when these read like another address. */
 export function MessageLink({ href, words, children }: MessageLinkProps) {
     const own = `${location.origin}/`;
-    if (href.startsWith(own)) return <Link href={href.slice(own.length - 1)}>{children}</Link>;
+    const path = href.slice(own.length - 1);
+    // A path that begins with two slashes names another site.
+    if (href.startsWith(own) && !/^.[/\\]/.test(path)) return <Link href={path}>{children}</Link>;
     return (
         <>
             <a

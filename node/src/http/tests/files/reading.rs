@@ -19,7 +19,7 @@ use crate::{
 };
 
 #[tokio::test]
-async fn a_file_is_read_by_those_who_can_read_its_message_now() {
+async fn s8_a_file_is_read_by_those_who_can_read_its_message_now() {
     let lab = Lab::new().await;
     let (eve, file) = (lab.world.register("eve").await, lab.upload(&lab.ada, "a.txt", b"hello").await);
     assert_eq!(lab.fetch(&lab.bob, &file).await.code(), "not_found");

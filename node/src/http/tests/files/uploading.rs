@@ -91,7 +91,7 @@ async fn work_that_a_crash_has_interrupted_goes_on_when_its_lease_ends() {
 }
 
 #[tokio::test]
-async fn sizes_and_quotas_are_refused_before_any_byte_and_deleting_makes_room() {
+async fn s16_sizes_and_quotas_are_refused_before_any_byte_and_deleting_makes_room() {
     let limits = FileSettings {
         size_max: Size(10),
         user_quota: Size(16),
