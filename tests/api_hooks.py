@@ -33,6 +33,11 @@ def begin():
     known["user"] = known["u"] = call("users/@me")["id"]
 
 
+@schemathesis.serializer("application/x-ndjson")
+def lines(context, value):
+    return value if isinstance(value, bytes) else str(value).encode(errors="replace")
+
+
 @schemathesis.hook
 def before_call(context, case, **kwargs):
     # An earlier request may have ended the session, or deleted these.

@@ -98,6 +98,7 @@ pub struct ExportQuery {
         (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = Report),
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`"),
     )
 )]
 async fn import(

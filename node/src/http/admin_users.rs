@@ -204,6 +204,7 @@ async fn create(
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`, also when the account is disabled"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
     )
 )]
 async fn token(

@@ -44,6 +44,7 @@ pub(super) fn rare_routes() -> OpenApiRouter<App> {
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
     )
 )]
 async fn create(
@@ -121,6 +122,7 @@ async fn get(
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
     )
 )]
 async fn update(
@@ -181,6 +183,7 @@ async fn members(
         (status = 400, description = "`bad_request`: the room has no members of its own"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
     )
 )]
 async fn add_member(

@@ -226,6 +226,7 @@ async fn get_raid_mode(
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
     )
 )]
 async fn start_raid_mode(

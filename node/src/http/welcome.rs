@@ -41,6 +41,7 @@ async fn welcome(
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
     )
 )]
 async fn set_welcome(

@@ -28,7 +28,7 @@ async fn s2_no_answer_or_event_holds_a_hash_or_a_key() {
     let operator = lab.world.owner("root").await;
     let (secret, codes) = enroll(&lab.world, &lab.bob).await;
     lab.say_in(&lab.bob, &lab.general, "hi").await;
-    lab.done(&lab.bob, "PATCH /v1/users/@me", json!({"display_name": "Bob"})).await;
+    lab.done(&lab.bob, "PATCH /v1/users/@me", json!({"display": "Bob"})).await;
     let secrets = [&json!("$argon2"), &secret, &codes[0], &lab.bob["refresh_token"]]
         .map(|one| one.as_str().expect("a text").to_owned());
     let mut answered = 0;
