@@ -8,6 +8,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
+import { codeOf } from "../../web/e2e/totp.mjs";
 import { Node } from "./node.mjs";
 
 const WAIT_MS = 20_000;
@@ -262,6 +263,18 @@ async function journey() {
         await alert(ana, "That name and password do not match.").waitFor();
         assert.equal(await refreshToken(), null);
         await submitAccount(ana, "ana", PASSWORD, "Sign in");
+        await message(ana, "With a new token").waitFor();
+    });
+
+    await step("an account with a second factor is asked for its code", async () => {
+        await button(ana, "Sign out").click();
+        token = (await node.call(null, "POST", "/auth/login", { name: "ana", password: PASSWORD })).access_token;
+        const { secret } = await asAna("POST", "/auth/totp/enroll");
+        const { recovery_codes } = await asAna("POST", "/auth/totp/confirm", { code: codeOf(secret, 0) });
+        await submitAccount(ana, "ana", PASSWORD, "Sign in");
+        await ana.getByLabel("Code of your app").fill(recovery_codes[0]);
+        await screenshot(ana, "code");
+        await button(ana, "Sign in").click();
         await message(ana, "With a new token").waitFor();
     });
 

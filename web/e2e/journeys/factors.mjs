@@ -1,21 +1,8 @@
 /** Somebody adds a passkey and an app, and signs in with each, and with a recovery code. */
 
-import { createHmac } from "node:crypto";
 import { button, confirm } from "../club.mjs";
 import { call, PASSWORD } from "../node.mjs";
-
-/** The code of an app with this key, `steps` half minutes from now. */
-function codeOf(key, steps) {
-    const bits = [...key]
-        .map((char) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(char).toString(2).padStart(5, "0"))
-        .join("");
-    const step = Buffer.alloc(8);
-    step.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30_000) + steps));
-    const tag = createHmac("sha1", Buffer.from(bits.match(/.{8}/g).map((byte) => Number.parseInt(byte, 2))))
-        .update(step)
-        .digest();
-    return String((tag.readUInt32BE(tag[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
-}
+import { codeOf } from "../totp.mjs";
 
 export default async function factors({ node, visit }) {
     await call(node.url, null, "POST", "/v1/auth/register", { name: "fay", password: PASSWORD });

@@ -30,8 +30,11 @@ export function onSubmit(form, action, messages = {}) {
         try {
             await action(Object.fromEntries(new FormData(form)));
         } catch (error) {
-            alert.textContent = messages[error.code] ?? error.message;
-            form.elements[error.field]?.focus();
+            const field = form.elements[error.field];
+            const needsCode = field?.name === "totp";
+            if (needsCode) field.hidden = field.disabled = field.labels[0].hidden = false;
+            alert.textContent = (!needsCode && messages[error.code]) || error.message;
+            field?.focus();
         }
         form.ariaBusy = null;
     };

@@ -22,9 +22,9 @@ function showSignIn(done) {
     onSubmit(page.form, (values) => signIn(values, done), SIGN_IN_ERRORS);
 }
 
-async function signIn({ name, password }, done) {
+async function signIn({ name, password, totp }, done) {
     try {
-        await authenticate("/auth/login", { name: name.trim(), password });
+        await authenticate("/auth/login", { name: name.trim(), password, totp });
         done();
     } catch (error) {
         if (error.code !== "password_change_required") throw error;
