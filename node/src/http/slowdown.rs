@@ -3,6 +3,7 @@
 
 use std::{
     net::{IpAddr, SocketAddr},
+    ops::Range,
     time::Duration,
 };
 
@@ -16,7 +17,8 @@ use axum::{
 
 use crate::{limits::is_own_machine, state::App};
 
-const DELAY: Duration = Duration::from_secs(1);
+/// It varies, or all connections of a flood would ask again at the same moment.
+const DELAY_MS: Range<u64> = 1_000..3_000;
 
 /// Marks the response to a request with a valid token.
 #[derive(Debug, Clone, Copy)]
@@ -35,7 +37,7 @@ async fn delay(State(app): State<App>, request: Request, next: Next) -> Response
         response.extensions().get::<WasSignedIn>().is_none() && (is_refused || !is_own_machine(*address))
     };
     if address.filter(counts).is_some_and(|address| app.limits.is_flooding(address, app.now())) {
-        tokio::time::sleep(DELAY).await;
+        tokio::time::sleep(Duration::from_millis(rand::random_range(DELAY_MS))).await;
     }
     response
 }
