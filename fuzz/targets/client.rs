@@ -49,6 +49,7 @@ fn seeds() -> Vec<Vec<u8>> {
         reply_to: Some(seq),
         files: vec!["f".into()],
         retry: true,
+        also_to_room: true,
     };
     let ops = [
         Op::Identify { token: "t".into(), device: "d".into(), intents: Intents::TYPING },
