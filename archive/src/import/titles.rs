@@ -27,6 +27,16 @@ use super::{
 };
 use crate::{line::Title, names::thread_name};
 
+/// Few enough that other writers hardly wait for the commit.
+const TITLES_PER_COMMIT: usize = 25;
+
+/// A thread with the title that it is to have, and the facts that say so.
+struct NewTitle {
+    room: facts::Room,
+    is_new: bool,
+    effects: Vec<Effect>,
+}
+
 impl Importer {
     /// Sets titles, unless they were applied before.
     pub(super) async fn set_titles(&mut self, titles: Vec<Title>) -> Result<(), Refusal> {
@@ -51,48 +61,47 @@ impl Importer {
         let threads = || titles.values().map(|(_, title)| (title.room.as_str(), title.thread.as_str()));
         let started = self.known.find_threads(&*store, ImportKind::Thread, threads()).await?;
         let prepared = self.known.find_threads(&*store, ImportKind::Title, threads()).await?;
-        let set = titles.into_iter().map(|(ext, (home, title))| {
+        let (mut renamings, mut without_event) = (Vec::new(), Vec::new());
+        for (ext, (home, title)) in titles {
             let existing = started.get(&ext).or_else(|| prepared.get(&ext)).copied();
-            let (has_begun, is_prepared) = (started.contains_key(&ext), prepared.contains_key(&ext));
-            let (hub, community, name) = (hub.clone(), community.clone(), names[&ext].clone());
-            async move {
-                let (mut room, is_new) = match existing {
-                    Some(existing) => (name_cache::room(&**hub.store(), existing).await?, false),
-                    None => {
-                        let parent = Some(Parent { room: home, seq: Seq(0) });
-                        (new_room(&hub, &community, RoomKind::Thread, title.title.clone(), parent), true)
-                    }
-                };
-                let renamed = room.name != title.title;
-                if !renamed && is_prepared && !is_new {
-                    return Ok(0);
+            let mut room = match existing {
+                Some(existing) => name_cache::room(&*store, existing).await?,
+                None => {
+                    let parent = Some(Parent { room: home, seq: Seq(0) });
+                    new_room(&hub, &community, RoomKind::Thread, title.title.clone(), parent)
                 }
-                // The old title is recorded too, so an older archive does not bring it back.
-                let before = import_notes::content_hash(&format!("title\n{ext}\n{}", room.name));
-                room.name.clone_from(&title.title);
-                let effects = vec![
-                    Effect::PutRoom(Box::new(room.clone())),
-                    import_record(&community, ImportKind::Title, ext, room.id.raw()),
-                    import_notes::state(community.id, before, room.id),
-                    import_notes::state(community.id, name, room.id),
-                ];
-                if has_begun && renamed {
-                    rename(&hub, &community, &room, effects).await?;
-                } else {
-                    hub.store().apply(&effects).await.map_err(|error| store_refusal(&error))?;
-                }
-                hub.rooms().settings_changed(&room).await;
-                Ok::<u64, Refusal>(1)
+            };
+            let is_renamed = room.name != title.title;
+            if !is_renamed && prepared.contains_key(&ext) {
+                continue;
             }
-        });
-        let counts: Vec<u64> = stream::iter(set).buffer_unordered(ROOMS_AT_ONCE).try_collect().await?;
-        self.progress.titles += counts.iter().sum::<u64>();
-        Ok(())
+            // The old title is recorded too, so an older archive does not bring it back.
+            let before = import_notes::content_hash(&format!("title\n{ext}\n{}", room.name));
+            let list = if is_renamed && started.contains_key(&ext) { &mut renamings } else { &mut without_event };
+            room.name = title.title;
+            let effects = vec![
+                Effect::PutRoom(Box::new(room.clone())),
+                import_notes::state(community.id, before, room.id),
+                import_notes::state(community.id, names[&ext].clone(), room.id),
+                import_record(&community, ImportKind::Title, ext, room.id.raw()),
+            ];
+            list.push(NewTitle { room, is_new: existing.is_none(), effects });
+        }
+        self.progress.titles += (renamings.len() + without_event.len()) as u64;
+        for commit in without_event.chunks(TITLES_PER_COMMIT) {
+            let effects: Vec<Effect> = commit.iter().flat_map(|title| title.effects.clone()).collect();
+            store.apply(&effects).await.map_err(|error| store_refusal(&error))?;
+            for title in commit.iter().filter(|title| !title.is_new) {
+                hub.rooms().settings_changed(&title.room).await;
+            }
+        }
+        let renamed = renamings.into_iter().map(|title| rename(&hub, &community, title));
+        stream::iter(renamed.collect::<Vec<_>>()).buffer_unordered(ROOMS_AT_ONCE).try_collect().await
     }
 }
 
 /// Renames a thread, and records its title.
-async fn rename(hub: &Hub, community: &Community, room: &facts::Room, effects: Vec<Effect>) -> Result<(), Refusal> {
+async fn rename(hub: &Hub, community: &Community, NewTitle { room, effects, .. }: NewTitle) -> Result<(), Refusal> {
     let changed = serde_json::Map::from_iter([("name".to_owned(), room.name.clone().into())]);
     // The room keeps its newest message's timestamp: the current time would hold back imports of older messages.
     let event = ImportedEvent {
@@ -101,5 +110,7 @@ async fn rename(hub: &Hub, community: &Community, room: &facts::Room, effects: V
         key: None,
         body: EventBody::RoomUpdated { changed },
     };
-    archive_all(hub, room.id, vec![event], effects).await
+    archive_all(hub, room.id, vec![event], effects).await?;
+    hub.rooms().settings_changed(&room).await;
+    Ok(())
 }
