@@ -9,6 +9,7 @@
 //! | apply room settings and thread titles | | [`rooms`], [`titles`] |
 //! | apply details of people, emoji and conversations | | [`people`], [`pictures`], [`conversations`] |
 //! | replace names in texts with mentions | | [`references`] |
+//! | leave out what was removed here | | [`removed_authors`] |
 //!
 //! [`importer`] runs these steps for each batch. [`replay_lines`] handles the requests of a
 //! [`replay`](crate::replay).
@@ -31,6 +32,7 @@ mod pictures;
 pub mod plan;
 mod records;
 mod references;
+mod removed_authors;
 pub mod replay_lines;
 mod room_change;
 pub mod rooms;

@@ -14,6 +14,8 @@ const RENAMED_MAX: usize = 100;
 pub enum SkipReason {
     /// The message was deleted here.
     Deleted,
+    /// Its author's messages were removed here.
+    AuthorRemoved,
     /// Its room was deleted here.
     RoomDeleted,
     /// It was written here.
@@ -50,6 +52,7 @@ impl SkipReason {
     const fn sentence(self) -> &'static str {
         match self {
             Self::Deleted => "deleted here, and stays so",
+            Self::AuthorRemoved => "its author's messages were removed here: it shows as deleted",
             Self::RoomDeleted => "its room was deleted here: import into another community to have it again",
             Self::WrittenHere => "written here and changed since: it stays as it is here",
             Self::Older => "edited since the archive was made: the later text stays",

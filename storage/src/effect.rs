@@ -194,6 +194,8 @@ pub enum ImportKind {
     Conversation = 8,
     /// The hash of a person's name that was removed here → user.
     RemovedName = 9,
+    /// The id of a person whose messages were removed here → user.
+    RemovedMessages = 10,
 }
 
 /// A placeholder id that exempts `user` from their own mention of everyone. Ids sort by time, so no account will

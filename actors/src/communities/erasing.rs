@@ -44,6 +44,12 @@ fn without_name(community: CommunityId, name: String, user: facts::User) -> Vec<
     ]
 }
 
+/// Records that an imported person's messages were removed, so that a later archive adds none.
+fn without_messages(community: CommunityId, person: UserId) -> Effect {
+    let (kind, ext) = (ImportKind::RemovedMessages, person.to_string());
+    Effect::PutImported { community, kind, ext, id: person.raw(), seq: Seq(0) }
+}
+
 impl Communities {
     /// Begins a search for everything that `user` has written.
     ///
@@ -90,6 +96,7 @@ impl Communities {
             effects = without_name(action.community, name, user);
             effects.push(Effect::DeleteClaim(person));
         }
+        effects.extend(what.messages.then(|| without_messages(action.community, person)));
         let decide = |state: &State| {
             let changed = Map::from_iter([("person_removed".to_owned(), json!(person))]);
             let audit = Some(state.audit("person.removed").about_user(person).with_values(&json!(what)));
@@ -120,7 +127,8 @@ impl Communities {
         let mut people = vec![user];
         for Claim { person, .. } in store.claims_of(user).await.or_unavailable()? {
             let (name, account) = self.imported_person(person.community, person.user).await?;
-            let effects = without_name(person.community, name, account);
+            let mut effects = without_name(person.community, name, account);
+            effects.extend(messages.then(|| without_messages(person.community, person.user)));
             if !effects.is_empty() {
                 store.apply(&effects).await.or_unavailable()?;
             }

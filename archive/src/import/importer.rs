@@ -73,6 +73,8 @@ pub struct Importer {
     pub(super) aliases: HashMap<String, String>,
     /// The same for names that were removed here, by their hashes.
     pub(super) removed_names: HashMap<String, String>,
+    /// People whose messages were removed here.
+    pub(super) removed_authors: HashSet<UserId>,
     /// Members of this community whom its own export names.
     pub(super) local_people: HashMap<String, UserId>,
     /// The names in the current batch whose accounts are bots.
@@ -102,6 +104,7 @@ impl Importer {
             files: ImportedFiles::default(),
             aliases: HashMap::new(),
             removed_names: HashMap::new(),
+            removed_authors: HashSet::new(),
             local_people: HashMap::new(),
             bots: HashSet::new(),
             claims: Vec::new(),
@@ -321,6 +324,7 @@ impl Importer {
         self.make_names(new_lines(), &[]).await?;
         let positions = self.known.add_reply_targets(&**hub.store(), new_lines(), positions).await?;
         let mut names = self.known.names(&**hub.store(), new_lines(), positions).await?;
+        self.drop_removed_authors(&mut lines, &mut names);
         for (Incoming { number, line, .. }, _) in
             lines.iter_mut().filter(|(incoming, _)| !incoming.line.files.is_empty())
         {

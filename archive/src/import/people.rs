@@ -24,7 +24,7 @@ impl Importer {
         })
     }
 
-    /// Loads what has been decided about people here: removed names, and claims.
+    /// Loads what has been decided about people here: removed names and messages, and claims.
     pub(super) async fn load_people(&mut self) -> Result<(), Refusal> {
         let (store, id) = (self.hub.store().clone(), self.community.id);
         let removed = or_unavailable(store.all_imported(id, ImportKind::RemovedName).await)?;
@@ -32,6 +32,8 @@ impl Importer {
         let names = or_unavailable(store.imported_names(id, ImportKind::User, &ids).await)?;
         self.removed_names =
             removed.into_iter().filter_map(|(hash, user)| Some((hash, names.get(&user)?.clone()))).collect();
+        let authors = or_unavailable(store.all_imported(id, ImportKind::RemovedMessages).await)?;
+        self.removed_authors = authors.into_iter().map(|(_, user)| UserId::from_raw(user)).collect();
         loop {
             let page =
                 or_unavailable(store.claims(id, self.claims.last().map(|claim| claim.person.user), 1_000).await)?;

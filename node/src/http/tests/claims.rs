@@ -184,13 +184,19 @@ async fn a_removed_name_and_removed_words_do_not_come_back() {
         .done(&lab.ada, &format!("POST ~/people/{}/remove", moved.ana), json!({"name": true, "messages": true}))
         .await;
     assert_eq!(removed["messages"], 2);
-    let request = lab.world.request("POST", "/v1/admin/import?community=Lab").by(&moved.operator);
-    assert!(String::from_utf8_lossy(&request.raw(archive(&["old.ana"])).await.bytes).contains("\"users\":0"));
+    let title = json!({"thread": "5", "room": "general", "title": "Newer @old.cleo"});
+    let newer = json!({"id": "5", "thread": "5", "room": "general", "user": "old.ana", "text": "Newer <@old.cleo>", "mentions": ["@old.cleo"], "ts": "2024-04-01T10:00:00Z"});
+    for expected in ["author's messages were removed", "\"messages\":0"] {
+        let request = lab.world.request("POST", "/v1/admin/import?community=Lab").by(&moved.operator);
+        let reports = request.raw(format!("{}{title}\n{newer}\n", archive(&["old.ana"]))).await.bytes;
+        let done = String::from_utf8_lossy(&reports).lines().last().unwrap_or_default().to_owned();
+        assert!(done.contains("\"users\":0") && done.contains(expected), "{done}");
+    }
     let export =
         lab.world.request("GET", "/v1/admin/export?community=Lab&private=true").by(&moved.operator).send().await;
     let (export, people) =
         (String::from_utf8(export.bytes).expect("text"), json!(lab.items("~/people").await).to_string());
-    for gone in ["old.ana", "Ana Lima", "ana@example.org", "slack:U1", "Anchors", "Secret"] {
+    for gone in ["old.ana", "Ana Lima", "ana@example.org", "slack:U1", "Anchors", "Secret", "Newer"] {
         assert!(
             !export.contains(gone) && !people.contains(gone) && export.contains("Hi <@former-"),
             "{gone}: {export}"
