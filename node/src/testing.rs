@@ -1,5 +1,6 @@
 //! An in-memory node for tests, with a manual clock. Requests reach it without a socket.
 
+mod described;
 pub mod logged;
 pub mod status;
 
@@ -342,12 +343,14 @@ impl TestRequest<'_> {
 
     /// Sends the request as it is.
     pub async fn send(self) -> Answer {
+        let (method, path) = (self.request.method().clone(), self.request.uri().path().to_owned());
         let response = self.world.router.clone().oneshot(self.request).await;
         let response = match response {
             Ok(response) => response,
             Err(never) => match never {},
         };
         let (head, body) = response.into_parts();
+        described::assert_described(&method, &path, &head);
         let bytes = to_bytes(body, usize::MAX).await.expect("a body in memory");
         let is_lines = head.headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind == "application/x-ndjson");
         // Slack's scripts expect a bare `ok` from a webhook.

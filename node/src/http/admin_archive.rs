@@ -95,7 +95,7 @@ pub struct ExportQuery {
     post, path = "/v1/admin/import", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "An archive, plain or gzip"),
     responses(
-        (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = Report),
+        (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = Report, content_type = "application/x-ndjson"),
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`"),

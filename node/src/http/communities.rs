@@ -277,6 +277,7 @@ impl ReasonQuery {
         (status = 204, description = "No member any more"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: the owner has to name a member as `successor`"),
     )
 )]
 async fn remove_member(

@@ -56,7 +56,7 @@ struct SignedQuery {
 #[utoipa::path(
     get, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)),
     responses(
-        (status = 200, description = "The content", body = Vec<u8>, content_type = "application/octet-stream"),
+        (status = 200, description = "The content", body = Vec<u8>, content_type = "*/*"),
         (status = 206, description = "The range that was asked for"),
         (status = 304, description = "The cached copy is valid"),
         (status = 307, description = "It is at a signed address of the bucket or the CDN"),
@@ -81,7 +81,7 @@ async fn download(State(app): State<App>, ApiPath(id): ApiPath<FileId>, request:
         SignedQuery,
     ),
     responses(
-        (status = 200, description = "The content", body = Vec<u8>, content_type = "application/octet-stream"),
+        (status = 200, description = "The content", body = Vec<u8>, content_type = "*/*"),
         (status = 206, description = "The range that was asked for"),
         (status = 304, description = "The cached copy is valid"),
         (status = 307, description = "It is at a signed address of the bucket or the CDN"),

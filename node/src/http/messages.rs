@@ -334,6 +334,7 @@ async fn unpin(
         (status = 200, description = "It was there", body = rest::Thread),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 422, description = "`blocked_by_automod`"),
     )
 )]
 async fn thread(
