@@ -13,14 +13,15 @@ const run = promisify(execFile);
 const POSTGRES = fileURLToPath(new URL("../../tests/postgres", import.meta.url));
 const NODES = 3;
 
-export async function startCluster() {
+/** `settings` are variables for all nodes; `port` is that of the common address. */
+export async function startCluster({ settings = {}, port } = {}) {
     const folder = await mkdtemp(join(tmpdir(), "hubbub-cluster-"));
     const nodes = [];
     // The database runs as a user of its own.
     await chmod(folder, 0o755);
     const database = join(folder, "postgres");
     const { stdout } = await run(POSTGRES, ["start", database]);
-    const env = { HUBBUB__STORE__URL: stdout.trim() };
+    const env = { ...settings, HUBBUB__STORE__URL: stdout.trim() };
 
     async function add(command, ...words) {
         const data = join(folder, `n${nodes.length}`);
@@ -35,9 +36,11 @@ export async function startCluster() {
         await add("join", "--token", token, "--seed", seed, "--advertise", `127.0.0.1:${await freePort()}`);
     }
     // Who founded a cluster is needed until others vote as well, so people are led to the youngest member.
-    const front = await standBefore(nodes.toReversed());
+    const front = await standBefore(nodes.toReversed(), port ?? (await freePort()));
     return {
         url: front.url,
+        /** Those that run, the founder first. */
+        nodes,
         setupToken: nodes.at(-1).setupToken,
         /** The node that everybody is at is gone for good, with all it had on its disk. */
         async loseNode() {
@@ -56,7 +59,7 @@ export async function startCluster() {
 }
 
 /** A load balancer: each connection goes to the first node that takes it. */
-async function standBefore(nodes) {
+async function standBefore(nodes, port) {
     const reach = ({ port }) =>
         new Promise((resolve) => {
             const far = connect(port, "127.0.0.1", () => resolve(far)).once("error", () => resolve(null));
@@ -78,7 +81,6 @@ async function standBefore(nodes) {
         }
         near.destroy();
     });
-    const port = await freePort();
     await new Promise((resolve) => server.listen(port, "127.0.0.1", resolve));
     return { url: `http://127.0.0.1:${port}`, close: () => server.close() };
 }
