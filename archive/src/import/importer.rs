@@ -24,7 +24,7 @@ use hubbub_protocol::{
     names::shows_nothing,
     room::{Parent, RoomKind},
 };
-use hubbub_storage::{claims::Claim, facts::Community};
+use hubbub_storage::{claims::Claim, facts::Community, refusal::store_unavailable};
 use tokio::{runtime::Handle, sync::mpsc};
 
 use super::{
@@ -82,6 +82,16 @@ pub struct Importer {
     pub(super) claims: Vec<Claim>,
     /// The archive's names of conversations.
     pub(super) conversations: HashSet<String>,
+}
+
+/// Rewords a failure of the store, whose usual message is meant for a client that sends.
+fn for_operator(refusal: Refusal) -> Refusal {
+    if refusal != unavailable() && refusal != store_unavailable() {
+        return refusal;
+    }
+    let message =
+        "the store has failed: make room if its disk is full, and the same import continues where it stopped";
+    Refusal { message: message.to_owned(), ..refusal }
 }
 
 impl Importer {
@@ -196,7 +206,8 @@ impl Importer {
             while let Some(progress) = reported.recv().await {
                 report(progress);
             }
-            import.await.unwrap_or_else(|_| Err(Refusal::new(ErrorCode::Internal, "something broke in the import")))
+            let broke = |_| Refusal::new(ErrorCode::Internal, "something broke in the import");
+            import.await.map_err(broke)?.map_err(for_operator)
         })
     }
 

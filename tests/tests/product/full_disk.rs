@@ -122,6 +122,34 @@ async fn a_node_whose_files_may_not_grow_loses_nothing_and_goes_on_when_they_may
 }
 
 #[test]
+fn an_import_that_fills_the_disk_names_the_remedy_and_continues_when_there_is_room() {
+    const LINES: usize = 2_000;
+    let folder = TempDir::new().expect("a temporary folder");
+    let Some(mount) = Mount::tmpfs(folder.path(), "size=6m") else { return };
+    let (data, log) = (mount.path.join("data"), folder.path().join("lab.log"));
+    let line = |number| format!("[2024-03-30T10:00:00Z] <ada> {number} {}\n", "word ".repeat(200));
+    fs::write(&log, (0..LINES).map(line).collect::<Vec<_>>().concat()).expect("a writable folder");
+    let _node = Node::over(&data, free_port(), &[]);
+    let import = || {
+        let mut command = Command::new(program());
+        command.arg("import").arg(&log).args(["--community", "Lab", "--json", "--data-dir"]).arg(&data);
+        command.output().expect("the program starts")
+    };
+
+    let stopped = import();
+    let said = [stopped.stdout, stopped.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).concat();
+    assert!(stopped.status.code() == Some(1) && said.contains("make room if its disk is full"), "{said}");
+    mount.again("size=64m");
+    let counts = || {
+        let done: Value = serde_json::from_slice(&import().stdout).expect("a report");
+        ["messages", "skipped"].map(|name| done[name].as_u64().expect("a count") as usize)
+    };
+    let [new, skipped] = counts();
+    assert!(skipped > 0 && new + skipped == LINES, "{new} new, {skipped} skipped");
+    assert_eq!(counts(), [0, LINES]);
+}
+
+#[test]
 fn a_disk_that_is_full_at_the_start_is_told_with_the_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=64k") else { return };
