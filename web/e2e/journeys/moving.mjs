@@ -25,12 +25,25 @@ const EXPORT = {
 };
 const file = (name, text) => ({ name, mimeType: "application/json", buffer: Buffer.from(text) });
 
+/** Lets only the start of the next upload's content arrive, and loses the answer. Counts the pieces that are sent. */
+async function loseConnection(page) {
+    const pieces = { count: 0 };
+    await page.context().route(/\/upload\/content/, async (route) => {
+        if (pieces.count++) return route.continue();
+        await route.fetch({ postData: JSON.stringify(EXPORT).slice(0, 100) });
+        await route.abort("connectionreset");
+    });
+    return pieces;
+}
+
 export default async function moving({ node, open, as }) {
     const ana = await open("ana", { path: "/operator/import" });
     await ana.getByLabel("Export").setInputFiles(file("marsh.json", JSON.stringify(EXPORT).slice(0, 300)));
     await ana.getByRole("alert").filter({ hasText: "marsh.json" }).waitFor();
+    const pieces = await loseConnection(ana);
     await ana.getByLabel("Export").setInputFiles(file("marsh.json", JSON.stringify(EXPORT)));
     await ana.getByText("1 × messages that cannot be read").waitFor();
+    assert.ok(pieces.count > 1, "the upload has continued");
     assert.equal(await ana.getByLabel("Community", { exact: true }).inputValue(), "Marsh");
     await button(ana, "Import").click();
     await ana.getByText("2 messages were imported").waitFor();
