@@ -6,7 +6,7 @@ import { call, PASSWORD } from "../node.mjs";
 import { article, roomLink, sees } from "../room.mjs";
 
 const by = (id, name, nickname) => ({ id, name, nickname });
-const [wren, otter] = [by("7", "wren", "Wren of old"), by("8", "otter", "Otter of old")];
+const [dunlin, otter] = [by("7", "dunlin", "Dunlin of old"), by("8", "otter", "Otter of old")];
 const message = (id, author, content) => ({
     id: `${id}`,
     type: "Default",
@@ -18,9 +18,9 @@ const EXPORT = {
     guild: { id: "1", name: "Marsh" },
     channel: { id: "2", type: "GuildTextChat", name: "reeds" },
     messages: [
-        message(1, wren, "The **first** nest"),
+        message(1, dunlin, "The **first** nest"),
         message(2, otter, "As in https://discord.com/channels/1/2/1"),
-        { id: "3", author: wren },
+        { id: "3", author: dunlin },
     ],
 };
 const file = (name, text) => ({ name, mimeType: "application/json", buffer: Buffer.from(text) });
@@ -51,13 +51,13 @@ export default async function moving({ node, open, as }) {
     const settings = new URL(ana.url()).pathname;
     const api = `/v1/communities/${settings.split("/")[2]}`;
 
-    await ana.getByLabel("Find a name").fill("wren");
+    await ana.getByLabel("Find a name").fill("dunlin");
     await ana.getByText("Otter of old").waitFor({ state: "detached" });
     await button(ana, "Make link").click();
-    const link = new URL(await ana.getByRole("textbox", { name: "Link for Wren of old" }).inputValue());
+    const link = new URL(await ana.getByRole("textbox", { name: "Link for Dunlin of old" }).inputValue());
     await confirm(ana, "I have copied it");
     const claimant = await open(null, { path: link.pathname + link.hash });
-    await claimant.getByRole("heading", { name: "Welcome back, Wren of old" }).waitFor();
+    await claimant.getByRole("heading", { name: "Welcome back, Dunlin of old" }).waitFor();
     await claimant.getByLabel("Password", { exact: true }).fill(PASSWORD);
     await button(claimant, "Create account").click();
     await roomLink(claimant, "reeds").click();
@@ -86,7 +86,7 @@ export default async function moving({ node, open, as }) {
     assert.match(await published(), /Lutra/);
 
     await ana.getByLabel("Find a name").fill("otter");
-    await ana.getByText("Wren of old").waitFor({ state: "detached" });
+    await ana.getByText("Dunlin of old").waitFor({ state: "detached" });
     await button(ana, "Undo claim").click();
     await confirm(ana, "Undo claim");
     await lutra.reload();

@@ -41,6 +41,8 @@ export class Timelines {
     private readonly left = new Set<RoomId>();
     /** Rooms whose history was refused, and which therefore show only new messages. */
     private readonly withheld = new Set<RoomId>();
+    /** Rooms whose messages have come from the cache, and not yet from the server. */
+    private readonly cached = new Set<RoomId>();
     private readonly healing = new Set<RoomId>();
     private readonly loading = new Map<string, Promise<void>>();
     /** The window being loaded, by room. */
@@ -86,7 +88,7 @@ export class Timelines {
         await Promise.all([this.hooks.restore(room), this.api.token()]);
         const { loaded, messages } = this.get(room);
         // A claim changes the author of imported messages without an event in their room.
-        const isCurrent = loaded && !messages.some((message) => message.imported);
+        const isCurrent = loaded && !(this.cached.delete(room) && messages.some((message) => message.imported));
         if (this.isOpen(room) && !isCurrent && !this.wanted.has(room)) await this.show(room, {});
     }
 
@@ -306,7 +308,9 @@ export class Timelines {
         // A view may ask for a room before the server has identified the user.
         const before = known.me === null ? { ...known, me: this.state.me.get()?.id ?? null } : known;
         const after = reduceTimeline(before, action);
+        if (action.type === "window") this.cached.delete(room);
         if (after === before) return;
+        if (action.type === "kept") this.cached.add(room);
         this.state.timelines.set(room, this.preview(room, after));
         this.hooks.changed(room, action);
         // A room that is not on screen is brought up to date when it is opened.
