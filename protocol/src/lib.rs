@@ -27,6 +27,7 @@ pub mod roles;
 pub mod room;
 pub mod secret;
 pub mod shard;
+pub mod sync;
 pub mod text;
 pub mod thread_title;
 pub mod time;

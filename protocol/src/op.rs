@@ -22,6 +22,7 @@ use crate::{
     push::Status,
     rest::SearchQuestion,
     secret::Secret,
+    sync::ListCursors,
 };
 
 pub use self::{intents::Intents, kind::OpKind};
@@ -149,6 +150,10 @@ pub enum Op {
     Watch(WatchTarget),
     /// Searches messages.
     Search(Box<SearchQuestion>),
+    /// Follows the user's communities and conversations, from the lists that the cursors name.
+    Sync { cursors: ListCursors, hidden: bool },
+    /// Says whether the client is in the background.
+    Visibility { hidden: bool },
 }
 
 impl Request {

@@ -11,6 +11,7 @@ use crate::{
     limits::{FRAME_BYTES_MAX, IN_FLIGHT_MAX, SUBSCRIPTIONS_MAX, TEXT_CHARS_MAX},
     notification::NotificationLevel,
     room::{Parent, RoomKind},
+    sync::Synced,
     time::Timestamp,
 };
 
@@ -167,6 +168,8 @@ pub enum Push {
     Reconnect { after_ms: u64 },
     /// Everything the client missed has been sent.
     Resumed,
+    /// Lists or badges of a session that has sent `sync` have changed.
+    Sync(Synced),
 }
 
 /// A room in the answer to `identify`.

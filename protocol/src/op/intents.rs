@@ -5,7 +5,7 @@
 pub struct Intents(u8);
 
 impl Intents {
-    const NAMES: [&'static str; 6] = ["messages", "reactions", "members", "typing", "presence", "unread"];
+    const NAMES: [&'static str; 7] = ["messages", "reactions", "members", "typing", "presence", "unread", "sync"];
     /// Messages, edits, deletions, pins, threads.
     pub const MESSAGES: Self = Self(1);
     /// Reactions.
@@ -18,6 +18,8 @@ impl Intents {
     pub const PRESENCE: Self = Self(16);
     /// Unread counts.
     pub const UNREAD: Self = Self(32);
+    /// The session gets its lists from `sync`, and is spared what would repeat them. It is not part of [`Self::ALL`].
+    pub const SYNC: Self = Self(64);
     /// None: only answers, and what the account itself is told.
     pub const NONE: Self = Self(0);
     /// All, the default.
@@ -27,6 +29,12 @@ impl Intents {
     #[must_use]
     pub const fn has(self, wanted: Self) -> bool {
         self.0 & wanted.0 == wanted.0
+    }
+
+    /// These, and `more`.
+    #[must_use]
+    pub const fn with(self, more: Self) -> Self {
+        Self(self.0 | more.0)
     }
 
     /// Those named; names of later versions count for nothing.

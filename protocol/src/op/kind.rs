@@ -57,4 +57,6 @@ kinds! {
     Presence = "presence";
     Watch = "watch";
     Search = "search";
+    Sync = "sync";
+    Visibility = "visibility";
 }

@@ -14,6 +14,7 @@ use crate::{
     names,
     push::Status,
     rest::SearchQuestion,
+    sync::{CONVERSATIONS, ListCursors},
     text::optional_line,
 };
 
@@ -81,6 +82,8 @@ impl Op {
             }
             "watch" => Self::Watch(watched(fields)?),
             "search" => Self::Search(Box::new(searched(fields)?)),
+            "sync" => Self::Sync { cursors: list_cursors(fields)?, hidden: fields.flag("hidden")? },
+            "visibility" => Self::Visibility { hidden: fields.flag("hidden")? },
             other => {
                 let other: String = other.chars().take(32).collect();
                 return Err(Refusal::field("op", format!("there is no op `{other}`")));
@@ -95,6 +98,19 @@ fn mode(fields: Fields<'_>) -> Result<Mode, Refusal> {
         Some("unread") => Ok(Mode::Unread),
         Some(_) => Err(Refusal::field("mode", "`mode` is `live` or `unread`")),
     }
+}
+
+/// Keys that name no list are left out, as are those of `resume` that name no room.
+fn list_cursors(fields: Fields<'_>) -> Result<ListCursors, Refusal> {
+    let wrong = || Refusal::field("cursors", "`cursors` must be a map from community to the text of its cursor");
+    let mut cursors = ListCursors::new();
+    let Some(given) = fields.0.get("cursors").filter(|given| !given.is_null()) else { return Ok(cursors) };
+    for (list, cursor) in given.as_object().ok_or_else(wrong)? {
+        let cursor = cursor.as_str().ok_or_else(wrong)?;
+        let list = if list == CONVERSATIONS { Some(None) } else { list.parse().ok().map(Some) };
+        cursors.extend(list.map(|list| (list, cursor.to_owned())));
+    }
+    Ok(cursors)
 }
 
 fn emoji(fields: Fields<'_>) -> Result<Emoji, Refusal> {

@@ -3,6 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::{Op, Page, WatchTarget};
+use crate::{ids::CommunityId, sync::CONVERSATIONS};
 
 impl Op {
     /// The request as a client sends it under `id`.
@@ -72,6 +73,13 @@ impl Op {
                 ("watch", json!({"room": room, "window": [from, to]}))
             }
             Self::Search(question) => ("search", json!(question)),
+            Self::Sync { cursors, hidden } => {
+                let key = |list: Option<CommunityId>| list.map_or(CONVERSATIONS.to_owned(), |id| id.to_string());
+                let cursors: Map<_, _> =
+                    cursors.iter().map(|(list, cursor)| (key(*list), cursor.as_str().into())).collect();
+                ("sync", json!({"cursors": cursors, "hidden": hidden.then_some(true)}))
+            }
+            Self::Visibility { hidden } => ("visibility", json!({"hidden": hidden})),
         }
     }
 }
