@@ -119,12 +119,17 @@ channels:
       WatchAnswer: {$ref: "#/components/messages/WatchAnswer"}
       SearchRequest: {$ref: "#/components/messages/SearchRequest"}
       SearchAnswer: {$ref: "#/components/messages/SearchAnswer"}
+      SyncRequest: {$ref: "#/components/messages/SyncRequest"}
+      SyncAnswer: {$ref: "#/components/messages/SyncAnswer"}
+      VisibilityRequest: {$ref: "#/components/messages/VisibilityRequest"}
+      VisibilityAnswer: {$ref: "#/components/messages/VisibilityAnswer"}
       Refused: {$ref: "#/components/messages/Refused"}
       HelloPush: {$ref: "#/components/messages/HelloPush"}
       TypingPush: {$ref: "#/components/messages/TypingPush"}
       PresencePush: {$ref: "#/components/messages/PresencePush"}
       MembersPush: {$ref: "#/components/messages/MembersPush"}
       UnreadPush: {$ref: "#/components/messages/UnreadPush"}
+      SyncPush: {$ref: "#/components/messages/SyncPush"}
       ReadPush: {$ref: "#/components/messages/ReadPush"}
       NotificationLevelPush: {$ref: "#/components/messages/NotificationLevelPush"}
       FilePush: {$ref: "#/components/messages/FilePush"}
@@ -367,6 +372,26 @@ operations:
       messages:
         - {$ref: "#/channels/socket/messages/SearchAnswer"}
         - {$ref: "#/channels/socket/messages/Refused"}
+  sync:
+    action: receive
+    channel: {$ref: "#/channels/socket"}
+    summary: "Follows the room lists and badges of all the user's communities and conversations; `sync` pushes follow the answer."
+    messages: [{$ref: "#/channels/socket/messages/SyncRequest"}]
+    reply:
+      channel: {$ref: "#/channels/socket"}
+      messages:
+        - {$ref: "#/channels/socket/messages/SyncAnswer"}
+        - {$ref: "#/channels/socket/messages/Refused"}
+  visibility:
+    action: receive
+    channel: {$ref: "#/channels/socket"}
+    summary: "Says whether anybody looks at the client. A hidden one gets no `typing` and no `presence`."
+    messages: [{$ref: "#/channels/socket/messages/VisibilityRequest"}]
+    reply:
+      channel: {$ref: "#/channels/socket"}
+      messages:
+        - {$ref: "#/channels/socket/messages/VisibilityAnswer"}
+        - {$ref: "#/channels/socket/messages/Refused"}
   push:
     action: send
     channel: {$ref: "#/channels/socket"}
@@ -377,6 +402,7 @@ operations:
       - {$ref: "#/channels/socket/messages/PresencePush"}
       - {$ref: "#/channels/socket/messages/MembersPush"}
       - {$ref: "#/channels/socket/messages/UnreadPush"}
+      - {$ref: "#/channels/socket/messages/SyncPush"}
       - {$ref: "#/channels/socket/messages/ReadPush"}
       - {$ref: "#/channels/socket/messages/NotificationLevelPush"}
       - {$ref: "#/channels/socket/messages/FilePush"}
@@ -436,7 +462,7 @@ components:
           op: {const: identify}
           token: {type: string, description: "An access token."}
           device: {type: string, description: "What the device calls itself.", maxLength: 64}
-          intents: {type: array, items: {enum: [messages, reactions, members, typing, presence, unread]}}
+          intents: {type: array, description: "Without it, all but `sync`, which leaves `communities` and `rooms` of the answer empty.", items: {enum: [messages, reactions, members, typing, presence, unread, sync]}}
     IdentifyAnswer:
       name: IdentifyAnswer
       summary: "The answer to `identify`."
@@ -818,6 +844,45 @@ components:
         properties:
           re: {type: integer, minimum: 0, maximum: 4294967295}
           ok: {type: object, required: [users], properties: {users: {type: array, items: {"$ref": "#/components/schemas/Presence"}}}}
+    SyncRequest:
+      name: SyncRequest
+      summary: "Follows the room lists and badges of all the user's communities and conversations; `sync` pushes follow the answer."
+      payload:
+        type: object
+        required: [id, op]
+        properties:
+          id: {type: integer, minimum: 0, maximum: 4294967295}
+          op: {const: sync}
+          cursors: {type: object, description: "The cursor of each list that the client holds, by community or `conversations`.", additionalProperties: {type: string}}
+          hidden: {type: boolean, description: "As in `visibility`."}
+    SyncAnswer:
+      name: SyncAnswer
+      summary: "The answer to `sync`."
+      payload:
+        type: object
+        required: [re, ok]
+        properties:
+          re: {type: integer, minimum: 0, maximum: 4294967295}
+          ok: {"$ref": "#/components/schemas/Synced"}
+    VisibilityRequest:
+      name: VisibilityRequest
+      summary: "Says whether anybody looks at the client. A hidden one gets no `typing` and no `presence`."
+      payload:
+        type: object
+        required: [id, op, hidden]
+        properties:
+          id: {type: integer, minimum: 0, maximum: 4294967295}
+          op: {const: visibility}
+          hidden: {type: boolean}
+    VisibilityAnswer:
+      name: VisibilityAnswer
+      summary: "The answer to `visibility`."
+      payload:
+        type: object
+        required: [re, ok]
+        properties:
+          re: {type: integer, minimum: 0, maximum: 4294967295}
+          ok: {type: object}
     SearchRequest:
       name: SearchRequest
       summary: "Searches messages, as `GET /v1/search`."
@@ -914,6 +979,17 @@ components:
           room: {"$ref": "#/components/schemas/RoomId"}
           head: {"$ref": "#/components/schemas/Seq"}
           mentions: {type: integer, minimum: 0}
+    SyncPush:
+      name: SyncPush
+      summary: "Room lists or badges have changed, for a session that has sent `sync`. Never dropped."
+      payload:
+        type: object
+        required: [ev]
+        properties:
+          ev: {const: sync}
+          lists: {type: array, items: {"$ref": "#/components/schemas/ListChange"}}
+          left: {type: array, items: {"$ref": "#/components/schemas/CommunityId"}}
+          badges: {type: object, additionalProperties: {"$ref": "#/components/schemas/Badge"}}
     ReadPush:
       name: ReadPush
       summary: "One's own read marker moved on another device, or nothing is left to read. Ephemeral."
@@ -1449,6 +1525,12 @@ components:
     User: {type: object, required: [id, name, display, avatar, created_at], properties: {id: {"$ref": "#/components/schemas/UserId"}, name: {type: string}, display: {type: string}, avatar: {type: [string, "null"]}, created_at: {"$ref": "#/components/schemas/Time"}, bot: {type: boolean}}}
     Community: {type: object, required: [id, name, description, owner, public, created_at, permissions], properties: {id: {"$ref": "#/components/schemas/CommunityId"}, name: {type: string}, description: {type: string}, owner: {"$ref": "#/components/schemas/UserId"}, public: {type: boolean}, avatar: {type: string}, created_at: {"$ref": "#/components/schemas/Time"}, member_count: {type: integer, minimum: 0, description: "Absent in the answer to `identify`."}, permissions: {type: string, description: "The user's own rights in the community, as the decimal sum of their bits."}}}
     RoomState: {type: object, required: [room, kind, name, head, read, mentions, mode], properties: {room: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, thread, dm, group]}, name: {type: string}, head: {"$ref": "#/components/schemas/Seq"}, read: {"$ref": "#/components/schemas/Seq"}, mentions: {type: integer, minimum: 0}, mode: {enum: [live, unread]}, community: {"$ref": "#/components/schemas/CommunityId"}, parent: {"$ref": "#/components/schemas/Parent"}}}
+    Synced: {type: object, properties: {lists: {type: array, items: {"$ref": "#/components/schemas/ListChange"}}, left: {type: array, items: {"$ref": "#/components/schemas/CommunityId"}}, badges: {type: object, additionalProperties: {"$ref": "#/components/schemas/Badge"}}}}
+    Badge: {type: array, description: "`[head, read, mentions]`; the room is unread when `head` is beyond `read`.", items: {type: integer, minimum: 0}, minItems: 3, maxItems: 3}
+    ListChange: {type: object, description: "How a community, or with `community: null` the conversations, differs from what the client has.", required: [community, cursor], properties: {community: {oneOf: [{"$ref": "#/components/schemas/CommunityId"}, {type: "null"}]}, cursor: {type: string}, whole: {type: boolean}, member_count: {type: integer, minimum: 0}, details: {"$ref": "#/components/schemas/Community"}, roles: {type: array, items: {"$ref": "#/components/schemas/Role"}}, categories: {type: array, items: {"$ref": "#/components/schemas/Category"}}, rooms: {type: array, items: {"$ref": "#/components/schemas/ListedRoom"}}, removed: {type: array, items: {"$ref": "#/components/schemas/RoomId"}}}}
+    ListedRoom: {type: object, required: [id, kind, name, topic, private, category, position, slow_mode_s, archived, published, created_at, permissions], properties: {id: {"$ref": "#/components/schemas/RoomId"}, kind: {enum: [text, announcement, forum, dm, group]}, name: {type: string}, topic: {type: string}, private: {type: boolean}, category: {type: [string, "null"]}, position: {type: integer}, slow_mode_s: {type: integer, minimum: 0}, archived: {type: boolean}, published: {type: boolean}, created_at: {"$ref": "#/components/schemas/Time"}, permissions: {type: string}, tags: {type: array, items: {type: string}}, require_tag: {type: boolean}, link_previews: {type: boolean}, auto_archive_s: {type: integer, minimum: 0}, people: {type: array, items: {"$ref": "#/components/schemas/UserId"}}}}
+    Role: {type: object, required: [id, name, colour, position, permissions], properties: {id: {type: string}, name: {type: string}, colour: {type: [string, "null"]}, position: {type: integer}, permissions: {type: string}, listed_separately: {type: boolean}, mentionable: {type: boolean}, needs_second_factor: {type: boolean}}}
+    Category: {type: object, required: [name, overwrites], properties: {name: {type: string}, overwrites: {type: array, items: {type: object, required: [id, kind, allow, deny], properties: {id: {type: string}, kind: {enum: [role, member]}, allow: {type: string}, deny: {type: string}}}}}}
     Parent: {type: object, required: [room, seq], properties: {room: {"$ref": "#/components/schemas/RoomId"}, seq: {"$ref": "#/components/schemas/Seq"}}}
     ResumedRoom: {type: object, required: [head], properties: {head: {"$ref": "#/components/schemas/Seq"}, replay: {type: integer, minimum: 0}, gap: {type: boolean}}}
     Presence: {type: object, required: [user, status], properties: {user: {"$ref": "#/components/schemas/UserId"}, status: {enum: [online, idle, dnd, invisible, offline]}, text: {type: string}, emoji: {"$ref": "#/components/schemas/Emoji"}}}

@@ -4,6 +4,7 @@ import { minify } from "terser";
 import { defineConfig, type Plugin } from "vite";
 import { chunkOf } from "./tools/chunks.ts";
 import { coreTextsOnly } from "./tools/core-texts.ts";
+import { privateNames } from "./tools/private-names.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 /** The node that `npm run dev` proxies API requests to. */
@@ -106,7 +107,7 @@ function shortClassName(name: string, file: string): string {
 }
 
 export default defineConfig(({ command, mode }) => ({
-    plugins: [coreTextsOnly, bareIcons, preload, shrinkFirst, compileAhead, listParts],
+    plugins: [coreTextsOnly, privateNames, bareIcons, preload, shrinkFirst, compileAhead, listParts],
     resolve: {
         alias: [
             // Preact is a fifth of React's size. Without these lines, and with react installed, the client runs on React.

@@ -34,6 +34,7 @@ const SHORT = [
     "restart",
     "offline",
     "sync",
+    "following",
     "typing",
     "early-typing",
     "thread-typing",

@@ -22,7 +22,7 @@ if (mark?.signedIn === undefined) {
         .catch(() => false);
 }
 
-/** A new token, and the messages of the room that the address names, unless they are kept here. */
+/** A new token, and the messages of the room that the address names, unless they are kept here or nobody looks. */
 function askAhead() {
     const signal = AbortSignal.timeout(30_000);
     const [, room] = /^\/rooms\/(\w+)$/.exec(location.pathname) ?? [];
@@ -36,7 +36,7 @@ function askAhead() {
         const renewing = fetch("/v1/auth/refresh", { method: "POST", headers: { "x-csrf": "1" }, signal });
         begin();
         const answer = await renewing;
-        if (room && !isKept && answer.ok) {
+        if (room && !isKept && !document.hidden && answer.ok) {
             const authorization = `Bearer ${(await answer.clone().json()).access_token}`;
             const path = `/v1/rooms/${room}/messages?limit=50`;
             const messages = fetch(path, { headers: { "x-csrf": "1", authorization }, signal });

@@ -19,6 +19,7 @@ const SERVER_TYPES = {
     RoomId: "RoomId",
     RoomState: "RoomState",
     Seq: "Seq",
+    Synced: "Synced",
     Time: "Timestamp",
     User: "User",
     UserId: "UserId",

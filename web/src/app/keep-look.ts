@@ -12,8 +12,14 @@ const CHARACTERS_MAX = 200_000;
  * as soon as it may hold words that were taken back: with an edit or a deletion, and with each new connection.
  */
 export function keepLook(): void {
+    let stopWatching: (() => void) | undefined;
     document.addEventListener("visibilitychange", () => {
-        if (document.visibilityState === "hidden") keepNow();
+        stopWatching?.();
+        if (document.visibilityState !== "hidden") return;
+        keepNow();
+        // A hidden page soon gets no more events; it learns of edits when it compares its rooms with the server.
+        const room = location.pathname.split("/")[2] ?? "";
+        stopWatching = client.state.timelines.of(room).subscribe(() => client.timelines.isLive(room) || forgetLook());
     });
     // A page that is hidden already is told nothing else when it is closed.
     addEventListener("pagehide", keepNow);
@@ -41,6 +47,7 @@ export function keepNow(): void {
         me,
         communities: [...client.state.communities.get().values()],
         rooms: [...client.state.rooms.get().values()],
+        lists: [...client.state.lists.get()],
         users: [...seen].map((id) => client.state.users.get(id)).filter((user) => !!user),
         line,
     };

@@ -10,7 +10,6 @@ import { shownPictures } from "@/parts/files/shown-picture.ts";
 import { followBlocks } from "@/parts/moderation/blocks.ts";
 import { followRestrictions } from "@/parts/moderation/restrictions.ts";
 import { shownPerson } from "@/parts/person/show-person.ts";
-import { followRoles } from "@/parts/roles/use-roles.ts";
 import { followNotificationSettings } from "@/parts/room/quiet-hours.ts";
 import { followLevels } from "@/parts/room/sync-levels.ts";
 import { followMarks, unmarkUnread } from "@/parts/room/sync-marks.ts";
@@ -34,7 +33,6 @@ export default function Later() {
     useEffect(followMarks, []);
     useEffect(followThreads, []);
     useEffect(followNotificationSettings, []);
-    useEffect(followRoles, []);
     useGreeting();
     useUnmarking();
     useEffect(followBlocks, []);

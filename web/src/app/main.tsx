@@ -16,7 +16,7 @@ if (!page) throw new Error("index.html has the element #app");
 
 /** Requests the room's messages early, so that they are on their way before the room is drawn. */
 const [, room] = /^\/rooms\/(\w+)$/.exec(location.pathname) ?? [];
-if (room && session.get() === "signed-in" && !client.timelines.get(room).loaded) {
+if (room && !document.hidden && session.get() === "signed-in" && !client.timelines.get(room).loaded) {
     // The room repeats a failed request and shows the error.
     client.timelines.loadNewest(room).catch(() => {});
 }

@@ -4,6 +4,7 @@ import { type NotifyReason, type Push, type RoomEntry, type RoomId, readMessage,
 import { useEffect } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
+import { hurry } from "@/lib/deferred.ts";
 import { levelOf } from "@/lib/notification-levels.ts";
 import { preferences } from "@/lib/preferences.ts";
 import { routes } from "@/lib/routes.ts";
@@ -11,7 +12,7 @@ import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
 import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
-import { myStatus } from "@/parts/person/my-status.ts";
+import { hearMyStatus, myStatus } from "@/parts/person/my-status.ts";
 import { allowNotifications } from "@/parts/room/allow-notifications.ts";
 import { isQuiet, notificationSettings } from "@/parts/room/quiet-hours.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
@@ -46,7 +47,7 @@ function onPush(push: Push): void {
         void tell(push.room, push.seq, "news");
     }
     const isUnread = push.ev === "unread";
-    // The open room pushes each message, even while the page is in the background.
+    // The open room pushes each message; once the page has been hidden for a while, `unread` instead.
     const isMessage = push.ev === "room" && push.type === "message.created";
     if ((!isUnread && !isMessage) || levelOf(push.room) !== "all") return;
     // The level of a room covers its threads only for their followers.
@@ -71,10 +72,13 @@ const entryOf = (room: RoomId | undefined) => client.state.rooms.get().get(room 
 
 async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     const key = `${id} ${seq}`;
-    const isSilent = levelOf(id) === "none" || myStatus().status === "dnd" || (isLookedAt() && isOpen(id));
-    if (isSilent || told.has(key) || isQuiet(notificationSettings.get()?.quiet_hours, client.serverNow())) return;
+    if (told.has(key) || (isLookedAt() && isOpen(id))) return;
     told.add(key);
     for (const old of told) if (told.size > TOLD_MAX) told.delete(old);
+    // Levels and quiet hours may still be waiting to be read.
+    await hurry();
+    if (levelOf(id) === "none" || isQuiet(notificationSettings.get()?.quiet_hours, client.serverNow())) return;
+    if (await isUndisturbed()) return;
     // A thread, or a room that was joined a moment ago, may not be known yet.
     const [room, message] = await Promise.all([
         client.findRoom(id).catch(() => undefined),
@@ -95,6 +99,15 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     if (!isLookedAt() && preferences().notify && show(key, title, body, path)) return;
     toast(title, { label: text("notify.show"), run: () => navigate(path) });
     offerOnce();
+}
+
+/** A hidden page is told of no presence, not even of a status that the person has chosen on another device. */
+async function isUndisturbed(): Promise<boolean> {
+    const me = client.state.me.get()?.id ?? "";
+    if (document.hidden || !client.state.presence.get(me)) await client.people.glance([me]).catch(() => {});
+    const presence = client.state.presence.get(me);
+    if (presence) hearMyStatus(presence);
+    return myStatus().status === "dnd";
 }
 
 function pathOf(room: RoomId, parent: RoomId | undefined, seq: Seq | null): string {

@@ -23,6 +23,11 @@ export const client = new Client({
     fetch: fetchAsked,
     schedule: nextFrame,
     restAfter: isReadable,
+    defer: () =>
+        isReadable
+            .then(() => import("./deferred.ts"))
+            .then(({ deferred }) => deferred())
+            .catch(() => {}),
     storage: "browser",
     ...(hasLook() || isFirstVisit() ? { storageAfter: isReadable } : {}),
     timers,

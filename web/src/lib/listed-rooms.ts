@@ -6,10 +6,11 @@ type Rooms = ReadonlyMap<RoomId, RoomEntry>;
 
 let listed: Rooms = new Map();
 let source: Rooms | null = null;
-let path = "";
+/** The address that is looked at; empty while the page is hidden. */
+let view = "";
 const inThreads = new Map<RoomId, number>();
 
-const isOpen = (id: RoomId) => location.pathname.split("/").includes(id);
+const isOpen = (id: RoomId) => view.split("/").includes(id);
 
 /** The room as a list shows it: the open one is being read, whatever its marker says in between. */
 const shownOf = (room: RoomEntry): RoomEntry =>
@@ -26,9 +27,10 @@ function looksSame(one: RoomEntry, other: RoomEntry): boolean {
 
 function read(): Rooms {
     const rooms = client.state.rooms.get();
-    if (rooms === source && path === location.pathname) return listed;
+    const now = document.hidden ? "" : location.pathname;
+    if (rooms === source && view === now) return listed;
     source = rooms;
-    path = location.pathname;
+    view = now;
     const next = new Map<RoomId, RoomEntry>();
     let isChanged = rooms.size !== listed.size;
     inThreads.clear();

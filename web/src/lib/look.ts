@@ -3,7 +3,7 @@
  * with it. The browser's database, which has more, answers some frames later.
  */
 
-import type { Community, Me, RoomEntry, RoomId, TimelineMessage, User } from "@hubbub/sdk";
+import type { Community, HeldList, Me, RoomEntry, RoomId, TimelineMessage, User } from "@hubbub/sdk";
 import { client } from "./client.ts";
 import { load, save } from "./storage.ts";
 
@@ -17,6 +17,8 @@ export interface Look {
     me: User | Me;
     communities: Community[];
     rooms: RoomEntry[];
+    /** Missing in the looks of earlier releases. */
+    lists?: [string, HeldList][];
     /** Those who are seen. */
     users: User[];
     line: { room: RoomId; messages: readonly TimelineMessage[]; applied: number; moreBefore: boolean } | null;
@@ -32,6 +34,7 @@ export function recallLook(): void {
     state.me.set(look.me);
     state.communities.set(byId(look.communities));
     state.rooms.set(byId(look.rooms));
+    state.lists.set(new Map(look.lists));
     for (const user of look.users) state.users.set(user.id, user);
     if (look.line) timelines.apply(look.line.room, { type: "kept", ...look.line });
 }

@@ -17,6 +17,7 @@ function set(next: Session): void {
     session.set(next);
 }
 
+client.setHidden(document.hidden);
 client.on("ended", () => set("ended"));
 if (session.get() === "signed-in") {
     recallLook();
@@ -27,8 +28,9 @@ if (session.get() === "signed-in") {
 void (globalThis as { hasCookie?: Promise<unknown> }).hasCookie?.then((isThere) => isThere === true && signedIn());
 addEventListener("online", () => client.wake());
 document.addEventListener("visibilitychange", () => {
-    if (document.visibilityState === "visible") client.wake();
-    else client.save();
+    client.setHidden(document.hidden);
+    if (document.hidden) client.save();
+    else client.wake();
 });
 
 export const useSession = (): Session => useValue(session);

@@ -1,7 +1,7 @@
 /** A node in memory with one community, "Sea", whose room "general" (`r`) has a log. Tests add the REST routes they need. */
 
-import type { Push, Room, Seq, User } from "@hubbub/sdk";
-import { FakeSocket, type Frame, HELLO } from "../../packages/sdk/test/fakes.ts";
+import type { Category, Push, Role, Room, Seq, User } from "@hubbub/sdk";
+import { FakeSocket, type Frame, HELLO, wholeList } from "../../packages/sdk/test/fakes.ts";
 import { Log } from "../../packages/sdk/test/log.ts";
 
 /** A user whose id and username are the first name in lower case. */
@@ -33,16 +33,14 @@ export class FakeNode {
     readonly rooms: Partial<Room>[] = [{ id: "r", name: "general" }];
     /** The other members of the community. */
     readonly people: User[] = [];
+    /** What `sync` tells of the community besides its rooms. */
+    readonly list: { details?: object; roles?: Role[]; categories?: Category[] } = {};
     private socket: FakeSocket | undefined;
     private readonly routes = new Map<string, Route>();
 
     constructor() {
         this.on("GET /v1/users/@me", () => ME);
         this.on("GET /v1/users", () => page(this.people));
-        this.on("GET /v1/dms", () => page([]));
-        this.on("GET /v1/communities", () => page([COMMUNITY]));
-        this.on("GET /v1/communities/c", () => COMMUNITY);
-        this.on("GET /v1/communities/c/rooms", () => page(this.listRooms()));
         this.on("GET /v1/communities/c/members", ({ query: { q = "" } }) =>
             page(this.people.filter(({ name }) => name.startsWith(q)).map((user) => ({ user, roles: [] }))),
         );
@@ -61,6 +59,18 @@ export class FakeNode {
     push<P extends Push>(event: P): P {
         this.socket?.say(event);
         return event;
+    }
+
+    /** Tells the client of changes to `rooms` and `list`. */
+    pushList(): void {
+        this.socket?.say({ ev: "sync", ...this.synced() });
+    }
+
+    private synced() {
+        return wholeList({ ...COMMUNITY, ...this.list.details }, this.listRooms(), {
+            roles: this.list.roles,
+            categories: this.list.categories,
+        });
     }
 
     async fetch(address: string, { method, body }: RequestInit): Promise<Response> {
@@ -83,7 +93,7 @@ export class FakeNode {
         return this.rooms.map((room) => {
             const head = room.id === "r" ? this.log.events.length : 0;
             const read = Math.min(this.read ?? head, head);
-            return { room: room.id, community: "c", kind: "text", parent: null, head, read, mentions: 0, ...room };
+            return { community: "c", kind: "text", parent: null, head, read, mentions: 0, ...room };
         });
     }
 
@@ -91,7 +101,9 @@ export class FakeNode {
         const rooms = this.listRooms();
         switch (frame.op) {
             case "identify":
-                return { session: "S", user: ME, communities: [COMMUNITY], rooms };
+                return { session: "S", user: ME, communities: [], rooms: [] };
+            case "sync":
+                return this.synced();
             case "subscribe":
                 return { ...rooms.find(({ id }) => id === frame.room), permissions: "3", members: 2, online: 1 };
             case "history":

@@ -9,6 +9,7 @@ import { cleanup, configure, fireEvent, render, screen } from "@testing-library/
 import type { ReactElement } from "react";
 import { afterEach, beforeEach, vi } from "vitest";
 import { client } from "@/lib/client.ts";
+import { hurry } from "@/lib/deferred.ts";
 import { mayLoadMore } from "@/lib/soon.ts";
 import { chooseLanguage } from "@/lib/text/language.ts";
 import { FakeNode } from "./fake-node.ts";
@@ -48,10 +49,10 @@ afterEach(async () => {
 export async function show(view: ReactElement) {
     await chooseLanguage("en");
     mayLoadMore();
+    void hurry();
     client.api.useToken("token");
     client.start();
     await client.ready();
-    await client.directory.read("c");
     return render(view);
 }
 

@@ -21,6 +21,11 @@ export interface ClientOptions extends ApiOptions {
     storageAfter?: Promise<unknown>;
     /** Work that nobody waits for starts after it. */
     restAfter?: Promise<unknown>;
+    /**
+     * Requests that the first screen does not need wait for its result: the rest of the account, presence, the counts of
+     * replies, and the comparison of stored rooms. Asked at the start and after each connection; it must not reject.
+     */
+    defer?: () => Promise<unknown>;
 }
 
 export interface Drafts {

@@ -1,6 +1,7 @@
 /** The client of one signed-in person: keeps `state` up to date from the connection. No DOM. */
 
 import { Api } from "./api.ts";
+import { patiently } from "./backoff.ts";
 import { until } from "./cell.ts";
 import type { ClientEvents, ClientOptions, Drafts } from "./client-options.ts";
 import { Clock } from "./clock.ts";
@@ -20,7 +21,7 @@ import { socketUrl } from "./socket-url.ts";
 import { State } from "./state.ts";
 import type { TimelineAction } from "./timeline.ts";
 import { Timelines } from "./timelines.ts";
-import { plainTimers } from "./timers.ts";
+import { plainTimers, type Timer, type Timers } from "./timers.ts";
 import type {
     AnswerOf,
     Attachment,
@@ -34,8 +35,14 @@ import type {
     Seq,
     SignedIn,
     Status,
+    Synced,
     UserId,
 } from "./types.ts";
+
+/** A look at another tab that is shorter than this changes no subscription. */
+const PAUSE_AFTER_MS = 10_000;
+/** The longest that connecting waits for the stored cursors, which save reading whole lists. */
+const CURSORS_MS_MAX = 300;
 
 export class Client extends Emitter<ClientEvents> {
     readonly api: Api;
@@ -57,27 +64,34 @@ export class Client extends Emitter<ClientEvents> {
     readonly outbox: Outbox;
     private readonly pushes: Pushes;
     private readonly threads: LaterThreads;
+    private readonly timers: Timers;
+    private isHidden = false;
+    /** As this connection was last told. */
+    private toldHidden = false;
+    private pauseTimer: Timer | null = null;
 
     constructor(private readonly options: ClientOptions = {}) {
         super();
         const { timers = plainTimers, now = Date.now, storage, storageAfter, restAfter } = options;
         const connection = () => this.connection;
         const isOpen = (room: RoomId) => this.timelines.isOpen(room);
+        const deferred = options.defer?.();
         this.now = now;
+        this.timers = timers;
         this.clock = new Clock(now);
         this.api = new Api(options);
         this.state = new State(options.schedule);
-        this.people = new People(this.state, this.api, connection, now, timers, () =>
-            this.keep((cache) => cache.touch("people")),
-        );
+        const learned = () => this.keep((cache) => cache.touch("people"));
+        this.people = new People(this.state, this.api, connection, now, timers, learned, deferred);
         this.timelines = new Timelines(this.state, this.api, connection, timers, {
             restore: async (room) => (await this.cache)?.restore(room),
             changed: (room, action) => this.changed(room, action),
+            moved: () => this.threads.follow(),
         });
         this.threads = new LaterThreads(
             this.timelines,
-            (Threads) => new Threads(this.state, this.api, connection, timers, this.timelines),
-            restAfter,
+            (Threads) => new Threads(this.api, timers, this.timelines, !!deferred),
+            deferred ?? restAfter,
         );
         this.outbox = new Outbox({
             state: this.state,
@@ -88,9 +102,9 @@ export class Client extends Emitter<ClientEvents> {
             apply: (room, action) => this.timelines.apply(room, action),
             changed: (room, key, row) => this.keep((cache) => cache.outgoing(room, key, row)),
         });
-        this.markers = new ReadMarkers(this.state, connection, timers);
-        this.directory = new Directory(this.state, this.api, connection, isOpen, this.people);
-        this.pushes = new Pushes(this.state, this.people, this.timelines, this.directory, timers, (room) =>
+        this.markers = new ReadMarkers(this.state, connection, timers, isOpen);
+        this.directory = new Directory(this.state, this.api, connection, this.timelines, this.people);
+        this.pushes = new Pushes(this.state, this.people, this.timelines, this.directory, (room) =>
             this.threads.news(room),
         );
         const { state, api, timelines, outbox, markers, clock } = this;
@@ -125,11 +139,24 @@ export class Client extends Emitter<ClientEvents> {
     start(): void {
         if (this.connection) return;
         const { device, makeSocket, timers } = this.options;
+        const { storage, storageAfter } = this.options;
+        const recalled =
+            storage &&
+            !storageAfter &&
+            new Promise((resolve) => {
+                this.timers.set(() => resolve(null), CURSORS_MS_MAX);
+                void this.loaded.then(resolve);
+            });
         this.connection = new Connection({
             url: socketUrl(this.options.url),
-            token: (renew) => this.api.token(renew),
+            token: async (renew) => (await Promise.all([this.api.token(renew), recalled]))[0],
             tokenLeftMs: () => this.api.tokenLeftMs(),
             cursors: () => this.timelines.cursors(),
+            sync: (isNewSession) => {
+                this.toldHidden = this.isHidden;
+                const cursors = this.directory.cursors(isNewSession);
+                return { cursors: this.state.accepts(this.restoredAt) ? cursors : {}, hidden: this.isHidden };
+            },
             ...(device ? { device } : {}),
             ...(makeSocket ? { makeSocket } : {}),
             ...(timers ? { timers } : {}),
@@ -137,8 +164,8 @@ export class Client extends Emitter<ClientEvents> {
                 phase: (phase, retryInMs) => this.phase(phase, retryInMs),
                 hello: (hello) => this.hello(hello),
                 time: (time) => this.learnTime(time),
-                identified: (answer) => this.identified(answer),
-                resumed: (answer) => this.resumed(answer),
+                identified: (answer, synced) => this.identified(answer, synced),
+                resumed: (answer, synced) => this.resumed(answer, synced),
                 push: (push) => {
                     this.pushes.hear(push);
                     if (push.ev === "notify") this.emit("notify", push);
@@ -156,6 +183,7 @@ export class Client extends Emitter<ClientEvents> {
     stop(): void {
         this.connection?.close();
         this.connection = null;
+        this.pause();
         this.closeParts();
         this.threads.close();
         this.keep((cache) => cache.pause());
@@ -193,6 +221,32 @@ export class Client extends Emitter<ClientEvents> {
     /** To be called when the network is back or the page becomes visible. */
     wake(): void {
         this.connection?.wake();
+    }
+
+    /**
+     * Says whether anybody looks, as a page does when its tab goes to the background. A hidden client keeps its badges
+     * and `notify`, but soon stops following its open rooms, at once if it has not started. It catches up when shown.
+     */
+    setHidden(isHidden: boolean): void {
+        if (isHidden === this.isHidden) return;
+        this.isHidden = isHidden;
+        this.tellVisibility();
+        if (isHidden && this.connection) this.pauseTimer = this.timers.set(() => this.pause(), PAUSE_AFTER_MS);
+        else this.pause();
+    }
+
+    private pause(): void {
+        this.timers.clear(this.pauseTimer);
+        this.timelines.pause(this.isHidden);
+        this.people.pause(this.isHidden);
+    }
+
+    private tellVisibility(): void {
+        if (this.toldHidden === this.isHidden || !this.connection?.isReady) return;
+        this.toldHidden = this.isHidden;
+        patiently(() => this.request("visibility", { hidden: this.isHidden }), this.timers).catch(() => {
+            // The next connection says it with `sync`.
+        });
     }
 
     /** Stores pending changes. To be called when the page may be closed. */
@@ -235,7 +289,7 @@ export class Client extends Emitter<ClientEvents> {
         if (this.clock.learn(time)) this.state.slowUntil.clear();
     }
 
-    private identified(answer: Identified): void {
+    private identified(answer: Identified, synced: Synced): void {
         const known = this.state.me.get();
         if (known && known.id !== answer.user.id) {
             this.closeParts();
@@ -245,12 +299,17 @@ export class Client extends Emitter<ClientEvents> {
         this.state.me.set({ ...this.state.me.get(), ...answer.user });
         this.keep((cache) => void cache.own(answer.user));
         this.people.learn([answer.user]);
-        this.directory.identified(answer);
-        this.threads.close();
-        this.comeBack();
-        const entered = this.openRooms().map((room) => this.timelines.enter(room));
-        // Open rooms come first.
-        void Promise.all([...entered, this.options.restAfter]).then(() => this.readRest());
+        this.directory.identified(answer, synced);
+        this.comeBack({});
+        void Promise.resolve(this.options.defer?.() ?? this.options.restAfter)
+            .then(async () => {
+                if (!this.connection) return;
+                const me = await this.api.call<Me>("GET", "/v1/users/@me");
+                if (this.state.me.get()) this.state.me.set(me);
+            })
+            .catch(() => {
+                // The name is already known; the rest is read in the next session.
+            });
     }
 
     /** Discards the state from before the server was restored from a backup. The new session reloads it. */
@@ -258,55 +317,32 @@ export class Client extends Emitter<ClientEvents> {
         this.state.restoredAt = this.restoredAt;
         this.markers.unconfirmed.clear();
         this.state.setRooms([]);
+        this.state.lists.set(new Map());
         this.timelines.reset();
         this.people.reset();
         this.keep((cache) => cache.restored());
         this.emit("restored", this.restoredAt);
     }
 
-    /** Reads what the answer to `identify` leaves out. */
-    private readRest(): void {
-        this.threads.follow(this.openRooms());
-        this.directory.readRest();
-        void this.api.call<Me>("GET", "/v1/users/@me").then(
-            (me) => this.state.me.set(me),
-            () => {
-                // The name is already known; the rest is read after the next connection.
-            },
-        );
+    private resumed(answer: Resumed, synced: Synced): void {
+        this.directory.resumed(answer, synced);
+        this.comeBack(answer.rooms ?? {});
     }
 
-    private resumed(answer: Resumed): void {
-        const { rooms = {} } = answer;
-        this.directory.resumed(answer);
-        // Only rooms that are too far behind or were opened while disconnected; the rest resume by themselves.
-        for (const room of this.openRooms()) {
-            if (!rooms[room] || rooms[room].gap || !this.state.access.get(room)) void this.timelines.enter(room);
-        }
-        this.comeBack();
-        this.threads.follow(this.openRooms());
-        void this.directory.readAll().catch(() => {
-            // Disconnected again; the next connection reads them.
-        });
-    }
-
-    private openRooms(): RoomId[] {
-        return [...this.state.timelines.keys()].filter((room) => this.timelines.isOpen(room));
-    }
-
-    private comeBack(): void {
-        this.timelines.leaveClosed();
+    private comeBack(subscribed: Resumed["rooms"]): void {
+        this.tellVisibility();
+        this.timelines.connected(subscribed);
+        this.threads.follow();
         this.outbox.resume();
         this.markers.tell();
         this.people.watchSoon();
-        this.keep((cache) => cache.sweepSoon());
+        this.keep((cache) => cache.sweepSoon(this.options.defer));
         this.changes.resume();
     }
 
     private changed(room: RoomId, action: TimelineAction): void {
         this.keep((cache) => cache.touch(`room/${room}`));
         if ("page" in action) {
-            // Older servers send no names with the messages.
             this.people.learn(action.page.users ?? []);
             for (const { by } of action.page.messages) this.people.need(by);
         }
@@ -316,7 +352,7 @@ export class Client extends Emitter<ClientEvents> {
             this.state.changeRoom(id, (entry) => (name && name !== entry.name ? { ...entry, name } : entry));
         }
         const bringsThreads = "page" in action || (action.type === "event" && action.event.type === "thread.created");
-        if (bringsThreads && this.connection?.isReady && this.timelines.isOpen(room)) this.threads.follow([room]);
+        if (bringsThreads) this.threads.follow();
     }
 
     private keep(use: (cache: OfflineCache) => void): void {

@@ -1,8 +1,9 @@
 /**
- * A WebSocket that reconnects: identify, resume with cursors, heartbeat, requests and their answers.
+ * A WebSocket that reconnects: identify or resume, then sync; heartbeat, requests and their answers.
  *
  * Invariants
  *  - at most one socket is active; frames from an older one are ignored;
+ *  - it is ready once `sync` is answered, and pushes that come earlier are handed on after that answer;
  *  - every request ends once: answered, timed out, or `disconnected` when its socket closes;
  *  - waits between attempts are random in 0..min(30 s, 0.5 s * 2^n), so clients do not all reconnect at once.
  *
@@ -14,7 +15,19 @@ import { backoffMs } from "./backoff.ts";
 import { decode, encode } from "./encode.ts";
 import { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
 import { plainTimers, type Timer, type Timers } from "./timers.ts";
-import type { AnswerOf, FieldsOf, Hello, Identified, Op, Push, Resumed, RoomId, Seq, Timestamp } from "./types.ts";
+import type {
+    AnswerOf,
+    FieldsOf,
+    Hello,
+    Identified,
+    Op,
+    Push,
+    Resumed,
+    RoomId,
+    Seq,
+    Synced,
+    Timestamp,
+} from "./types.ts";
 
 /** The longest wait from starting to connect until the server's `hello`. */
 const HELLO_MS_MAX = 20_000;
@@ -34,6 +47,7 @@ const REAUTH_AT = 0.8;
 const STEADY_MS = 10_000;
 /** `readyState` of a WebSocket from the first close frame on. */
 const CLOSING = 2;
+const INTENTS = ["messages", "reactions", "members", "typing", "presence", "unread", "sync"] as const;
 const HEARTBEAT_MS = 30_000;
 const FRAME_BYTES_MAX = 131_072;
 
@@ -54,8 +68,8 @@ export interface ConnectionEvents {
     hello(hello: Hello): void;
     /** The server's time, with each heartbeat. */
     time?(time: Timestamp): void;
-    identified(answer: Identified): void;
-    resumed(answer: Resumed): void;
+    identified(answer: Identified, synced: Synced): void;
+    resumed(answer: Resumed, synced: Synced): void;
     push(push: Push): void;
     /** The session is over: sign in again. */
     ended(refusal: Refusal): void;
@@ -67,6 +81,8 @@ export interface ConnectionOptions {
     tokenLeftMs(): number;
     /** The last handled seq of each room in `live` mode. */
     cursors(): Record<RoomId, Seq>;
+    /** The fields of a `sync` request. */
+    sync(isNewSession: boolean): FieldsOf<"sync">;
     on: ConnectionEvents;
     device?: string;
     makeSocket?: (url: string) => Socket;
@@ -82,6 +98,7 @@ interface Request {
     timer?: Timer;
 }
 
+type TimerName = "retry" | "hello" | "heart" | "reauth" | "steady";
 type Next = { renewToken?: boolean; newSession?: boolean };
 type Answer = { re: number; ok?: unknown; error?: ErrorBody };
 
@@ -99,6 +116,8 @@ export class Connection {
     private readonly options: Required<ConnectionOptions>;
     private readonly pending = new Map<number, Request>();
     private readonly queue: Request[] = [];
+    /** Pushes during the handshake, which ends within `ANSWER_MS_MAX`. */
+    private readonly early: Push[] = [];
     private socket: Socket | null = null;
     private session: string | null = null;
     /** Set by `connect`, which the constructor calls. */
@@ -113,7 +132,7 @@ export class Connection {
     private refusedTokens = 0;
     private renewToken = false;
     private waitAtLeastMs = 0;
-    private readonly running: Record<"retry" | "hello" | "heart" | "reauth" | "steady", Timer | null> = {
+    private readonly running: Record<TimerName, Timer | null> = {
         retry: null,
         hello: null,
         heart: null,
@@ -139,6 +158,11 @@ export class Connection {
     /** Sends a request on the identified connection; refuses with `disconnected` while there is none. */
     request<O extends Op>(op: O, fields: FieldsOf<O>): Promise<AnswerOf<O>> {
         return this.ready ? this.ask(op, fields) : Promise.reject(Refusal.disconnected());
+    }
+
+    /** Asks again what has changed in the lists. */
+    sync(): Promise<Synced> {
+        return this.request("sync", this.options.sync(false));
     }
 
     /** Reconnects without waiting, or probes a connection that may have died while the page was asleep. */
@@ -199,8 +223,10 @@ export class Connection {
             void this.begin(this.socket);
         } else if (frame.ev === "reconnect") {
             this.waitAtLeastMs = frame.after_ms || 0;
-        } else {
+        } else if (this.ready) {
             this.options.on.push(frame);
+        } else {
+            this.early.push(frame);
         }
     }
 
@@ -212,8 +238,13 @@ export class Connection {
             if (mine !== this.socket) return;
             const { session } = this;
             const cursors = this.options.cursors();
-            const resumed = session ? await this.ask("resume", { token, session, cursors }) : null;
-            const identified = resumed ? null : await this.ask("identify", { token, device });
+            // A refused `sync`, as from an older node during an upgrade, ends in another attempt.
+            const [resumed, identified, synced] = await Promise.all([
+                session ? this.ask("resume", { token, session, cursors }) : null,
+                session ? null : this.ask("identify", { token, device, intents: INTENTS }),
+                this.ask("sync", this.options.sync(!session)),
+            ]);
+            if (mine !== this.socket) return;
             this.session = (resumed ?? identified)?.session ?? session;
             this.ready = true;
             this.refusedTokens = 0;
@@ -224,8 +255,9 @@ export class Connection {
             this.beat(this.heartbeatMs * random());
             this.scheduleReauth();
             on.phase("ready");
-            if (resumed) on.resumed(resumed);
-            if (identified) on.identified(identified);
+            if (resumed) on.resumed(resumed, synced);
+            if (identified) on.identified(identified, synced);
+            for (const push of this.early.splice(0)) on.push(push);
         } catch (error) {
             if (mine !== this.socket) return;
             const refusal = asRefusal(error);
@@ -262,6 +294,7 @@ export class Connection {
         const unanswered = [...this.pending.values(), ...this.queue];
         this.pending.clear();
         this.queue.length = 0;
+        this.early.length = 0;
         for (const { reject, timer } of unanswered) {
             this.options.timers.clear(timer ?? null);
             reject(gone);
@@ -382,12 +415,12 @@ export class Connection {
         this.sendNext();
     }
 
-    private set(name: keyof typeof this.running, run: () => void, ms: number): void {
+    private set(name: TimerName, run: () => void, ms: number): void {
         this.clear(name);
         this.running[name] = this.options.timers.set(run, ms);
     }
 
-    private clear(name: keyof typeof this.running): void {
+    private clear(name: TimerName): void {
         this.options.timers.clear(this.running[name]);
         this.running[name] = null;
     }

@@ -1,37 +1,64 @@
-/** Reads communities and their rooms over REST, at the start and whenever they change. */
+/** Reads what `sync` leaves out: threads, the names of people in conversations, and lists while there is no connection. */
 
+import { readUsers } from "./api/accounts.ts";
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
 import { inLanes } from "./lanes.ts";
 import type { People } from "./people.ts";
 import { asRefusal } from "./refusal.ts";
-import { permissionsIn } from "./rights.ts";
-import { entryOfRoom, isConversation, type RoomEntry } from "./rooms.ts";
+import { entryOfRoom, isConversation, type RoomEntry, withBadge } from "./rooms.ts";
 import type { State } from "./state.ts";
-import type { Community, CommunityId, Member, Page, Room, RoomId } from "./types.ts";
+import type { Community, CommunityId, ListChange, Member, Room, RoomId, Synced, ThreadState, UserId } from "./types.ts";
 
-/** How many rooms are followed for unread messages. Rooms beyond the first 1,000 get no badges. */
-const FOLLOWED_MAX = 1_000;
 /** Concurrent requests for background work. */
 const LANES = 3;
+/** The server's limit for one look-up of people. */
+const PEOPLE_MAX = 100;
 
 export class DirectoryReader {
-    private readonly reading = new Map<CommunityId | null, { again: boolean; done: Promise<void> }>();
     private readonly finding = new Map<RoomId, Promise<void>>();
+    /** The latest badge of each room that is being looked up. */
+    private readonly badges = new Map<RoomId, readonly number[]>();
+    /** The last `sync`, and the one that waits for its turn. */
+    private syncing: Promise<void> = Promise.resolve();
+    private nextSync: Promise<void> | null = null;
+    private naming: Promise<void> = Promise.resolve();
 
     constructor(
         private readonly state: State,
         private readonly api: Api,
         private readonly connection: () => Connection | null,
-        private readonly isOpen: (room: RoomId) => boolean,
         private readonly people: People,
-        private readonly forget: (id: CommunityId) => void,
+        private readonly apply: (synced: Synced, isAnswer?: boolean) => void,
     ) {}
 
+    // ── Threads ──────────────────────────────────────────────────────────────────────────────────
+
+    /** Adds the threads that `identify` or `resume` has listed. */
+    learn(threads: readonly ThreadState[]): void {
+        const known = this.state.rooms.get();
+        const entries = threads.map((thread) => {
+            const before = known.get(thread.room);
+            return before ? { ...before, name: thread.name || before.name } : entryOfThread(thread);
+        });
+        this.state.setRooms([...known.values(), ...entries]);
+    }
+
     /** Looks up a room or thread that is not known, and adds it if the person may see it. */
-    async find(id: RoomId): Promise<void> {
-        if (!this.state.rooms.get().has(id) && !this.finding.has(id)) {
-            const over = () => void this.finding.delete(id);
+    async find(id: RoomId, badge?: readonly number[]): Promise<void> {
+        if (this.state.rooms.get().has(id)) {
+            if (badge) this.state.changeRoom(id, (room) => withBadge(room, badge));
+            return;
+        }
+        // A thread whose last mention is gone is not worth a request.
+        if (badge?.[2] === 0 && !this.finding.has(id)) return;
+        // One without mentions is an estimate, and yields to one from the server.
+        if (badge && badge.length >= (this.badges.get(id)?.length ?? 0)) this.badges.set(id, badge);
+        if (!this.finding.has(id)) {
+            const over = () => {
+                this.finding.delete(id);
+                this.badges.delete(id);
+            };
             this.finding.set(id, this.lookUp(id).then(over, over));
         }
         await this.finding.get(id);
@@ -44,137 +71,134 @@ export class DirectoryReader {
         if (isListed && !this.state.rooms.get().has(parent?.room ?? id)) await this.read(community);
         if (!parent) return;
         const known = this.state.rooms.get();
-        this.state.setRooms([...known.values(), entryOfRoom(room, known.get(id))]);
-        await this.follow([id], true);
-    }
-
-    /** Reads what `identify` leaves out: topics, categories, positions and the rights in each room. */
-    readRest(): void {
-        void this.follow([...this.state.rooms.get().keys()]);
-        const rooms = [...this.state.rooms.get().values()];
-        const first = rooms.find((room) => this.isOpen(room.id))?.community ?? null;
-        // Browsers open only six connections to a node, so leave some for names and messages.
-        const places = [null, ...this.state.communities.get().keys()];
-        places.sort((one, other) => Number(other === first) - Number(one === first));
-        void inLanes(places, LANES, (id) => this.read(id));
-    }
-
-    /** A resume only covers known rooms; others may have been added or removed while disconnected. */
-    async readAll(): Promise<void> {
-        const communities = await this.api.list<Community>("/v1/communities");
-        const mine = new Set(communities.map((community) => community.id));
-        for (const id of this.state.communities.get().keys()) if (!mine.has(id)) this.forget(id);
-        await Promise.all([...mine, null].map((id) => this.read(id)));
-    }
-
-    /** Reads a community and its rooms, or direct messages. A call during a read causes one more read. */
-    read(id: CommunityId | null): Promise<void> {
-        const running = this.reading.get(id);
-        if (running) {
-            running.again = true;
-            return running.done;
-        }
-        const read = { again: true, done: Promise.resolve() };
-        this.reading.set(id, read);
-        const run = async () => {
-            while (read.again) {
-                read.again = false;
-                await (id === null ? this.readDirect() : this.readCommunity(id));
-            }
-        };
-        read.done = run()
-            .catch((error) => {
-                // Otherwise the connection was lost; the next connection reads it.
-                if (id !== null && ["not_found", "forbidden"].includes(asRefusal(error).code)) this.forget(id);
-            })
-            .finally(() => this.reading.delete(id));
-        return read.done;
-    }
-
-    /** Reads a conversation's members and names it after them unless it has a name. */
-    async readPeople(room: RoomId): Promise<void> {
-        const members = await this.api.call<Page<Member>>("GET", `/v1/rooms/${room}/members?limit=100`);
-        const me = this.state.me.get();
-        const users = members.items.map(({ user }) => user);
-        this.people.learn(users);
-        const others = users.filter((user) => user.id !== me?.id);
-        const named = others.length ? others : users;
-        const name = named.map((user) => user.display || user.name).join(", ");
-        this.state.changeRoom(room, (entry) => ({
-            ...entry,
-            name: entry.isNamed ? entry.name : name,
-            people: others.map((user) => user.id),
-        }));
-    }
-
-    private async readCommunity(id: CommunityId): Promise<void> {
-        const path = `/v1/communities/${id}`;
-        const [community, rooms] = await Promise.all([
-            this.api.call<Community>("GET", path),
-            this.api.list<Room>(`${path}/rooms`),
+        const badge = this.badges.get(id) ?? [room.head, room.head];
+        this.state.setRooms([
+            ...known.values(),
+            withBadge(entryOfRoom(room, known.get(id)), [room.head, ...badge.slice(1)]),
         ]);
-        this.state.communities.set(new Map(this.state.communities.get()).set(id, community));
-        const changed = rooms.filter((room) => this.haveRightsChanged(room)).map((room) => room.id);
-        this.replace(rooms, (room) => room.community === id && room.kind !== "thread");
-        // A thread's rights derive from its room's, and the list has no threads.
-        const threads = [...this.state.rooms.get().values()].filter(({ parent }) =>
-            changed.includes(parent?.room ?? ""),
+    }
+
+    /** Follows a change of lists. A thread's rights derive from its room's; an open thread gets them with `subscribe` too. */
+    async complete(renewed: readonly RoomId[]): Promise<void> {
+        const threads = [...this.state.rooms.get().values()].filter(
+            ({ id, parent, permissions }) =>
+                renewed.includes(parent?.room ?? "") && (permissions || this.state.access.get(id)),
         );
-        await inLanes(threads, LANES, async (thread) => {
-            this.learnRights(await this.api.call<Room>("GET", `/v1/rooms/${thread.id}`));
-        });
+        await Promise.all([this.name(), inLanes(threads, LANES, ({ id }) => this.readRights(id))]);
     }
 
-    private haveRightsChanged({ id, permissions }: Room): boolean {
-        const known = permissionsIn(this.state, { room: id });
-        return known !== undefined && permissions !== undefined && known !== BigInt(permissions);
-    }
-
-    /** Also updates `access`, which has the rights of a room from when it was opened. */
-    private learnRights(room: Room): void {
-        const { id, permissions } = room;
-        if (permissions === undefined || !this.haveRightsChanged(room)) return;
+    private async readRights(id: RoomId): Promise<void> {
+        const { permissions } = await this.api.call<Room>("GET", `/v1/rooms/${id}`);
+        if (permissions === undefined) return;
         const access = this.state.access.get(id);
         if (access) this.state.access.set(id, { ...access, permissions: BigInt(permissions) });
         this.state.changeRoom(id, (entry) => ({ ...entry, permissions }));
     }
 
-    private async readDirect(): Promise<void> {
-        const rooms = await this.api.list<Room>("/v1/dms");
-        this.replace(rooms, (room) => room.community === null && room.kind !== "thread");
-        const entries = this.state.rooms.get();
-        const unnamed = rooms.filter((room) => isConversation(room) && !entries.get(room.id)?.people.length);
-        await inLanes(unnamed, LANES, (room) => this.readPeople(room.id));
-    }
+    // ── Conversations ────────────────────────────────────────────────────────────────────────────
 
-    /** Replaces the rooms that match `isOfList` with `rooms`. */
-    private replace(rooms: readonly Room[], isOfList: (room: RoomEntry) => boolean): void {
-        for (const room of rooms) this.learnRights(room);
-        const known = this.state.rooms.get();
-        const others = [...known.values()].filter((room) => !isOfList(room));
-        this.state.setRooms([...others, ...rooms.map((room) => entryOfRoom(room, known.get(room.id)))]);
-        void this.follow(
-            rooms.map((room) => room.id).filter((id) => !known.has(id)),
-            true,
-        );
-    }
-
-    /** Subscribes to the unread counts of rooms that are not on screen. */
-    async follow(rooms: readonly RoomId[], areNew = false): Promise<void> {
-        await inLanes(rooms.slice(0, FOLLOWED_MAX), LANES, async (room) => {
-            const isOpen = this.isOpen(room);
-            if (isOpen && !areNew) return;
-            const mode = isOpen ? "live" : "unread";
-            const told = await this.connection()?.request("subscribe", { room, mode });
-            if (!told) return;
-            this.state.changeRoom(room, (entry) => {
-                const { head, read, mentions = entry.mentions } = told;
-                const now = { ...entry, head: Math.max(entry.head, head), mentions };
-                // REST provides neither the read marker nor the mention count.
-                if (areNew) return { ...now, read };
-                // Picks up mentions since the session began.
-                return head > entry.head && mentions > entry.mentions ? now : entry;
+    /** Calls the conversations that have no name yet, and the room `again`, by the names of their people. */
+    name(again?: RoomId): Promise<void> {
+        this.naming = this.naming
+            .then(() => this.readNames(again))
+            .catch(() => {
+                // The next change of a list, or the next connection, tries again.
             });
-        });
+        return this.naming;
     }
+
+    private async readNames(again: RoomId | undefined): Promise<void> {
+        const { state } = this;
+        const isDue = (room: RoomEntry) => isConversation(room) && !room.isNamed && (!room.name || room.id === again);
+        const namesakes = ({ people }: RoomEntry) => (people.length ? people : [state.me.get()?.id ?? ""]);
+        const users = [...new Set([...state.rooms.get().values()].filter(isDue).flatMap(({ people }) => people))];
+        const unknown = users.filter((user) => again || !this.people.isFresh(user));
+        for (let at = 0; at < unknown.length; at += PEOPLE_MAX) {
+            this.people.learn(await readUsers(this.api, unknown.slice(at, at + PEOPLE_MAX)));
+        }
+        const nameOf = (id: UserId) => state.users.get(id)?.display || state.users.get(id)?.name || [];
+        // People who joined during the request are named by the run that waits behind this one.
+        const named = (room: RoomEntry) =>
+            isDue(room) && room.people.every((user) => users.includes(user))
+                ? { ...room, name: namesakes(room).flatMap(nameOf).join(", ") }
+                : room;
+        state.setRooms([...state.rooms.get().values()].map(named));
+    }
+
+    // ── Lists ────────────────────────────────────────────────────────────────────────────────────
+
+    /** Brings the lists up to date. Without a connection it reads the one that is named, or else all. */
+    async read(id?: CommunityId | null): Promise<void> {
+        if (!this.connection()?.isReady) await this.readByRest(id).catch(() => {});
+        if (this.connection()?.isReady) await this.sync();
+        await this.name();
+    }
+
+    /** One request at a time. Callers who come during it share the next, whose answer is newer than their call. */
+    private sync(): Promise<void> {
+        this.nextSync ??= this.syncing
+            .then(async () => {
+                this.nextSync = null;
+                const synced = await this.connection()?.sync();
+                if (synced) this.apply(synced, true);
+            })
+            .catch(() => {
+                // The change is pushed all the same, or comes with the next connection.
+            });
+        this.syncing = this.nextSync;
+        return this.nextSync;
+    }
+
+    private async readByRest(id: CommunityId | null | undefined): Promise<void> {
+        if (id === undefined) {
+            const mine = (await this.api.list<Community>("/v1/communities")).map((community) => community.id);
+            const places = new Set([null, ...mine, ...this.state.communities.get().keys()]);
+            return inLanes(places, LANES, (place) => this.readByRest(place));
+        }
+        const me = this.state.me.get()?.id;
+        const synced = await this.readList(id).catch((error): Synced => {
+            if (id === null || !["not_found", "forbidden"].includes(asRefusal(error).code)) throw error;
+            return { left: [id] };
+        });
+        // What a connection has brought meanwhile may be newer.
+        if (!this.connection()?.isReady && me === this.state.me.get()?.id) this.apply(synced);
+    }
+
+    /** A list as `sync` would send it. It has no cursor, so the next connection brings it anew. */
+    private async readList(id: CommunityId | null): Promise<Synced> {
+        const path = `/v1/communities/${id}`;
+        const [details, found] = await Promise.all([
+            id === null ? undefined : this.api.call<Community>("GET", path),
+            this.api.list<Room>(id === null ? "/v1/dms" : `${path}/rooms`),
+        ]);
+        const known = this.state.rooms.get();
+        const people = new Map<RoomId, UserId[]>();
+        await inLanes(found.filter(isConversation), LANES, async ({ id }) => {
+            const members = await this.api.list<Member>(`/v1/rooms/${id}/members`);
+            const users = members.map(({ user }) => user);
+            this.people.learn(users);
+            people.set(
+                id,
+                users.map((user) => user.id),
+            );
+        });
+        const rooms = found.map((room) => ({ permissions: "0", ...room, people: people.get(room.id) ?? [] }));
+        const list: ListChange = {
+            ...this.state.lists.get().get(id ?? ""),
+            ...(details && { details: { permissions: "0", ...details }, member_count: details.member_count }),
+            community: id,
+            cursor: "",
+            whole: true,
+            rooms,
+        };
+        // REST has no read markers, so a new room starts out as read.
+        const badges = found.filter((room) => !known.has(room.id)).map(({ id, head }) => [id, [head, head, 0]]);
+        return { lists: [list], badges: Object.fromEntries(badges) };
+    }
+}
+
+function entryOfThread({ room: id, community, kind, name, parent, head, read, mentions }: ThreadState): RoomEntry {
+    const place = { id, community: community ?? null, parent: parent ?? null, category: null, position: 0 };
+    const settings = { topic: "", private: false, slow_mode_s: 0, archived: false, published: false };
+    return { ...entryOfRoom({ ...place, ...settings, kind, name }), head, read, mentions };
 }

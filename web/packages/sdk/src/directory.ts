@@ -1,97 +1,121 @@
-/** Communities and their rooms. What a session tells is taken over here; `DirectoryReader`, loaded apart, reads the rest. */
+/** Communities and their rooms, kept in step by `sync`. `DirectoryReader`, loaded apart, reads what that leaves out. */
 
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
 import type { DirectoryReader } from "./directory-reader.ts";
 import type { People } from "./people.ts";
-import { entryOfState, type RoomEntry } from "./rooms.ts";
+import { isUnread, type RoomEntry } from "./rooms.ts";
 import type { State } from "./state.ts";
-import type { CommunityId, Identified, Resumed, RoomId, ThreadState } from "./types.ts";
+import { applySync, CONVERSATIONS, type ListCursors } from "./sync.ts";
+import type { Timelines } from "./timelines.ts";
+import type { CommunityId, Identified, Resumed, RoomId, Synced } from "./types.ts";
 
 export class Directory {
     private readonly reader: () => Promise<DirectoryReader>;
+    /** The cursors of the last `sync` request. */
+    private asked: ListCursors = {};
 
     constructor(
         private readonly state: State,
         api: Api,
         connection: () => Connection | null,
-        private readonly isOpen: (room: RoomId) => boolean,
+        private readonly timelines: Timelines,
         people: People,
     ) {
         let reader: DirectoryReader | undefined;
         this.reader = async () => {
             if (reader) return reader;
             const { DirectoryReader } = await import("./directory-reader.ts");
-            reader ??= new DirectoryReader(state, api, connection, isOpen, people, (id) => this.forget(id));
+            reader ??= new DirectoryReader(state, api, connection, people, (told, isAnswer) =>
+                this.apply(told, isAnswer),
+            );
             return reader;
         };
     }
 
+    /** The cursors for a `sync` request that is about to be sent. */
+    cursors(isNewSession: boolean): ListCursors {
+        this.asked = {};
+        for (const [key, { cursor }] of this.state.lists.get()) if (cursor) this.asked[key] = cursor;
+        // Conversations are ordered and hidden by their heads, and only a whole list has the heads of those that are read.
+        if (isNewSession) delete this.asked[CONVERSATIONS];
+        return { ...this.asked };
+    }
+
     /** Takes over what a new session is told. */
-    identified({ communities = [], rooms = [], threads = [] }: Identified): void {
-        const known = [...this.state.rooms.get().values()];
-        const open = known.filter(({ id, parent }) => parent && this.isOpen(id));
-        this.state.communities.set(new Map(communities.map((community) => [community.id, community])));
-        this.state.setRooms([...open, ...this.merged([...rooms, ...threads])]);
+    identified({ threads = [] }: Identified, synced: Synced = {}): void {
+        const isKept = ({ id, parent }: RoomEntry) => !parent || this.timelines.isOpen(id) || synced.badges?.[id];
+        this.state.setRooms([...this.state.rooms.get().values()].filter(isKept));
+        this.resumed({ threads }, synced);
     }
 
-    /** Takes over what a session that goes on is told: how far rooms have got, and the threads with unread mentions. */
-    resumed({ rooms = {}, markers = {}, threads = [] }: Resumed): void {
+    /** Takes over what a session that goes on is told. */
+    resumed({ rooms = {}, markers = {}, threads = [] }: Partial<Resumed>, synced: Synced = {}): void {
+        const badges = { ...synced.badges };
+        // The events that are replayed next may have been read on another device.
+        for (const [id, { read, mentions }] of Object.entries(markers)) {
+            if (this.timelines.isLive(id)) badges[id] ??= [rooms[id]?.head ?? 0, read, mentions];
+        }
+        // Without a badge a room has nothing unread, and a thread no mentions.
+        const cleared = (room: RoomEntry) =>
+            badges[room.id] || !isUnread(room)
+                ? room
+                : { ...room, read: room.parent ? room.read : room.head, mentions: 0 };
+        this.state.setRooms([...this.state.rooms.get().values()].map(cleared));
+        if (threads.length) void this.use((reader) => reader.learn(threads));
+        this.apply({ ...synced, badges }, true);
+    }
+
+    /** Applies an answer to `sync`, or a push. */
+    apply(synced: Synced, isAnswer = false): void {
         const known = this.state.rooms.get();
-        const entries = [...known.values()].map((room) => {
-            const head = rooms[room.id]?.head ?? room.head;
-            const told = markers[room.id] ?? room;
-            const read = Math.min(head, Math.max(room.read, told.read));
-            return { ...room, head, read, mentions: read < head ? told.mentions : 0 };
-        });
-        this.state.setRooms([...entries, ...this.merged(threads)]);
-        void this.use((reader) => reader.follow(threads.map(({ room }) => room).filter((id) => !known.has(id))));
-    }
-
-    private merged(rooms: readonly ThreadState[]): RoomEntry[] {
-        return rooms.map((room) => {
-            const entry = entryOfState(room);
-            const before = this.state.rooms.get().get(room.room);
-            const { head, read, mentions } = entry;
-            return before ? { ...before, name: entry.name || before.name, head, read, mentions } : entry;
-        });
+        const { renewed, isBehind } = applySync(this.state, synced, isAnswer ? this.asked : undefined);
+        const rooms = this.state.rooms.get();
+        if (isBehind) void this.readAll();
+        // An open thread may be missing from `rooms`, and then it is not known whose it is.
+        const isRenewed = (id: RoomId) => !rooms.has(id) || renewed.includes(rooms.get(id)?.parent?.room ?? id);
+        if (renewed.length) this.timelines.renew(isRenewed);
+        for (const [id, badge] of Object.entries(synced.badges ?? {})) if (!rooms.has(id)) void this.find(id, badge);
+        const lacks = ({ name, parent }: RoomEntry) =>
+            parent ? known.has(parent.room) && renewed.includes(parent.room) : !name;
+        if (synced.lists && [...rooms.values()].some(lacks)) void this.use((reader) => reader.complete(renewed));
     }
 
     forget(id: CommunityId): void {
-        const communities = new Map(this.state.communities.get());
-        communities.delete(id);
-        this.state.communities.set(communities);
-        this.state.rooms.set(new Map([...this.state.rooms.get()].filter(([, room]) => room.community !== id)));
+        this.apply({ left: [id] });
     }
 
-    /** A room or thread, looked up and added if it is not known; undefined if it cannot be had. */
-    async find(id: RoomId): Promise<RoomEntry | undefined> {
-        await this.use((reader) => reader.find(id));
+    /**
+     * A room or thread, looked up and added if it is not known; undefined if it cannot be had. One that is added starts
+     * with the `badge`, which is `[head, read, mentions?]`, or else as read.
+     */
+    async find(id: RoomId, badge?: readonly number[]): Promise<RoomEntry | undefined> {
+        await this.use((reader) => reader.find(id, badge));
         return this.state.rooms.get().get(id);
     }
 
-    /** Reads what a new session was not told: topics, categories and positions. */
+    /** Like `readAll`, without waiting. */
     readRest(): void {
-        void this.use((reader) => reader.readRest());
+        void this.readAll();
     }
 
-    /** Reads all communities and conversations again. */
+    /** Resolves once all lists are current. Changes are pushed, so this is only for callers that must wait for one. */
     readAll(): Promise<void> {
-        return this.use((reader) => reader.readAll());
+        return this.use((reader) => reader.read());
     }
 
-    /** Reads a community and its rooms, or direct messages. */
+    /** Like `readAll`. Without a connection it reads only this community, or the conversations. */
     read(id: CommunityId | null): Promise<void> {
         return this.use((reader) => reader.read(id));
     }
 
-    /** Reads who is in a conversation, and calls it by their names. */
+    /** Reads the names of a conversation's people again, and calls it by them. */
     readPeople(room: RoomId): Promise<void> {
-        return this.use((reader) => reader.readPeople(room));
+        return this.use((reader) => reader.name(room));
     }
 
     private use(use: (reader: DirectoryReader) => Promise<void> | void): Promise<void> {
-        // Without the reader there is no line either; the next connection reads it all.
+        // Without the reader there is no line either; the next connection brings it all.
         return this.reader().then(use, () => {});
     }
 }

@@ -33,7 +33,7 @@ export { NotificationLevels } from "./notification-levels.ts";
 export { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
 export { can, permissionsIn, Right, type RightName, type RightsScope } from "./rights.ts";
 export { isConversation, isUnread, mentionsIn, type RoomEntry } from "./rooms.ts";
-export type { ConnectionState, RoomAccess, State } from "./state.ts";
+export type { ConnectionState, HeldList, RoomAccess, State } from "./state.ts";
 export { browserStorage, memoryStorage, type Storage } from "./storage.ts";
 export type { Outgoing, Timeline, TimelineMessage } from "./timeline.ts";
 export type { Timers } from "./timers.ts";

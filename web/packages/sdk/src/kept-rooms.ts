@@ -1,7 +1,7 @@
 /**
  * The last messages of the rooms that were on screen, as the storage holds them.
  *
- * The server tells of edits and deletions only in rooms that are open. So that words which were taken back do not stay
+ * The server tells of edits and deletions only in rooms followed live. So that words which were taken back do not stay
  * on the device, `sweep` compares the copies of all other rooms, stored or in memory, with the server's heads.
  *
  * Failure: a copy that is known to be behind and cannot be read anew is removed.
@@ -99,14 +99,14 @@ export class KeptRooms {
 
     private async refresh(room: RoomId, kept: KeptRoom | undefined, goesOn: () => boolean): Promise<void> {
         const { state, api, timelines } = this.options;
-        const isOpen = timelines.isOpen(room);
+        const isLive = timelines.isLive(room);
         const line = timelines.get(room);
-        // An open room is followed live, and saved whenever its end is in memory.
-        if (isOpen && !line.moreAfter) return;
-        const told = isOpen ? null : await api.call<Room>("GET", `/v1/rooms/${room}`);
+        // A room that is followed live is saved whenever its end is in memory.
+        if (isLive && !line.moreAfter) return;
+        const told = isLive ? null : await api.call<Room>("GET", `/v1/rooms/${room}`);
         const head = told?.head ?? line.applied;
         if (!goesOn()) return;
-        if (!timelines.isOpen(room) && line.loaded && head !== line.applied) await timelines.catchUp(room, head);
+        if (!timelines.isLive(room) && line.loaded && head !== line.applied) await timelines.catchUp(room, head);
         const now = timelines.get(room);
         if (!kept || kept.applied === head || !goesOn()) return;
         if (now.loaded && !now.moreAfter && now.applied >= head) return this.save(room);
@@ -121,7 +121,7 @@ export class KeptRooms {
     /** The room is gone, or no longer the person's to read. */
     private drop(room: RoomId): void {
         this.remove(room);
-        if (!this.options.timelines.isOpen(room)) this.options.timelines.apply(room, { type: "reset" });
+        if (!this.options.timelines.isLive(room)) this.options.timelines.apply(room, { type: "reset" });
     }
 
     private write(room: RoomId, kept: KeptRoom): void {

@@ -12,15 +12,15 @@ export class LaterThreads {
         private readonly after?: Promise<unknown>,
     ) {}
 
-    /** Follows the threads of these rooms, which are on screen. */
-    follow(rooms: readonly RoomId[]): void {
-        for (const room of rooms) {
-            if (!this.timelines.get(room).messages.some((message) => message.thread)) continue;
+    /** Follows the threads of the rooms that are followed live. */
+    follow(): void {
+        const { timelines } = this;
+        if (timelines.live().some((room) => timelines.get(room).messages.some((message) => message.thread))) {
             this.threads ??= Promise.resolve(this.after)
                 .then(() => import("./threads.ts"))
                 .then(({ Threads }) => this.make(Threads));
-            this.use((threads) => threads.follow(this.timelines.get(room).messages));
         }
+        this.use((threads) => threads.follow());
     }
 
     news(room: RoomId): void {

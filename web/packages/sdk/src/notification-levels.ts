@@ -11,6 +11,7 @@
 import { clearNotificationLevel, listNotificationLevels, setNotificationLevel } from "./api/rooms.ts";
 import type { Client } from "./client.ts";
 import { Refusal } from "./refusal.ts";
+import type { RoomEntry } from "./rooms.ts";
 import type { NotificationLevel, RoomId } from "./types.ts";
 
 /** Further changes are refused as `busy`. */
@@ -33,16 +34,33 @@ export class NotificationLevels {
 
     constructor(private readonly client: Client) {}
 
-    /** Applies pushes, and reads all levels after each connection, then calls `onRead`. Returns a function to stop. */
-    follow(onRead?: () => void): () => void {
-        const { connection } = this.client.state;
+    /**
+     * Applies pushes, and reads all levels after each connection, then calls `onRead`. From the second connection on,
+     * `defer` may put that read off. Rooms whose level is `all` get `unread` pushes. Returns a function to stop.
+     */
+    follow(onRead?: () => void, defer?: (read: () => Promise<void>) => void): () => void {
+        const { connection, rooms, notificationLevels } = this.client.state;
         let readSince: number | null = null;
+        let isRead = false;
+        const read = () =>
+            this.read().then(
+                () => {
+                    isRead = true;
+                    onRead?.();
+                },
+                () => {},
+            );
         const readIfNew = () => {
             const { phase, since } = connection.get();
-            if (phase === "ready" && since !== readSince) this.read().then(onRead, () => {});
+            if (phase === "ready" && since !== readSince) void (isRead && defer ? defer(read) : read());
             readSince = phase === "ready" ? since : null;
         };
-        const stopReading = connection.subscribe(readIfNew);
+        const followLoud = () => this.client.timelines.followUnread(this, this.loudRooms());
+        const stops = [
+            connection.subscribe(readIfNew),
+            rooms.subscribe(followLoud),
+            notificationLevels.subscribe(followLoud),
+        ];
         const stopListening = this.client.on("push", (push) => {
             if (push.ev !== "notification_level") return;
             this.pushed.set(push.room, push.level);
@@ -50,8 +68,10 @@ export class NotificationLevels {
             this.readAt(push.until);
         });
         readIfNew();
+        followLoud();
         return () => {
-            stopReading();
+            for (const stop of stops) stop();
+            this.client.timelines.followUnread(this, new Set());
             stopListening();
             clearTimeout(this.nextEnd?.timer);
             this.nextEnd = null;
@@ -80,6 +100,16 @@ export class NotificationLevels {
                 if (this.me === me) this.show(room, change.confirmed);
             }
         }
+    }
+
+    /** The rooms whose every message matters. A thread counts by its own level; its followers get `thread` pushes. */
+    private loudRooms(): Set<RoomId> {
+        const { state } = this.client;
+        const levels = state.notificationLevels.get();
+        const inherits = ({ id, community, parent }: RoomEntry) =>
+            !parent && !levels[id] && levels[community ?? ""] === "all";
+        const known = [...state.rooms.get().values()].filter((room) => levels[room.id] === "all" || inherits(room));
+        return new Set(known.map(({ id }) => id));
     }
 
     private readAt(until: string | undefined): void {

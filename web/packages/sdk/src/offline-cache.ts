@@ -15,7 +15,7 @@ import type { Outbox } from "./outbox.ts";
 import type { ReadMarkers } from "./read-markers.ts";
 import { type ErrorBody, Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";
-import type { State } from "./state.ts";
+import type { HeldList, State } from "./state.ts";
 import { browserStorage, type Storage } from "./storage.ts";
 import type { Outgoing } from "./timeline.ts";
 import type { Timer, Timers } from "./timers.ts";
@@ -39,6 +39,8 @@ interface Stamped {
 interface KeptDirectory extends Stamped {
     communities: Community[];
     rooms: RoomEntry[];
+    /** Missing in data from earlier releases. */
+    lists?: [string, HeldList][];
 }
 
 interface KeptMarker extends Stamped {
@@ -99,7 +101,8 @@ export class OfflineCache implements AccountStorage {
                 this.isLoading = false;
                 if (this.drafts.size) this.saveSoon();
             });
-        for (const cell of [state.rooms, state.communities, state.me]) cell.subscribe(() => this.touch("directory"));
+        for (const cell of [state.rooms, state.communities, state.lists, state.me])
+            cell.subscribe(() => this.touch("directory"));
     }
 
     private async load(): Promise<void> {
@@ -125,9 +128,10 @@ export class OfflineCache implements AccountStorage {
         const isCurrent = directory && state.accepts(directory.restoredAt);
         if (!state.me.get()) {
             state.me.set(me);
-            const { communities, rooms } = isCurrent ? directory : { communities: [], rooms: [] };
+            const { communities, rooms, lists } = isCurrent ? directory : { communities: [], rooms: [], lists: [] };
             state.communities.set(new Map(communities.map((community) => [community.id, community])));
             state.setRooms(rooms);
+            state.lists.set(new Map(lists));
         }
         for (const user of (isCurrent && people) || []) if (!state.users.get(user.id)) state.users.set(user.id, user);
         for (const [room, { seq, restoredAt }] of markers) {
@@ -172,13 +176,13 @@ export class OfflineCache implements AccountStorage {
     }
 
     /** Compares the stored rooms with the server for as long as this connection lasts. */
-    sweepSoon(ms = SWEEP_AFTER_MS): void {
+    sweepSoon(defer?: () => Promise<unknown>, ms = SWEEP_AFTER_MS): void {
         this.timers.clear(this.sweepTimer);
         const goesOn = () => this.sweepTimer === timer && this.options.connection()?.isReady === true;
         const sweep = async () => {
-            await this.loaded;
+            await Promise.all([this.loaded, defer?.()]);
             if (goesOn()) await this.rooms.sweep(goesOn);
-            if (goesOn()) this.sweepSoon(SWEEP_EVERY_MS);
+            if (goesOn()) this.sweepSoon(undefined, SWEEP_EVERY_MS);
         };
         const timer = this.timers.set(() => void sweep(), ms);
         this.sweepTimer = timer;
@@ -260,7 +264,13 @@ export class OfflineCache implements AccountStorage {
     private saveDirectory(): void {
         const communities = [...this.state.communities.get().values()];
         const rooms = [...this.state.rooms.get().values()];
-        void this.write("directory", { communities, rooms, restoredAt: this.state.restoredAt } satisfies KeptDirectory);
+        const lists = [...this.state.lists.get()];
+        void this.write("directory", {
+            communities,
+            rooms,
+            lists,
+            restoredAt: this.state.restoredAt,
+        } satisfies KeptDirectory);
     }
 
     private savePeople(): void {

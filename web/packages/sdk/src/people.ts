@@ -1,12 +1,10 @@
 /** Other people: their names, looked up on demand, their presence, and who is typing. */
 
-import { readUsers } from "./api/accounts.ts";
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
-import { asRefusal } from "./refusal.ts";
 import type { State } from "./state.ts";
 import type { Timer, Timers } from "./timers.ts";
-import type { Presence, RoomId, User, UserId } from "./types.ts";
+import type { Page, Presence, RoomId, User, UserId } from "./types.ts";
 
 /** People looked up by one request. */
 const LOOKED_UP_MAX = 100;
@@ -30,6 +28,9 @@ export class People {
     /** The room whose list of members is shown. */
     private listed: RoomId | null = null;
     private watchTimer: Timer | null = null;
+    private isPaused = false;
+    /** The server's `watch` is not what the views show, and is renewed after the pause. */
+    private isOwed = false;
     private typedAt = 0;
     private readonly typingEnds = new Map<RoomId, Timer>();
 
@@ -40,6 +41,7 @@ export class People {
         private readonly now: () => number,
         private readonly timers: Timers,
         private readonly learned: () => void,
+        private readonly watchAfter?: Promise<unknown>,
     ) {}
 
     /** Looks up a person's name, unless it is known. */
@@ -50,6 +52,11 @@ export class People {
         this.waiting.push(user);
         // People drawn in the same frame are looked up in one request.
         if (this.waiting.length === 1) queueMicrotask(() => this.lookUp());
+    }
+
+    /** Whether the person was read since the client started. */
+    isFresh(user: UserId): boolean {
+        return this.fresh.has(user);
     }
 
     learn(users: Iterable<User>): void {
@@ -74,26 +81,16 @@ export class People {
     private lookUp(): void {
         while (this.waiting.length) {
             const users = this.waiting.splice(0, LOOKED_UP_MAX);
-            this.read(users)
-                .then((found) => this.learn(found))
+            // Not by `readUsers`, which would bring its whole module into a page's first script.
+            this.api
+                .call<Page<User>>("GET", `/v1/users?ids=${users}`)
+                .then(({ items }) => this.learn(items))
                 .catch(() => {
                     // They are requested again when next shown.
                 })
                 .finally(() => {
                     for (const user of users) this.asked.delete(user);
                 });
-        }
-    }
-
-    private async read(users: readonly UserId[]): Promise<User[]> {
-        try {
-            return await readUsers(this.api, users);
-        } catch (error) {
-            if (asRefusal(error).code !== "not_found") throw error;
-            // Older servers only return one person at a time.
-            const one = (user: UserId) => this.api.call<User>("GET", `/v1/users/${user}`);
-            const answers = await Promise.allSettled(users.map(one));
-            return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
         }
     }
 
@@ -123,21 +120,33 @@ export class People {
 
     /** If there are too many people, the most recently added ones are kept. */
     watchSoon(): void {
-        this.watchTimer ??= this.timers.set(() => {
+        this.watchTimer ??= this.timers.set(async () => {
+            await this.watchAfter;
             this.watchTimer = null;
+            this.isOwed = this.isPaused;
             const users = [...this.watched.keys()].slice(-WATCHED_MAX);
             const { listed } = this;
-            if (!listed && !users.length) return;
+            if (this.isPaused || (!listed && !users.length)) return;
             this.look(users, listed).catch(() => {
                 // Watched again after the next connection.
             });
         }, WATCH_AFTER_MS);
     }
 
+    /** Stops following the list of members, or goes on. The server holds presence back from a hidden client by itself. */
+    pause(isPaused: boolean): void {
+        this.isPaused = isPaused;
+        if (isPaused && this.listed) {
+            this.isOwed = true;
+            this.look([], null).catch(() => {});
+        }
+        if (!isPaused && this.isOwed) this.watchSoon();
+    }
+
     /** Reads the current presence of any number of people, without following it. */
     async glance(users: readonly UserId[]): Promise<void> {
         for (let at = 0; at < users.length; at += WATCHED_MAX) {
-            await this.look(users.slice(at, at + WATCHED_MAX), this.listed);
+            await this.look(users.slice(at, at + WATCHED_MAX), this.isPaused ? null : this.listed);
         }
         this.watchSoon();
     }

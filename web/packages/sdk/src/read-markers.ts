@@ -11,21 +11,29 @@ import type { Timer, Timers } from "./timers.ts";
 import type { RoomId, Seq } from "./types.ts";
 
 const TELL_EVERY_MS = 1_000;
+/** The server takes a seq beyond the head as the head. */
+const END = Number.MAX_SAFE_INTEGER;
 
 export class ReadMarkers {
     /** What the server has not answered yet. */
     readonly unconfirmed = new Map<RoomId, Seq>();
     private readonly asked = new Set<RoomId>();
+    /** Closed rooms marked as read, whose known head may be old. Only the first attempt skips what came after it. */
+    private readonly toEnd = new Set<RoomId>();
     private timer: Timer | null = null;
 
     constructor(
         private readonly state: State,
         private readonly connection: () => Connection | null,
         private readonly timers: Timers,
+        private readonly isOpen: (room: RoomId) => boolean,
     ) {}
 
     read(room: RoomId, seq: Seq): void {
-        if (seq > (this.state.rooms.get().get(room)?.read ?? 0)) this.add(room, seq);
+        const entry = this.state.rooms.get().get(room);
+        if (seq <= (entry?.read ?? 0)) return;
+        if (seq === entry?.head && !this.isOpen(room) && this.connection()?.isReady) this.toEnd.add(room);
+        this.add(room, seq);
     }
 
     /** Has the server told, whatever is shown already. */
@@ -40,7 +48,7 @@ export class ReadMarkers {
         const connection = this.connection();
         this.timers.clear(this.timer);
         this.timer = null;
-        if (!connection?.isReady || !this.unconfirmed.size) return;
+        if (!connection?.isReady || !this.unconfirmed.size) return void this.toEnd.clear();
         for (const [room, seq] of this.unconfirmed) {
             if (this.asked.has(room)) continue;
             this.asked.add(room);
@@ -51,7 +59,7 @@ export class ReadMarkers {
 
     private async send(connection: Connection, room: RoomId, seq: Seq): Promise<void> {
         try {
-            await connection.request("read", { room, seq });
+            await connection.request("read", { room, seq: this.toEnd.delete(room) ? END : seq });
             // A new session has brought the server's older marker meanwhile.
             this.state.changeRoom(room, (entry) => withRead(entry, Math.min(seq, entry.head)));
         } catch (error) {

@@ -1,6 +1,6 @@
 /** A person's rooms and their unread state. Pure. `read` and `head` move back only after a restore. */
 
-import type { CommunityId, Room, RoomId, RoomKind, Seq, ThreadState, UserId } from "./types.ts";
+import type { CommunityId, ListedRoom, Room, RoomId, RoomKind, Seq, UserId } from "./types.ts";
 
 export interface RoomEntry {
     readonly id: RoomId;
@@ -21,8 +21,11 @@ export interface RoomEntry {
     readonly parent: Room["parent"];
     /** The other members of a direct conversation or a group; empty for other rooms. */
     readonly people: readonly UserId[];
-    /** The person's rights as a decimal string; missing until REST has listed the room. Use `permissionsIn`. */
+    /** The person's rights as a decimal string; missing in a thread that was not looked up. Use `permissionsIn`. */
     readonly permissions?: string | undefined;
+    /** Whether links in its messages get previews. */
+    readonly linkPreviews?: boolean | undefined;
+    /** In a room that is not open it may be old: only the message that makes the room unread moves it. */
     readonly head: Seq;
     readonly read: Seq;
     readonly mentions: number;
@@ -41,35 +44,13 @@ export function mentionsIn(rooms: ReadonlyMap<RoomId, RoomEntry>, id: RoomId): n
 export const isConversation = (room: { readonly kind: RoomKind }): boolean =>
     room.kind === "dm" || room.kind === "group";
 
-/** A room from the answer to `identify`. Its topic and settings follow with the community's list. */
-export function entryOfState(state: ThreadState): RoomEntry {
-    return {
-        id: state.room,
-        community: state.community ?? null,
-        kind: state.kind,
-        name: state.name,
-        topic: "",
-        private: false,
-        category: null,
-        position: 0,
-        slowModeS: 0,
-        archived: false,
-        published: false,
-        parent: state.parent ?? null,
-        people: [],
-        head: state.head,
-        read: state.read,
-        mentions: state.mentions,
-    };
-}
-
-/** A room from REST, keeping the known markers and people. A new room starts out as read. */
-export function entryOfRoom(room: Room, known?: RoomEntry): RoomEntry {
+/** A room with its known markers; a new one has nothing unread until it gets a badge. */
+export function entryOfRoom(room: Omit<Room, "head" | "created_at">, known?: RoomEntry): RoomEntry {
     return {
         id: room.id,
         community: room.community,
         kind: room.kind,
-        name: room.name || (known?.name ?? ""),
+        name: room.name,
         isNamed: (room.kind === "group" && !!room.name) || undefined,
         topic: room.topic,
         private: room.private,
@@ -81,10 +62,32 @@ export function entryOfRoom(room: Room, known?: RoomEntry): RoomEntry {
         parent: room.parent,
         people: known?.people ?? [],
         permissions: room.permissions,
-        head: known?.head ?? room.head,
-        read: known?.read ?? room.head,
+        linkPreviews: room.link_previews,
+        head: known?.head ?? 0,
+        read: known?.read ?? 0,
         mentions: known?.mentions ?? 0,
     };
+}
+
+/** A room from `sync`. A conversation keeps the name made from its people for as long as they are the same. */
+export function entryOfListed(
+    room: ListedRoom,
+    community: CommunityId | null,
+    me: UserId | undefined,
+    known?: RoomEntry,
+): RoomEntry {
+    const people = room.people?.filter((user) => user !== me) ?? [];
+    const isSame = known && !known.isNamed && `${people}` === `${known.people}`;
+    const name = room.name || (isSame ? known.name : "");
+    return { ...entryOfRoom({ ...room, community, parent: null }, known), name, people };
+}
+
+/** The room after a badge, which is `[head, read, mentions]`. */
+export function withBadge(
+    room: RoomEntry,
+    [head = 0, read = 0, mentions = room.mentions]: readonly number[],
+): RoomEntry {
+    return { ...room, head: Math.max(room.head, head), read: Math.max(room.read, read), mentions };
 }
 
 /** The room after events by others have moved it to `head`. */

@@ -3,6 +3,7 @@
 import { Cell, Cells, Notifications } from "./cell.ts";
 import type { RefusedChange } from "./change.ts";
 import type { Phase } from "./connection.ts";
+import type { Category, Role } from "./gen/server.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";
 import { emptyTimeline, type Timeline } from "./timeline.ts";
@@ -28,6 +29,15 @@ export interface RoomAccess {
     readonly online: number;
 }
 
+/** What `sync` has told of a community besides its details and rooms. */
+export interface HeldList {
+    readonly cursor: string;
+    /** The highest first. */
+    readonly roles: Role[];
+    /** Empty for a person who manages neither rooms nor roles. */
+    readonly categories: Category[];
+}
+
 const LIMITS: Limits = { frame_bytes: 131_072, text_chars: 8_000, in_flight: 32, subscriptions: 16_384 };
 
 export class State {
@@ -36,6 +46,8 @@ export class State {
     readonly me: Cell<User | Me | null>;
     readonly communities: Cell<ReadonlyMap<CommunityId, Community>>;
     readonly rooms: Cell<ReadonlyMap<RoomId, RoomEntry>>;
+    /** By community, and under `conversations`. Whoever stores it must store `communities` and `rooms` with it. */
+    readonly lists: Cell<ReadonlyMap<string, HeldList>>;
     /** The rooms whose level is not the default. Empty unless `NotificationLevels` follows them. */
     readonly notificationLevels: Cell<Readonly<Record<RoomId, NotificationLevel>>>;
     readonly timelines: Cells<RoomId, Timeline>;
@@ -73,6 +85,7 @@ export class State {
         this.me = cell<User | Me | null>(null);
         this.communities = cell<ReadonlyMap<CommunityId, Community>>(new Map());
         this.rooms = cell<ReadonlyMap<RoomId, RoomEntry>>(new Map());
+        this.lists = cell<ReadonlyMap<string, HeldList>>(new Map());
         this.notificationLevels = cell({});
         this.timelines = cells<RoomId, Timeline>(() => emptyTimeline(this.me.get()?.id ?? null));
         this.access = cells<RoomId, RoomAccess | null>(() => null);
@@ -109,6 +122,7 @@ export class State {
         this.restoredAt = undefined;
         this.communities.set(new Map());
         this.rooms.set(new Map());
+        this.lists.set(new Map());
         this.notificationLevels.set({});
         const { timelines, access, failures, users, presence, typing, slowUntil, drafts } = this;
         for (const cells of [timelines, access, failures, users, presence, typing, slowUntil, drafts]) cells.clear();

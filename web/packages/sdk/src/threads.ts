@@ -4,8 +4,6 @@
  */
 
 import type { Api } from "./api.ts";
-import type { Connection } from "./connection.ts";
-import type { State } from "./state.ts";
 import type { Timelines } from "./timelines.ts";
 import type { Timer, Timers } from "./timers.ts";
 import type { Message, RoomEvent, RoomId, Seq } from "./types.ts";
@@ -25,36 +23,31 @@ export class Threads {
     private timer: Timer | null = null;
 
     constructor(
-        private readonly state: State,
         private readonly api: Api,
-        private readonly connection: () => Connection | null,
         private readonly timers: Timers,
         private readonly timelines: Timelines,
+        /** Following begins well after the messages were read, so their counts may have changed. */
+        private isLate: boolean,
     ) {}
 
-    /** Follows the threads of these messages, which are on screen. */
-    follow(messages: readonly Message[]): void {
-        const connection = this.connection();
-        if (!connection?.isReady) return;
-        const ask = async (op: "subscribe" | "unsubscribe", room: RoomId, mode?: "unread") => {
-            // An open thread is already followed live.
-            if (this.timelines.isOpen(room)) return;
-            await connection.request(op, { room, ...(mode ? { mode } : {}) }).catch(() => {
-                // The reply count then keeps its last value.
-            });
-        };
-        for (const { room, seq, thread } of messages) {
-            if (!thread || this.followed.has(thread.room)) continue;
+    /** Follows the threads of the rooms that are followed live, and no others. */
+    follow(): void {
+        const roots = this.timelines
+            .live()
+            .flatMap((room) => this.timelines.get(room).messages.filter(({ thread }) => thread));
+        const before = new Set(this.followed.keys());
+        this.followed.clear();
+        for (const { room, seq, thread } of roots.slice(-FOLLOWED_MAX)) {
+            if (!thread) continue;
             this.followed.set(thread.room, { room, seq });
-            const followed = ask("subscribe", thread.room, "unread");
-            // The first reply to a new thread may have arrived before the subscription.
-            if (!thread.replies) void followed.then(() => this.news(thread.room));
+            // The first reply to a new thread may arrive before the subscription.
+            if (!thread.replies && !before.has(thread.room)) this.readSoon(room, seq);
         }
-        for (const room of this.followed.keys()) {
-            if (this.followed.size <= FOLLOWED_MAX) return;
-            this.followed.delete(room);
-            // A thread in the room list stays subscribed for its mentions.
-            if (!this.state.rooms.get().has(room)) void ask("unsubscribe", room);
+        this.timelines.followUnread(this, new Set(this.followed.keys()));
+        if (!this.isLate) return;
+        this.isLate = false;
+        for (const room of new Set([...this.followed.values()].map(({ room }) => room))) {
+            this.timelines.countReplies(room).catch(() => {});
         }
     }
 
@@ -93,11 +86,11 @@ export class Threads {
         if (thread) this.timelines.apply(room, { type: "thread", seq, thread });
     }
 
-    /** A new session follows nothing yet. */
     close(): void {
         this.timers.clear(this.timer);
         this.timer = null;
         this.followed.clear();
         this.due.clear();
+        this.timelines.followUnread(this, new Set());
     }
 }

@@ -2,7 +2,8 @@
  * The rooms on screen: followed live, loaded page by page, and repaired from the log.
  *
  * Invariants
- *  - a room that is open is subscribed `live`, all others `unread`;
+ *  - a room that is open is subscribed `live` unless the client is paused; of the others, only those given to
+ *    `followUnread` are subscribed;
  *  - if several windows are requested, the last request wins.
  *
  * Failure: a gap in a room is filled from its log; if that is not possible, a fresh page is loaded.
@@ -22,6 +23,8 @@ import type { History, Page, RoomEvent, RoomId, Seq } from "./types.ts";
 const PAGE = 50;
 /** Timelines kept for a quick return. */
 const TIMELINES_MAX = 30;
+/** Concurrent changes of subscriptions, so that a thousand of them hold up no other request. */
+const LANES = 3;
 const LOG_PAGE = 100;
 /** Gaps longer than this are not worth replaying: the newest page is read instead. */
 const HEAL_EVENTS_MAX = 1_000;
@@ -30,6 +33,8 @@ export interface TimelineHooks {
     /** Fills a room's empty timeline from the cache. */
     restore(room: RoomId): Promise<void>;
     changed(room: RoomId, action: TimelineAction): void;
+    /** A room is followed live from now on, or no longer. */
+    moved(): void;
 }
 
 type Where = { before?: Seq; after?: Seq; around?: Seq; limit?: number };
@@ -37,8 +42,14 @@ type Where = { before?: Seq; after?: Seq; around?: Seq; limit?: number };
 export class Timelines {
     /** How many views show a room. */
     private readonly views = new Map<RoomId, number>();
-    /** Rooms that were closed while disconnected, and are still subscribed live. */
+    /** Open rooms that this session has been asked to follow live. */
+    private readonly entered = new Set<RoomId>();
+    /** Rooms that are not followed live, and whose subscription has yet to be changed or ended. */
     private readonly left = new Set<RoomId>();
+    private leaving = 0;
+    /** The rooms to follow in mode `unread`, by who asked for it. */
+    private readonly unread = new Map<object, ReadonlySet<RoomId>>();
+    private isPaused = false;
     /** Rooms whose history was refused, and which therefore show only new messages. */
     private readonly withheld = new Set<RoomId>();
     /** Rooms whose messages have come from the cache, and not yet from the server. */
@@ -68,6 +79,15 @@ export class Timelines {
         return this.views.has(room);
     }
 
+    /** Whether the room is open and its events are wanted. */
+    isLive(room: RoomId): boolean {
+        return !this.isPaused && this.isOpen(room);
+    }
+
+    live(): RoomId[] {
+        return this.isPaused ? [] : [...this.views.keys()];
+    }
+
     /** Shows what is in memory at once, then loads what was missed. Returns a function that closes the room. */
     open(room: RoomId): () => void {
         this.views.set(room, (this.views.get(room) ?? 0) + 1);
@@ -75,6 +95,7 @@ export class Timelines {
         this.recent = [...this.recent.filter((other) => other !== room), room];
         if (isFirst || !this.get(room).loaded) this.begin(room).catch(() => {});
         void this.enter(room);
+        this.hooks.moved();
         let isOpen = true;
         return () => {
             if (!isOpen) return;
@@ -89,12 +110,12 @@ export class Timelines {
         const { loaded, messages } = this.get(room);
         // A claim changes the author of imported messages without an event in their room.
         const isCurrent = loaded && !(this.cached.delete(room) && messages.some((message) => message.imported));
-        if (this.isOpen(room) && !isCurrent && !this.wanted.has(room)) await this.show(room, {});
+        if (this.isLive(room) && !isCurrent && !this.wanted.has(room)) await this.show(room, {});
     }
 
-    /** The last handled seq of each open room, for resuming. */
+    /** The last handled seq of each room that is followed live, for resuming. */
     cursors(): Record<RoomId, Seq> {
-        const open = [...this.views.keys()].map((room) => [room, this.get(room)] as const);
+        const open = [...this.entered].map((room) => [room, this.get(room)] as const);
         return Object.fromEntries(open.filter(([, line]) => line.loaded).map(([room, line]) => [room, line.applied]));
     }
 
@@ -105,21 +126,80 @@ export class Timelines {
             return;
         }
         this.views.delete(room);
-        this.left.add(room);
-        this.leaveClosed();
+        this.leave([room]);
+        this.hooks.moved();
         this.forgetOld();
     }
 
-    /** Switches rooms that are no longer on screen to the mode `unread`. */
+    /** Stops following the open rooms, or catches up with them. */
+    pause(isPaused: boolean): void {
+        if (isPaused === this.isPaused) return;
+        const live = this.live();
+        this.isPaused = isPaused;
+        this.leave(live);
+        for (const room of this.live()) {
+            if (!this.get(room).loaded) this.begin(room).catch(() => {});
+            void this.enter(room);
+        }
+        this.hooks.moved();
+    }
+
+    /** Has `unread` pushed for these rooms while they are not followed live. Replaces the `owner`'s earlier rooms. */
+    followUnread(owner: object, rooms: ReadonlySet<RoomId>): void {
+        const before = this.unread.get(owner) ?? new Set();
+        this.unread.set(owner, rooms);
+        this.leave([...before, ...rooms].filter((room) => before.has(room) !== rooms.has(room) && !this.isLive(room)));
+    }
+
+    /** After a connection, whose session has these subscriptions: makes the missing ones, and ends those left over. */
+    connected(has: Readonly<Record<RoomId, { gap?: boolean }>>): void {
+        for (const room of this.left) if (!has[room]) this.left.delete(room);
+        for (const room of this.entered) if (!has[room] || has[room].gap) this.entered.delete(room);
+        this.enterMissing();
+        for (const rooms of this.unread.values()) for (const room of rooms) if (!has[room]) this.left.add(room);
+        this.leaveClosed();
+    }
+
+    /** Enters the open rooms again in which the person's rights may have changed. */
+    renew(isRenewed: (room: RoomId) => boolean): void {
+        for (const room of this.entered) if (isRenewed(room)) this.entered.delete(room);
+        // Later, so that a room is not entered twice when this is part of a connection.
+        queueMicrotask(() => this.enterMissing());
+    }
+
+    private enterMissing(): void {
+        for (const room of this.live()) if (!this.entered.has(room)) void this.enter(room);
+    }
+
+    private leave(rooms: readonly RoomId[]): void {
+        for (const room of rooms) {
+            this.entered.delete(room);
+            this.left.add(room);
+        }
+        this.leaveClosed();
+    }
+
+    /** Ends the subscriptions of rooms that are no longer followed live, or switches them to the mode `unread`. */
     leaveClosed(): void {
         const connection = this.connection();
-        if (!connection?.isReady) return;
         for (const room of this.left) {
+            if (!connection?.isReady || this.leaving >= LANES) return;
             this.left.delete(room);
-            if (this.isOpen(room)) continue;
-            connection.request("subscribe", { room, mode: "unread" }).catch(({ code }) => {
-                if (code === "disconnected") this.left.add(room);
-            });
+            this.leaving++;
+            // Decided at each attempt, since the room may have been opened again.
+            const ask = async () => {
+                if (this.isLive(room)) return;
+                const isWanted = [...this.unread.values()].some((rooms) => rooms.has(room));
+                await (isWanted
+                    ? connection.request("subscribe", { room, mode: "unread" })
+                    : connection.request("unsubscribe", { room }));
+            };
+            void patiently(ask, this.timers)
+                .catch(({ code }) => code === "disconnected" && this.left.add(room))
+                .then(() => {
+                    this.leaving--;
+                    this.leaveClosed();
+                });
         }
     }
 
@@ -135,7 +215,8 @@ export class Timelines {
     /** Subscribes to an open room, also after a reconnect, and brings it up to date. */
     async enter(room: RoomId): Promise<void> {
         const connection = this.connection();
-        if (!connection?.isReady) return;
+        if (!connection?.isReady || this.isPaused) return;
+        this.entered.add(room);
         try {
             const line = this.get(room);
             const after = line.loaded ? { after: line.applied } : {};
@@ -160,6 +241,7 @@ export class Timelines {
             else if (!line.loaded && head > known.applied) this.gap(room, head);
             else if (line.messages.some((message) => message.thread)) await this.countReplies(room);
         } catch (error) {
+            if (asRefusal(error).retryable) this.entered.delete(room);
             this.failed(room, error);
         }
     }
@@ -314,7 +396,7 @@ export class Timelines {
         this.state.timelines.set(room, this.preview(room, after));
         this.hooks.changed(room, action);
         // A room that is not on screen is brought up to date when it is opened.
-        if ((after.missing || after.stale) && this.isOpen(room)) void this.heal(room);
+        if ((after.missing || after.stale) && this.isLive(room)) void this.heal(room);
     }
 
     /** Fills a gap from the room's log, a page at a time. */

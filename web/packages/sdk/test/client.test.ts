@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { Client, type ClientOptions, memoryStorage } from "../src/index.ts";
 import type { RoomEvent } from "../src/types.ts";
-import { FakeSocket, type Frame, HELLO, MovedTimers, settled } from "./fakes.ts";
+import { FakeSocket, type Frame, HELLO, MovedTimers, settled, wholeList } from "./fakes.ts";
 import { Log } from "./log.ts";
 
 const USER = { id: "me", name: "ada", display: "Ada", avatar: null, created_at: HELLO.time };
@@ -12,7 +12,8 @@ function world(options: Partial<ClientOptions> = {}) {
     const log = new Log();
     const sockets: FakeSocket[] = [];
     const answers: Record<string, (frame: Frame) => unknown> = {
-        identify: () => ({ ok: { session: "S", user: USER, communities: [], rooms: [roomState()] } }),
+        identify: () => ({ ok: { session: "S", user: USER, communities: [], rooms: [] } }),
+        sync: () => ({ ok: wholeList({ id: "c" }, [{ id: "r", name: "general", head: log.events.length }]) }),
         resume: () => ({ ok: { session: "S", rooms: {} } }),
         subscribe: () => ({
             ok: { head: log.events.length, read: log.events.length, permissions: "3", members: 2, online: 1 },
@@ -24,19 +25,6 @@ function world(options: Partial<ClientOptions> = {}) {
             if (!known) queueMicrotask(() => socket().say(event));
             return { ok: { seq: event.seq, ts: event.ts, ...(known ? { repeat: true } : {}) } };
         },
-    };
-    const roomState = () => {
-        const head = log.events.length;
-        return {
-            room: "r",
-            community: "c",
-            kind: "text",
-            name: "general",
-            head,
-            read: head,
-            mentions: 0,
-            mode: "unread",
-        };
     };
     const socket = () => sockets.at(-1) as FakeSocket;
     const client = new Client({
@@ -251,22 +239,6 @@ test("a server that has become another version leaves the page outdated", async 
         await settled();
         expect(client.state.connection.get().isOutdated).toBe(isOutdated);
     }
-});
-
-test("a conversation that somebody began with this person is unread", async () => {
-    const direct = { id: "d", community: null, kind: "dm", name: "", parent: null, head: 2 };
-    const it = world({
-        fetch: async (path) => {
-            const items = String(path).includes("/v1/dms") ? [direct] : [];
-            return new Response(JSON.stringify(String(path).endsWith("@me") ? USER : { items, next: null }));
-        },
-    });
-    it.answers.subscribe = () => ({ ok: { head: 2, read: 0, permissions: "3", members: 2, online: 1 } });
-    it.client.start();
-    await it.come();
-    await it.client.directory.read(null);
-    await settled();
-    expect(it.client.state.rooms.get().get("d")).toMatchObject({ head: 2, read: 0 });
 });
 
 test("a mention counts from the event that makes it until it is edited out or deleted", async () => {

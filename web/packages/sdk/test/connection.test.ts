@@ -24,6 +24,7 @@ function world({ tokenLeftMs = 100_000 } = {}) {
         token,
         tokenLeftMs: () => tokenLeftMs,
         cursors: () => ({ room: 7 }),
+        sync: () => ({ cursors: { c: "C" } }),
         on,
         random: () => 0.5,
         timers,
@@ -32,7 +33,7 @@ function world({ tokenLeftMs = 100_000 } = {}) {
             socket.answer = ({ op }: Frame) => {
                 if (op === "identify") return { ok: identified };
                 if (op === "resume") return { ok: { session: "S2", rooms: {} } };
-                return op === "heartbeat" || op === "reauth" ? { ok: {} } : undefined;
+                return ["sync", "heartbeat", "reauth"].includes(op) ? { ok: {} } : undefined;
             };
             sockets.push(socket);
             return socket;
@@ -51,7 +52,7 @@ test("a socket that is closing is given nothing more, and its close ends the req
     await come();
     socket().readyState = 2;
     const asked = connection.request("read", {});
-    expect(socket().ops()).toEqual(["identify"]);
+    expect(socket().ops()).toEqual(["identify", "sync"]);
     socket().lose(1006);
     await expect(asked).rejects.toMatchObject({ code: "disconnected" });
 });
@@ -60,13 +61,43 @@ test("it identifies, and resumes with its cursors after a loss", async () => {
     const { timers, socket, come, on, connection } = world();
     await come();
     expect(connection.isReady).toBe(true);
-    expect(on.identified).toHaveBeenCalledWith(identified);
+    expect(on.identified).toHaveBeenCalledWith(identified, {});
     socket().lose(1006);
     expect(connection.isReady).toBe(false);
     await timers.pass(250);
     await come();
     expect(socket().sent[0]).toMatchObject({ op: "resume", session: "S", cursors: { room: 7 }, token: "T" });
     expect(on.resumed).toHaveBeenCalledOnce();
+});
+
+test("`sync` follows at once, and pushes wait for its answer", async () => {
+    const { socket, come, on, connection } = world();
+    socket().answer = null;
+    await come();
+    expect(socket().sent).toMatchObject([
+        { op: "identify", intents: expect.arrayContaining(["unread", "sync"]) },
+        { op: "sync", cursors: { c: "C" } },
+    ]);
+    socket().say({ re: 1, ok: identified });
+    await settled();
+    expect(connection.isReady).toBe(false);
+    socket().say({ re: 2, ok: {} });
+    socket().say({ ev: "sync", left: ["c"] });
+    await settled();
+    expect(on.push.mock.invocationCallOrder[0]).toBeGreaterThan(on.identified.mock.invocationCallOrder[0] ?? Infinity);
+});
+
+test("a node that does not know `sync` is left for another try, after waits that grow", async () => {
+    const { timers, socket, come, on } = world();
+    const error = { code: "bad_request", message: "unknown op", retryable: false };
+    for (const ms of [250, 500]) {
+        socket().answer = ({ op }) => (op === "sync" ? { error } : { ok: identified });
+        await come();
+        expect([socket().closed, on.phase.mock.lastCall]).toEqual([true, ["waiting", ms]]);
+        await timers.pass(ms);
+    }
+    await come();
+    expect(on.identified).toHaveBeenCalledOnce();
 });
 
 test.each([4007, 4011, 4001])("after %i it begins a session of its own", async (code) => {

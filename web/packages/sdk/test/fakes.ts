@@ -78,6 +78,22 @@ export class FakeSocket implements Socket {
     }
 }
 
+/** A community's whole list as `sync` tells it, with a badge for each of its rooms. */
+export function wholeList(details: { id: string }, rooms: readonly FakeRoom[], more: object = {}) {
+    const badges = rooms.map(({ id, head = 0, read = head, mentions = 0 }) => [id, [head, read, mentions]]);
+    const listed = rooms.map((room) => ({ kind: "text", permissions: "3", ...room }));
+    const list = { community: details.id, cursor: "C", whole: true, member_count: 2, details, rooms: listed, ...more };
+    return { lists: [list], badges: Object.fromEntries(badges) };
+}
+
+interface FakeRoom {
+    id?: string;
+    name?: string;
+    head?: number;
+    read?: number;
+    mentions?: number;
+}
+
 export const HELLO = {
     ev: "hello",
     protocol: 1,

@@ -27,7 +27,7 @@ const binary = process.env.HUBBUB_BIN;
 if (!binary) throw new Error("set HUBBUB_BIN to the program of a node, such as ../target/debug/hubbub");
 const home = new URL("../../..", import.meta.url).pathname;
 
-/** Makes each request but `identify` and `resume`. Changes are made twice, since a repeat has its own answer. */
+/** Makes each request but `identify`, `resume` and `sync`. Changes are made twice, since a repeat has its own answer. */
 async function makeEveryRequest(client: Client, room: string, me: string): Promise<void> {
     const { seq } = await client.request("send", { room, key: newKey(Date.now()), text: "Spring tide" });
     await client.request("thread", { room, seq });
@@ -35,6 +35,7 @@ async function makeEveryRequest(client: Client, room: string, me: string): Promi
         for (const _ of ["first", "repeat"]) await client.request(op, { room, seq, emoji: "👍", text: "Neap tide" });
     }
     for (const op of ["heartbeat", "subscribe", "history", "typing", "unsubscribe"]) await client.request(op, { room });
+    await client.request("visibility", { hidden: false });
     await client.request("read", { room, seq });
     await client.request("reauth", { token: await client.api.token() });
     await client.request("presence", { status: "invisible", text: "Sailing" });

@@ -20,7 +20,8 @@ function roomOf(log: RoomEvent[]) {
         const after = Number(searchParams.get("after"));
         return { items: log.filter(({ seq }) => seq > after).slice(0, Number(searchParams.get("limit"))), next: null };
     };
-    return { notices: new Notices({ call } as unknown as Api, ROOM), asked };
+    const api = { call };
+    return { notices: new Notices(api as unknown as Api, ROOM), asked, api };
 }
 
 const lineOf = (log: RoomEvent[]): Timeline =>
@@ -57,9 +58,8 @@ test("what comes live is taken over without asking", async () => {
 
 test("a refusal leaves it to the next change", async () => {
     const log = [joined(1), said(2)];
-    const { notices } = roomOf(log);
-    const { call } = (notices as unknown as { api: Api }).api;
-    const api = (notices as unknown as { api: { call: unknown } }).api;
+    const { notices, api } = roomOf(log);
+    const { call } = api;
     api.call = () => Promise.reject(new Error("gone"));
     notices.follow(lineOf(log));
     await settled();

@@ -15,7 +15,7 @@ test("a community, a room and a thread each have their own rights, which follow 
     expect(rightsOf(client)).toEqual([1n, 3n, 7n]);
 
     world.permissions = { c: "9", r: "11", t: "15" };
-    socket().say({ ev: "community", community: "c" });
+    socket().say({ ev: "sync", ...world.synced() });
     await world.pass();
     await world.pass();
     expect(rightsOf(client)).toEqual([9n, 11n, 15n]);
@@ -37,7 +37,7 @@ test("a cache written before rights were stored opens without rights, until the 
     await (await world.connectedTab()).close();
     const stored = JSON.stringify(await world.storage.get("me/directory"));
     expect(stored).toContain("permissions");
-    const older = JSON.parse(stored, (name, value) => (name === "permissions" ? undefined : value));
+    const older = JSON.parse(stored, (name, value) => (name === "permissions" || name === "lists" ? undefined : value));
     await world.storage.set("me/directory", older);
 
     const { client, room, connect } = await world.tab();

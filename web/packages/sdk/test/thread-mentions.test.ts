@@ -13,23 +13,33 @@ const ENTRY = {
     mentions: 2,
 };
 
-test.each([
-    { ev: "notify", room: "t", seq: 3, reason: "mention" },
-    { ev: "unread", room: "t", head: 3, mentions: 2 },
-])(
-    "a thread that `$ev` names becomes known with its place, and counts towards its room until it is read",
-    async (push) => {
+const NOTIFY = { ev: "notify", room: "t", seq: 3, reason: "mention" };
+const BADGE = { ev: "sync", badges: { t: [3, 0, 2] } };
+
+test.each([[[BADGE]], [[NOTIFY, BADGE]], [[BADGE, NOTIFY]]])(
+    "a thread with a badge is looked up once, and counts towards its room until it is read",
+    async (pushes) => {
         const world = new World();
         const { client, socket, room } = await world.connectedTab();
         world.thread = MENTIONED;
-        socket().say(push);
+        world.requests.length = 0;
+        for (const push of pushes) socket().say(push);
         expect(await client.findRoom("t")).toMatchObject(ENTRY);
+        expect(world.requests).toEqual(["GET /v1/rooms/t"]);
         await client.directory.read("c");
         expect([mentionsIn(client.state.rooms.get(), "r"), room("r")?.mentions]).toEqual([2, 0]);
         client.read("t", 3);
         expect(mentionsIn(client.state.rooms.get(), "r")).toBe(0);
     },
 );
+
+test("a reply in a followed thread makes it known as unread", async () => {
+    const world = new World();
+    const { client, socket } = await world.connectedTab();
+    world.thread = { ...MENTIONED, mentions: 0 };
+    socket().say({ ev: "thread", room: "t", seq: 3 });
+    expect(await client.findRoom("t")).toMatchObject({ head: 3, read: 2, mentions: 0 });
+});
 
 test("mentions in a thread are known in a new session, and from the storage before it", async () => {
     const world = new World();
@@ -40,14 +50,14 @@ test("mentions in a thread are known in a new session, and from the storage befo
     expect((await world.tab()).room("t")).toMatchObject(ENTRY);
 });
 
-test("a mention made in a thread while the line was gone is known after the resume, and followed", async () => {
+test("a mention made in a thread while the line was gone is known after the resume", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     await tab.cut();
     world.thread = MENTIONED;
     await tab.connect();
     expect(tab.room("t")).toMatchObject(ENTRY);
-    expect(world.frames).toContainEqual(expect.objectContaining({ op: "subscribe", room: "t", mode: "unread" }));
+    expect(world.subscribed.has("t")).toBe(false);
 });
 
 test("a thread goes with its room, and one that cannot be seen is not found", async () => {

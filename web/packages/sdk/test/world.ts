@@ -2,8 +2,8 @@
 
 import { vi } from "vitest";
 import { Client, type ClientOptions, memoryStorage } from "../src/index.ts";
-import type { RoomEvent, Seq } from "../src/types.ts";
-import { FakeSocket, type Frame, HELLO, MovedTimers, settled } from "./fakes.ts";
+import type { ListedRoom, RoomEvent, Seq } from "../src/types.ts";
+import { FakeSocket, type Frame, HELLO, MovedTimers, settled, wholeList } from "./fakes.ts";
 import { Log } from "./log.ts";
 
 export const ME = { id: "me", name: "ada", display: "Ada", avatar: null, created_at: HELLO.time };
@@ -14,6 +14,8 @@ export class World {
     readonly timers = new MovedTimers();
     readonly storage = memoryStorage();
     readonly frames: Frame[] = [];
+    /** The op of each frame, and the method and path of each REST call. */
+    readonly requests: string[] = [];
     /** The log of the room `r`. */
     log = new Log();
     read = 0;
@@ -23,9 +25,14 @@ export class World {
     permissions = { c: "3", r: "3", t: "3" };
     /** The thread `t` of message 1. */
     thread = { title: "Tides", head: 0, read: 0, mentions: 0 };
+    /** More rooms of the community, and conversations, as `sync` lists them. */
+    rooms: Partial<ListedRoom>[] = [];
+    conversations: Partial<ListedRoom>[] = [];
     /** Ops that the server executes but does not answer. */
     unanswered: string[] = [];
     private readonly live = new Set<FakeSocket>();
+    /** The subscriptions of the session, which a resume restores. */
+    readonly subscribed = new Map<string, unknown>();
 
     /** Advances time and waits for dynamic imports. */
     async pass(ms = 0): Promise<void> {
@@ -44,7 +51,7 @@ export class World {
     stored = async (): Promise<string> => JSON.stringify(await this.storage.entries(""));
 
     /** A client that shows the room `r`, and is not connected yet. */
-    async tab(options: Partial<ClientOptions> = {}) {
+    async tab(options: Partial<ClientOptions> = {}, { isHidden = false, opensRoom = true } = {}) {
         const sockets: FakeSocket[] = [];
         let isOnline = false;
         const client = new Client({
@@ -55,7 +62,9 @@ export class World {
             now: () => this.timers.now,
             fetch: async (address) => {
                 if (!isOnline) throw new TypeError("offline");
-                const body = this.rest(new URL(String(address)));
+                const url = new URL(String(address));
+                this.requests.push(`GET ${url.pathname}`);
+                const body = this.rest(url);
                 const text = async () => JSON.stringify(body ?? NOT_FOUND);
                 return { ok: !!body, status: body ? 200 : 404, text } as Response;
             },
@@ -63,6 +72,7 @@ export class World {
                 const socket = new FakeSocket();
                 socket.answer = (frame) => {
                     this.frames.push(frame);
+                    this.requests.push(frame.op);
                     const isLost = this.unanswered.includes(frame.op);
                     if (isLost) this.live.delete(socket);
                     const answer = this.answer(frame, socket);
@@ -74,8 +84,9 @@ export class World {
             ...options,
         });
         client.api.useToken("T");
+        client.setHidden(isHidden);
         client.start();
-        const closeRoom = client.timelines.open("r");
+        const closeRoom = opensRoom ? client.timelines.open("r") : () => {};
         await this.pass();
         const socket = () => sockets.at(-1) as FakeSocket;
         const cut = async () => {
@@ -115,6 +126,26 @@ export class World {
         return tab;
     }
 
+    /** Every list, whole unless its cursor is current. */
+    synced(cursors: Record<string, string> = {}) {
+        const rooms = [...(this.hasRoom ? [this.room("r")] : []), ...this.rooms];
+        const cursor = JSON.stringify([this.permissions, this.hasRoom, this.rooms]);
+        const { lists, badges } = wholeList(this.community(), rooms, { cursor });
+        const isCurrent = cursors.c === cursor;
+        const unread = Object.entries<[Seq, Seq]>(badges).filter(([, [head, read]]) => !isCurrent || head > read);
+        const { head, read, mentions } = this.thread;
+        return {
+            lists: [
+                ...(isCurrent ? [{ community: "c", cursor, member_count: 2 }] : lists),
+                { community: null, cursor: "D", whole: true, rooms: this.conversations },
+            ],
+            badges: {
+                ...Object.fromEntries(unread),
+                ...(mentions && this.hasRoom ? { t: [head, read, mentions] } : {}),
+            },
+        };
+    }
+
     private community() {
         return { id: "c", name: "Sea", permissions: this.permissions.c };
     }
@@ -138,12 +169,14 @@ export class World {
     private page(where: object = {}) {
         const page = this.log.page(where);
         for (const { thread } of page.messages) if (thread) thread.title = this.thread.title;
-        return page;
+        return { ...page, users: page.messages.map(({ by }) => ({ ...ME, id: by })) };
     }
 
     private rest({ pathname, searchParams }: URL): object | undefined {
         const [, , kind, id, part, seq] = pathname.split("/");
         if (id === "@me") return ME;
+        const people = searchParams.get("ids")?.split(",");
+        if (people) return { items: people.map((id) => ({ ...ME, id, display: id.toUpperCase() })), next: null };
         if (kind === "communities" && !id) return { items: [this.community()], next: null };
         if (kind === "communities") return part ? { items: this.hasRoom ? [this.room("r")] : [] } : this.community();
         if (kind !== "rooms") return { items: [], next: null };
@@ -161,18 +194,25 @@ export class World {
             for (const event of this.log.events.slice(after)) void settled().then(() => socket.say(event));
         };
         switch (frame.op) {
-            case "identify": {
-                const rooms = this.hasRoom ? [this.room("r")] : [];
-                return { ok: { session: "S", user: ME, communities: [this.community()], rooms, threads } };
-            }
+            case "identify":
+                this.subscribed.clear();
+                return { ok: { session: "S", user: ME, communities: [], rooms: [], threads } };
+            case "sync":
+                return { ok: this.synced(frame.cursors as Record<string, string>) };
+            case "unsubscribe":
+                this.subscribed.delete(frame.room as string);
+                if (frame.room === "r") this.live.delete(socket);
+                return { ok: {} };
             case "resume": {
                 const { r } = frame.cursors as { r?: Seq };
                 if (r !== undefined) replay(r);
                 const markers = { r: { read: this.read, mentions: 0 } };
-                return { ok: { session: "S", rooms: { r: { head, gap: (r ?? 0) > head } }, threads, markers } };
+                const rooms = [...this.subscribed.keys()].map((id) => [id, { head, gap: (r ?? 0) > head }]);
+                return { ok: { session: "S", rooms: Object.fromEntries(rooms), threads, markers } };
             }
             case "subscribe": {
                 const room = this.room(frame.room as "r" | "t");
+                this.subscribed.set(frame.room as string, frame.mode);
                 if (frame.mode === "live") replay((frame.after as Seq | undefined) ?? head);
                 else if (frame.room === "r") this.live.delete(socket);
                 return { ok: { ...room, members: 2, online: 1 } };
@@ -182,8 +222,11 @@ export class World {
             case "read":
                 this.read = Math.max(this.read, Math.min(head, frame.seq as Seq));
                 return { ok: {} };
-            case "send":
+            case "send": {
+                const known = frame.retry && this.log.events.find(({ key }) => key === frame.key);
+                if (known) return { ok: { ...known, repeat: true } };
                 return { ok: this.tell(this.log.say(frame.text as string, "me", frame.key as string)) };
+            }
             default:
                 return "seq" in frame ? this.change(frame) : { ok: { users: [] } };
         }

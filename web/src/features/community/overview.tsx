@@ -31,7 +31,7 @@ export function Overview({ id, rights }: SectionProps) {
                 <PictureChooser
                     avatar={<Avatar id={id} name={community.name} size={36} />}
                     hasPicture={!!community.avatar}
-                    save={(avatar) => updateCommunity(client.api, id, { avatar }).then(() => client.directory.read(id))}
+                    save={(avatar) => updateCommunity(client.api, id, { avatar })}
                 />
             )}
             {community.public && (

@@ -1,11 +1,4 @@
-import {
-    type CommunityId,
-    createCategory,
-    deleteCategory,
-    listCategories,
-    setOverwrite,
-    updateRoom,
-} from "@hubbub/sdk";
+import { type CommunityId, createCategory, deleteCategory, setOverwrite, updateRoom } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 
 /**
@@ -15,7 +8,7 @@ import { client } from "@/lib/client.ts";
 export async function renameCategory(community: CommunityId, from: string, to: string): Promise<void> {
     if (from === to) return;
     const { api, state } = client;
-    const categories = await listCategories(api, community);
+    const categories = state.lists.get().get(community)?.categories ?? [];
     const overwrites = categories.find(({ name }) => name === from)?.overwrites ?? [];
     if (to && overwrites.length && !categories.some(({ name }) => name === to)) {
         await createCategory(api, community, to);
@@ -36,5 +29,4 @@ export async function renameCategory(community: CommunityId, from: string, to: s
     await deleteCategory(api, community, from).catch(() => {
         // It has gone with its last room, or still has rooms that this person cannot see.
     });
-    await client.directory.read(community);
 }

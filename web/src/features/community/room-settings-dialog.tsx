@@ -37,7 +37,6 @@ export default function RoomSettingsDialog({ room: id, onClose }: { room: RoomId
                 if (location.pathname.startsWith(routes.room(id))) {
                     navigate(room.community ? routes.community(room.community) : routes.home, { replace: true });
                 }
-                await client.directory.read(room.community);
             }}
             onClose={onClose}
         >
@@ -65,7 +64,6 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                 archived: rest.archived === "on",
                 ...(isOwner ? { published: rest.published === "on" && rest.private !== "on" } : {}),
             });
-            await client.directory.read(room.community);
             toast(text("forms.saved"));
             onClose();
         },

@@ -23,7 +23,6 @@ export function Rooms({ id }: SectionProps) {
     const bringBack = async (room: RoomEntry) => {
         try {
             await updateRoom(client.api, room.id, { archived: false });
-            await client.directory.read(id);
         } catch (error) {
             toast(why(asRefusal(error)));
         }

@@ -5,6 +5,7 @@ import {
     listMentions,
     listSaved,
     listScheduled,
+    type Push,
     type ScheduledMessage,
     unsaveMessage,
     unscheduleMessage,
@@ -31,12 +32,11 @@ import { attempt } from "@/ui/attempt.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { MessageCard } from "./message-card.tsx";
 
+const hasMentions = (push: Push) => push.ev === "sync" && Object.values(push.badges ?? {}).some(([, , count]) => count);
+
 export function Mentions() {
     const list = usePaged("mentions", (cursor) => listMentions(client.api, cursor));
-    useReload(
-        (push) => push.ev === "notify" || push.ev === "read" || (push.ev === "unread" && push.mentions > 0),
-        list.reload,
-    );
+    useReload((push) => push.ev === "notify" || push.ev === "read" || hasMentions(push), list.reload);
     return (
         <CardList list={list} none={text("inbox.noMentions")}>
             {({ message, reason, ts, unread, room_name }) => (

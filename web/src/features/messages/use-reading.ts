@@ -33,12 +33,17 @@ function unreadAfter(room: RoomId): Seq | null {
  */
 export function useLastRead(room: RoomId, line: Timeline): Seq | null {
     const [lastRead, setLastRead] = useState(() => unreadAfter(room));
+    // A hidden page gets only the room's badge, and its messages when it is looked at again.
+    const missed = useSyncExternalStore(
+        client.state.rooms.subscribe,
+        () => document.hidden && unreadAfter(room) !== null,
+    );
     useEffect(() => {
-        if (isLookedAt() || !line.applied) return;
+        if (isLookedAt() || !(line.applied || missed)) return;
         setLastRead((before) => {
             const after = unreadAfter(room);
             return after !== null && (before === null || after > before) ? after : before;
         });
-    }, [room, line.applied]);
+    }, [room, line.applied, missed]);
     return lastRead;
 }

@@ -39,7 +39,7 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
     const found = useFoundMembers(id, query, isLong);
     const presences = usePresences(isLong ? null : users);
     const presenceOf = (user: string) => presences.get(user);
-    const roles = useRoles(room?.community ?? "", true);
+    const roles = useRoles(room?.community ?? "");
     const all = [...(users?.values() ?? []), ...(found?.filter((user) => !users?.has(user.id)) ?? [])];
     // The presence of a long list's members is known only once their rows are drawn.
     const matches = () => rowsOf(all, query, presenceOf).filter(({ kind }) => !isLong || kind === "member");

@@ -13,6 +13,7 @@ import { client } from "@/lib/client.ts";
 import { useReload } from "@/lib/on-change.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { type Loaded, useLoaded } from "@/lib/use-loaded.ts";
+import { changesRanks } from "@/parts/roles/use-roles.ts";
 
 const WINDOW = 100;
 /** A list up to this long is read whole, and everybody's presence is followed; in a longer one, that of the rows on screen. */
@@ -46,11 +47,7 @@ export function useMembers(room: RoomId): Loaded<Members> & { show: (position: n
     const near = useRef(0);
     const members = useLoaded(room, () => read(room, near.current), RELOAD_MS);
     const community = useRoomFacts(room)?.community;
-    useReload(
-        (push) =>
-            (push.ev === "members" && push.room === room) || (push.ev === "community" && push.community === community),
-        members.reload,
-    );
+    useReload((push) => (push.ev === "members" && push.room === room) || changesRanks(push, community), members.reload);
     useEffect(() => client.people.watchList(room), [room]);
     const { value } = members;
     const watched = value && value.total <= SHORT_MAX ? [...value.users.values()].map(({ id }) => id).join() : "";

@@ -1,9 +1,10 @@
 /** Shows a community's welcome page to somebody who has just joined it. */
 
-import { type CommunityId, readMember, readWelcome } from "@hubbub/sdk";
+import { type CommunityId, can, permissionsIn, readMember, readWelcome } from "@hubbub/sdk";
 import { useEffect, useRef } from "react";
 import { useLocation } from "wouter";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
+import { deferred } from "@/lib/deferred.ts";
 import { useRoomFacts } from "@/lib/room-facts.ts";
 import { load, save } from "@/lib/storage.ts";
 import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
@@ -12,6 +13,8 @@ import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
 const NEW_MS = 60_000;
 
 async function greet(community: CommunityId): Promise<void> {
+    // Rules that must be accepted take away `send`, and whoever has just joined is present.
+    if (can(permissionsIn(client.state, { community }), "send")) await deferred();
     const { text, rules, must_accept } = await readWelcome(client.api, community);
     const greeted = load<Record<CommunityId, true>>("greeted", {});
     // Whoever has accepted the rules has seen the page, perhaps on another device.

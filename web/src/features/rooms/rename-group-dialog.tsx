@@ -10,7 +10,6 @@ export default function RenameGroupDialog({ room: id, onClose }: { room: RoomId;
     const room = useRoomFacts(id);
     const rename = async ({ name = "" }: Values) => {
         await updateRoom(client.api, id, { name: name.trim() });
-        await client.directory.read(null);
     };
     return (
         <Confirm title={text("rooms.rename")} action={text("common.save")} run={rename} onClose={onClose}>

@@ -25,7 +25,7 @@ export function groupRooms(rooms: Iterable<RoomEntry>, community: Chosen): Group
     for (const room of listed) {
         if (room.archived) continue;
         const name = room.category ?? "";
-        groups.set(name, [...(groups.get(name) ?? []), room]);
+        if (!groups.get(name)?.push(room)) groups.set(name, [room]);
     }
     return {
         groups: [...groups]
@@ -36,7 +36,7 @@ export function groupRooms(rooms: Iterable<RoomEntry>, community: Chosen): Group
     };
 }
 
-/** Until positions are known, rooms stand in the order in which they were made. */
+/** Rooms of the same position stand in the order in which they were made. */
 const byPlace = (one: RoomEntry, other: RoomEntry) => one.position - other.position || (one.id < other.id ? -1 : 1);
 
 export interface News {

@@ -18,7 +18,10 @@ export function useThreads(room: RoomId, filter: ThreadFilter): Paged<ListedThre
     useReload(
         (push) =>
             changes("threads")(push) ||
-            ((push.ev === "room" || push.ev === "thread" || push.ev === "unread") && isHere(push.room)),
+            (((push.ev === "room" && !(push.room === room && push.type === "room.updated")) ||
+                push.ev === "thread" ||
+                push.ev === "unread") &&
+                isHere(push.room)),
         reload,
     );
     useEffect(() => {

@@ -3,6 +3,8 @@
 import { listBlocks, setBlock, type UserId } from "@hubbub/sdk";
 import { blockedPeople } from "@/lib/blocked.ts";
 import { client } from "@/lib/client.ts";
+import { defer } from "@/lib/deferred.ts";
+import { changes, onChange } from "@/lib/on-change.ts";
 
 let reads = 0;
 
@@ -22,23 +24,20 @@ export async function block(user: UserId, on: boolean): Promise<void> {
 
 /** Reads the list after each connection and each change. Returns a function that stops and forgets it. */
 export function followBlocks(): () => void {
-    const { connection } = client.state;
-    // After a failure, the next connection reads it.
-    const read = () => void readBlocks().catch(() => {});
-    let readSince: number | null = null;
-    const readIfNew = () => {
-        const { phase, since } = connection.get();
-        if (phase === "ready" && since !== readSince) read();
-        readSince = phase === "ready" ? since : null;
-    };
-    const stopReading = connection.subscribe(readIfNew);
-    const stopListening = client.on("push", (push) => {
-        if (push.ev === "user" && push.blocks_changed) read();
-    });
-    readIfNew();
+    let isRead = false;
+    const read = () =>
+        readBlocks().then(
+            () => {
+                isRead = true;
+            },
+            () => {
+                // The next connection reads it.
+            },
+        );
+    // The first screen must hide the messages of blocked people.
+    const stop = onChange(changes("blocks"), read, () => (isRead ? defer(read) : read()));
     return () => {
-        stopReading();
-        stopListening();
+        stop();
         reads++;
         blockedPeople.set([]);
     };

@@ -1,4 +1,4 @@
-/** Finds out why the person may not write in a community, and reads their rights again when that ends. */
+/** Finds out why the person may not write in a community. */
 
 import { type Community, type CommunityId, can, readMember, readOwnTimeout, readRaidMode } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
@@ -29,7 +29,7 @@ async function restrictionIn({ id, permissions }: Community): Promise<Restrictio
     return isNewcomer ? { kind: "raid", until, reason: null } : null;
 }
 
-/** The server sends no push when a restriction ends by itself. Returns a function that stops following. */
+/** A restriction is checked again at its end, since it may have been extended. Returns a function that stops following. */
 export function followRestrictions(): () => void {
     const checked = new Map<CommunityId, Community>();
     const timers = new Map<CommunityId, ReturnType<typeof setTimeout>>();
@@ -42,8 +42,10 @@ export function followRestrictions(): () => void {
         restrictions.set({ ...restrictions.get(), [id]: found });
         if (!found) return;
         const left = Math.max(0, Date.parse(found.until) - client.serverNow());
-        const reread = () => void client.directory.read(id);
-        timers.set(id, setTimeout(reread, Math.min(left + MARGIN_MS, WAIT_MS_MAX)));
+        timers.set(
+            id,
+            setTimeout(() => void check(community), Math.min(left + MARGIN_MS, WAIT_MS_MAX)),
+        );
     };
     const checkChanged = () => {
         for (const one of client.state.communities.get().values()) if (checked.get(one.id) !== one) void check(one);

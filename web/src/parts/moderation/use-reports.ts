@@ -1,6 +1,7 @@
 import { type CommunityId, listReports, type ModerationReport } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { client } from "@/lib/client.ts";
+import { deferred, hurry } from "@/lib/deferred.ts";
 import { useRights } from "@/lib/rights.ts";
 import { type Paged, usePaged } from "@/lib/use-paged.ts";
 
@@ -11,7 +12,7 @@ const GATHER_MS = 500;
 export function useReports(id: CommunityId): Paged<ModerationReport> {
     const isModerator = useRights({ community: id })("manageMessages");
     const reports = usePaged<ModerationReport>(`${id} ${isModerator}`, async (cursor) =>
-        isModerator ? listReports(client.api, id, cursor) : { items: [], next: null },
+        isModerator ? deferred().then(() => listReports(client.api, id, cursor)) : { items: [], next: null },
     );
     const { reload } = reports;
     useEffect(() => {
@@ -20,6 +21,7 @@ export function useReports(id: CommunityId): Paged<ModerationReport> {
             if (push.ev !== "community" || push.community !== id || !push.reports) return;
             timer ??= setTimeout(() => {
                 timer = undefined;
+                void hurry();
                 void reload();
             }, GATHER_MS);
         });

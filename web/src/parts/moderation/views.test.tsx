@@ -12,16 +12,17 @@ const READ_ONLY = "5";
 const inMs = (ms: number) => new Date(Date.now() + ms).toISOString();
 
 async function showClosed() {
-    node.on(`GET ${C}`, () => ({ id: "c", name: "Sea", permissions: READ_ONLY }));
+    node.list.details = { permissions: READ_ONLY };
     await show(<WhyClosed room="r" otherwise="No right." />);
     onTestFinished(followRestrictions());
 }
 
-test("a timeout shows its reason, and the rights are read again when it ends", async () => {
+test("a timeout shows its reason, until the rights are back", async () => {
     node.on(`GET ${C}/timeouts/@me`, () => ({ until: inMs(0), reason: "Cool off" }));
     await showClosed();
     await screen.findByText(/You are in a timeout until .* Reason: Cool off/);
-    node.on(`GET ${C}`, () => ({ id: "c", name: "Sea", permissions: "7" }));
+    node.list.details = { permissions: "7" };
+    node.pushList();
     await screen.findByText("No right.");
 });
 

@@ -9,7 +9,7 @@ export function RoleDot({ role }: { role: Role }) {
 }
 
 export function RoleBadges({ community, ids }: { community: CommunityId; ids: readonly string[] }) {
-    const roles = useRoles(community, true)?.filter((role) => ids.includes(role.id));
+    const roles = useRoles(community)?.filter((role) => ids.includes(role.id));
     return roles?.map((role) => (
         <Badge key={role.id}>
             <RoleDot role={role} />

@@ -12,6 +12,6 @@ export default function RoleName({ id }: { id: string }) {
     const listed = client.state.rooms.get().get(room);
     // Most threads are not in the room list.
     const { value: unlisted } = useLoaded(room, async () => (listed ? null : readRoom(client.api, room)));
-    const name = useRoles((listed ?? unlisted)?.community ?? "", true)?.find((role) => role.id === id)?.name;
+    const name = useRoles((listed ?? unlisted)?.community ?? "")?.find((role) => role.id === id)?.name;
     return name ? <bdi>@{name.replace(/^@/, "")}</bdi> : text("markdown.role");
 }

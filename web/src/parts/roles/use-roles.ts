@@ -1,52 +1,19 @@
-/** The roles of communities, shared by all views that show them, and who outranks whom. */
+/** The roles of a community, and who outranks whom. */
 
-import { type CommunityId, listRoles, type Member, type Role, readMember } from "@hubbub/sdk";
-import { useEffect } from "react";
-import { client, useCommunities, useMe, useValue } from "@/lib/client.ts";
-import { createStore } from "@/lib/store.ts";
+import { type CommunityId, type Member, type Push, type Role, readMember } from "@hubbub/sdk";
+import { useEffect, useSyncExternalStore } from "react";
+import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 
-/** All members get the same push, so their reads are spread over this time. */
-const SPREAD_MS = 2_000;
+const { lists } = client.state;
 
-const known = createStore<Readonly<Record<CommunityId, readonly Role[]>>>({});
-const reading = new Map<CommunityId, Promise<Role[]>>();
+/** A community's roles, the highest first. */
+export const useRoles = (id: CommunityId): readonly Role[] | undefined =>
+    useSyncExternalStore(lists.subscribe, () => lists.get().get(id)?.roles);
 
-/** Reads a community's roles. Of overlapping reads, the last one counts. */
-export async function readRoles(id: CommunityId): Promise<void> {
-    const read = listRoles(client.api, id);
-    reading.set(id, read);
-    try {
-        const roles = await read;
-        if (reading.get(id) === read) known.set({ ...known.get(), [id]: roles });
-    } finally {
-        if (reading.get(id) === read) reading.delete(id);
-    }
-}
-
-/** After a failure, the next view that opens tries again. */
-const refresh = (id: CommunityId) => void readRoles(id).catch(() => {});
-
-/** Keeps the roles that were read up to date. Returns a function that stops and forgets them. */
-export function followRoles(): () => void {
-    const stop = client.on("push", (push) => {
-        if (push.ev !== "community" || !push.roles_changed || !known.get()[push.community]) return;
-        setTimeout(() => refresh(push.community), Math.random() * SPREAD_MS);
-    });
-    return () => {
-        stop();
-        reading.clear();
-        known.set({});
-    };
-}
-
-/** A community's roles, the highest first. They are read again when the view opens, unless `mayBeOld`. */
-export function useRoles(id: CommunityId, mayBeOld = false): readonly Role[] | undefined {
-    useEffect(() => {
-        if (id && !reading.has(id) && !(mayBeOld && known.get()[id])) refresh(id);
-    }, [id, mayBeOld]);
-    return useValue(known)[id];
-}
+/** Whether a push changes a community's roles, its owner or the person's permissions in it. */
+export const changesRanks = (push: Push, id: CommunityId | null | undefined): boolean =>
+    push.ev === "sync" && !!push.lists?.some((list) => list.community === id && (list.roles || list.details));
 
 export interface Rank {
     /** The position of the person's highest role; infinite for the owner. */
@@ -60,15 +27,10 @@ export interface Rank {
 export function useRank(id: CommunityId): Rank {
     const me = useMe()?.id ?? "";
     const community = useCommunities().get(id);
-    const roles = useRoles(id, true) ?? [];
+    const roles = useRoles(id) ?? [];
+    // The roles that the person holds are not pushed, but their permissions change with them.
     const { value: mine, reload } = useLoaded(id, () => readMember(client.api, id, me));
-    useEffect(
-        () =>
-            client.on("push", (push) => {
-                if (push.ev === "community" && push.community === id && push.permissions_changed) void reload();
-            }),
-        [id, reload],
-    );
+    useEffect(() => client.on("push", (push) => void (changesRanks(push, id) && reload())), [id, reload]);
     const positionOf = (user: string, held: readonly string[] = []) =>
         user === community?.owner
             ? Number.POSITIVE_INFINITY

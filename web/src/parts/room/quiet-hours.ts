@@ -2,6 +2,7 @@
 
 import { type NotificationSettings, readNotificationSettings } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
+import { defer } from "@/lib/deferred.ts";
 import { changes, onChange } from "@/lib/on-change.ts";
 import { createStore } from "@/lib/store.ts";
 
@@ -11,7 +12,8 @@ export const notificationSettings = createStore<NotificationSettings | null>(nul
 export const followNotificationSettings = (): (() => void) =>
     onChange(
         changes("notification_settings"),
-        () => void readNotificationSettings(client.api).then(notificationSettings.set, () => {}),
+        () => readNotificationSettings(client.api).then(notificationSettings.set, () => {}),
+        defer,
     );
 
 /** Whether `now` lies within the quiet hours. */

@@ -11,6 +11,7 @@ import {
     setUnreadFrom,
 } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
+import { defer } from "@/lib/deferred.ts";
 import { changes, onChange } from "@/lib/on-change.ts";
 import { MARKS_COPY, type RoomMarks, roomMarks } from "@/lib/room-marks.ts";
 import { save } from "@/lib/storage.ts";
@@ -56,4 +57,4 @@ export function markRead(room: RoomEntry): void {
 }
 
 /** Returns a function that stops following. */
-export const followMarks = (): (() => void) => onChange(changes("room_preferences"), () => void read());
+export const followMarks = (): (() => void) => onChange(changes("room_preferences"), read, defer);

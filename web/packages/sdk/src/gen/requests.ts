@@ -10,7 +10,8 @@ export interface Requests {
             token: string;
             /** What the device calls itself. */
             device?: string;
-            intents?: ReadonlyArray<"messages" | "reactions" | "members" | "typing" | "presence" | "unread">;
+            /** Without it, all but `sync`, which leaves `communities` and `rooms` of the answer empty. */
+            intents?: ReadonlyArray<"messages" | "reactions" | "members" | "typing" | "presence" | "unread" | "sync">;
         };
         answer: {
             /** The opaque token for `resume`. */
@@ -299,5 +300,22 @@ export interface Requests {
                 message: string;
             }>;
         };
+    };
+    /** Follows the room lists and badges of all the user's communities and conversations; `sync` pushes follow the answer. */
+    sync: {
+        fields: {
+            /** The cursor of each list that the client holds, by community or `conversations`. */
+            cursors?: Record<string, string>;
+            /** As in `visibility`. */
+            hidden?: boolean;
+        };
+        answer: server.Synced;
+    };
+    /** Says whether anybody looks at the client. A hidden one gets no `typing` and no `presence`. */
+    visibility: {
+        fields: {
+            hidden: boolean;
+        };
+        answer: Record<string, never>;
     };
 }

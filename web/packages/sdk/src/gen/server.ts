@@ -459,6 +459,26 @@ export type Community = {
     public: boolean;
 };
 
+/** A community as one of its members sees it. */
+export type CommunityDetails = {
+    /** The file id of its picture. */
+    avatar?: string;
+    /** When it was created. */
+    created_at: Timestamp;
+    /** A short description. */
+    description: string;
+    /** Its id. */
+    id: CommunityId;
+    /** Its name. */
+    name: string;
+    /** Its owner. */
+    owner: UserId;
+    /** The user's permissions in it. */
+    permissions: string;
+    /** Whether anyone may join. */
+    public: boolean;
+};
+
 /** An opaque id: 13 characters of Crockford base32. */
 export type CommunityId = string;
 
@@ -1188,6 +1208,66 @@ export type LinkedIdentity = {
     provider: string;
 };
 
+/** How a community, or the list of conversations, differs from what the client has. */
+export type ListChange = {
+    /** All its stored categories, if any has changed. Empty for a user who manages neither rooms nor roles. */
+    categories?: Category[];
+    /** The community; null for the conversations. */
+    community: CommunityId | null;
+    /** Names the list as it is after this change. */
+    cursor: string;
+    /** The community itself, if it has changed. */
+    details?: CommunityDetails;
+    /** How many members the community has. It is sent with the answer and with a whole list. */
+    member_count?: number;
+    /** Rooms that were deleted, or that the user does not see any more. */
+    removed?: RoomId[];
+    /** All its roles, if any has changed. */
+    roles?: Role[];
+    /** Rooms that are new to the user or have changed. */
+    rooms?: ListedRoom[];
+    /** Whether this is the whole list, which replaces what the client has. */
+    whole?: boolean;
+};
+
+/** A room in a list: what [`crate::room::Room`] has, without what changes with every event. */
+export type ListedRoom = {
+    /** Whether it is closed to new messages. */
+    archived: boolean;
+    /** Seconds without a message after which its threads are listed as archived. */
+    auto_archive_s?: number;
+    /** The category it is listed under. */
+    category: string | null;
+    /** When it was created. */
+    created_at: Timestamp;
+    /** Its id. */
+    id: RoomId;
+    /** What it is for. */
+    kind: RoomKind;
+    /** Whether links in its messages get previews. */
+    link_previews?: boolean;
+    /** Its name; empty for a conversation that has none. */
+    name: string;
+    /** Everyone in a conversation, the user included. */
+    people?: UserId[];
+    /** The user's permissions in it. */
+    permissions: string;
+    /** Its place in the list, from 0. */
+    position: number;
+    /** Whether only its own members see it. */
+    private: boolean;
+    /** Whether it is marked as readable on the web. */
+    published: boolean;
+    /** Whether a forum's posts need a tag. */
+    require_tag?: boolean;
+    /** Seconds a member waits between two sends; 0 for none. */
+    slow_mode_s: number;
+    /** The tags that a forum offers. */
+    tags?: string[];
+    /** Its topic. */
+    topic: string;
+};
+
 /** A thread in a list. */
 export type ListedThread = {
     /** When its newest message was sent, or else when it was started. */
@@ -1905,6 +1985,8 @@ export type Push = {
     ev: "reconnect";
 } | {
     ev: "resumed";
+} | Synced & {
+    ev: "sync";
 };
 
 /** The keys that messages for a browser are encrypted with, in base64url. */
@@ -2812,6 +2894,16 @@ export type Supervisors = {
     people_failed: number | null;
     /** Shards whose supervisor did not answer. */
     silent: number[];
+};
+
+/** The answer to `sync`, and the contents of a `sync` push. */
+export type Synced = {
+    /** `[head, read, mentions]` by room. A listed room that the answer leaves out has nothing unread. */
+    badges?: Record<string, number[]>;
+    /** Communities that the user does not belong to any more. */
+    left?: CommunityId[];
+    /** In the answer every list; in a push those that have changed. */
+    lists?: ListChange[];
 };
 
 /** A thread, begun or found. */

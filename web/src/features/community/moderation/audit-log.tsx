@@ -63,7 +63,7 @@ export function AuditLog({ id }: SectionProps) {
 function Entry({ community, entry }: { community: CommunityId; entry: AuditEntry }) {
     const { action, target, name, by, ts, reason } = entry;
     const changes = entry.changes as Changes;
-    const roles = useRoles(community, true);
+    const roles = useRoles(community);
     const subject = subjectOf(changes) ?? "";
     useEffect(() => {
         if (subject) client.people.need(subject);

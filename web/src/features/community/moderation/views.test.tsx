@@ -10,8 +10,7 @@ const TS = "2030-01-02T03:04:05.000Z";
 
 async function showSection(section: string) {
     node.people.push(user("Bo"));
-    node.on(`GET ${C}`, () => ({ id: "c", name: "Sea", permissions: String(bitOf("administrator")) }));
-    node.on(`GET ${C}/roles`, () => page([]));
+    node.list.details = { permissions: String(bitOf("administrator")) };
     await show(<CommunitySettings id="c" section={section} />);
 }
 

@@ -107,7 +107,7 @@ export function Overwrites({ community, place, hint, overwrites, onChanged }: Ov
 }
 
 function useSubjectName(community: CommunityId, { id, kind }: Overwrite): string {
-    const role = useRoles(community, true)?.find((one) => one.id === id);
+    const role = useRoles(community)?.find((one) => one.id === id);
     const user = useValue(client.state.users.of(id));
     useEffect(() => {
         if (kind === "member") client.people.need(id);

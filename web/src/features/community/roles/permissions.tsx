@@ -5,13 +5,12 @@ import {
     copyOverwrites,
     createCategory,
     deleteCategory,
-    listCategories,
     listOverwrites,
     type Overwrite,
     type RoomEntry,
 } from "@hubbub/sdk";
 import { useState } from "react";
-import { client } from "@/lib/client.ts";
+import { client, useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -34,10 +33,11 @@ const keyOf = (category: string) => `/${category}`;
 export function Permissions({ id, rights: { may } }: SectionProps) {
     const all = useCommunityRooms(id);
     const rooms = all.filter(hasEditablePermissions);
+    const stored = useValue(client.state.lists).get(id)?.categories;
     const mayList = may("manageRoles");
-    const { value: categories = [], reload } = useLoaded(`${id} ${mayList}`, async () =>
-        mayList ? listCategories(client.api, id) : [],
-    );
+    const categories = (mayList && stored) || [];
+    /** Waits for the change, so that the form does not show the old state in between. */
+    const reload = () => client.directory.read(id);
     const [chosen, choose] = useState("");
     const [isCreating, setCreating] = useState(false);
     const category = categories.find(({ name }) => keyOf(name) === chosen);

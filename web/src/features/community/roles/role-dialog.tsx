@@ -6,8 +6,6 @@ import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { RightSwitches } from "@/parts/roles/right-groups.tsx";
-import { readRoles } from "@/parts/roles/use-roles.ts";
-import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -44,7 +42,6 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
                 : { ...basics, colour, ...(isOwner ? { needs_second_factor: values.factor === "on" } : {}) };
             await updateRole(client.api, community, role.id, changes, values.reason);
         }
-        attempt(readRoles(community));
     };
     return (
         <Confirm

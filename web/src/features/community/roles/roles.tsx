@@ -3,24 +3,22 @@ import { ArrowDown, ArrowUp, Pencil, Plus, Trash2 } from "lucide-react";
 import { useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
-import { useLoaded } from "@/lib/use-loaded.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { namesOf } from "@/parts/roles/rights.ts";
 import { RoleDot } from "@/parts/roles/role-badges.tsx";
-import { readRoles, useRank, useRoles } from "@/parts/roles/use-roles.ts";
+import { useRank, useRoles } from "@/parts/roles/use-roles.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
-import { Failed, Loading } from "@/ui/states.tsx";
+import { Loading } from "@/ui/states.tsx";
 import css from "../community.module.css";
 import type { SectionProps } from "../section-props.ts";
 import { RoleDialog } from "./role-dialog.tsx";
 import { swapped } from "./role-order.ts";
 
 export function Roles({ id }: SectionProps) {
-    const { refusal, reload } = useLoaded(id, () => readRoles(id));
-    const roles = useRoles(id, true);
+    const roles = useRoles(id);
     const { lowerRoles } = useRank(id);
     const [edited, edit] = useState<Role | "new" | null>(null);
     const [asked, ask] = useState<Role | null>(null);
@@ -35,7 +33,8 @@ export function Roles({ id }: SectionProps) {
                 await updateRole(client.api, id, role, { position });
             }
         } finally {
-            await reload();
+            // The next move is worked out from the new positions.
+            await client.directory.read(id);
             isMoving.current = false;
         }
     };
@@ -91,7 +90,7 @@ export function Roles({ id }: SectionProps) {
                     </Button>
                 }
             >
-                {roles?.map(row) ?? (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
+                {roles?.map(row) ?? <Loading />}
             </Panel>
             {edited && <RoleDialog community={id} role={edited === "new" ? null : edited} onClose={() => edit(null)} />}
             {asked && (
@@ -99,7 +98,7 @@ export function Roles({ id }: SectionProps) {
                     title={text("forms.deleteOf", { name: asked.name })}
                     action={text("forms.delete")}
                     isDanger
-                    run={({ reason }) => deleteRole(client.api, id, asked.id, reason).then(reload)}
+                    run={({ reason }) => deleteRole(client.api, id, asked.id, reason)}
                     onClose={() => ask(null)}
                 >
                     {(mistakes) => (

@@ -11,16 +11,14 @@ const role = (id: string, name: string, position: number) => ({ id, name, positi
 /** Ada is a steward: below the captains, above the crew. */
 async function showSection(section: string, permissions = MINE) {
     node.rooms[0] = { id: "r", name: "general", category: "Work", permissions };
-    node.on(`GET ${C}`, () => ({ id: "c", name: "Sea", owner: "other", permissions }));
+    node.list.details = { owner: "other", permissions };
     node.on(`GET ${C}/members/me`, () => ({ user: ME, roles: ["steward"] }));
-    node.on(`GET ${C}/roles`, () =>
-        page([
-            role("c", "@everyone", 0),
-            role("crew", "Crew", 1),
-            role("captain", "Captain", 3),
-            role("steward", "Steward", 2),
-        ]),
-    );
+    node.list.roles = [
+        role("c", "@everyone", 0),
+        role("crew", "Crew", 1),
+        role("captain", "Captain", 3),
+        role("steward", "Steward", 2),
+    ];
     await show(<CommunitySettings id="c" section={section} />);
 }
 
@@ -71,9 +69,8 @@ test("members can be removed only from above", async () => {
 });
 
 test("an overwrite never allows and denies the same right, and a changed room is no longer synced", async () => {
-    let overwrite = { id: "crew", kind: "role", allow: "2", deny: "0" };
-    const category = { name: "Work", overwrites: [overwrite] };
-    node.on(`GET ${C}/categories`, () => page([category]));
+    let overwrite = { id: "crew", kind: "role" as const, allow: "2", deny: "0" };
+    node.list.categories = [{ name: "Work", overwrites: [overwrite] }];
     node.on("GET /v1/rooms/r/overwrites", () => page([overwrite]));
     node.on("PUT /v1/rooms/r/overwrites/crew", ({ body }) => {
         overwrite = { ...overwrite, ...body };

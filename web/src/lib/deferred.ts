@@ -1,0 +1,51 @@
+/**
+ * Requests that the first screen does not need, and those that only make up for pushes missed while disconnected.
+ *
+ * They wait until the person touches the page. What they bring mostly changes by the person's own hand on another
+ * device, so a tab that is left alone has no use for it, and a crowd that reconnects does not ask all at once.
+ */
+
+/** After an input, the person counts as present for this long. */
+const PRESENT_MS = 10_000;
+/** Without an input, a page that was opened within `NEW_MS` and is on screen waits between one and two times this. */
+const WATCHED_MS = 5_000;
+const NEW_MS = 30_000;
+/** Any other page waits between one and two times this. */
+const UNWATCHED_MS = 120_000;
+
+const waiting = new Set<() => unknown>();
+let running: Promise<unknown> = Promise.resolve();
+let timer: ReturnType<typeof setTimeout> | undefined;
+// This module loads after the first screen, and the person may have signed in or clicked by then.
+let presentAt = navigator.userActivation?.hasBeenActive ? performance.now() : -PRESENT_MS;
+
+function run(): Promise<unknown> {
+    clearTimeout(timer);
+    timer = undefined;
+    const tasks = [...waiting];
+    waiting.clear();
+    if (tasks.length) running = Promise.allSettled([running, ...tasks.map(async (task) => task())]).then(() => {});
+    return running;
+}
+
+/** Runs a task now if the person is present, or else later; once, however often it is given meanwhile. */
+export function defer(task: () => unknown): void {
+    waiting.add(task);
+    const now = performance.now();
+    const ms = now < NEW_MS && !document.hidden ? WATCHED_MS : UNWATCHED_MS;
+    if (now - presentAt < PRESENT_MS) void run();
+    else timer ??= setTimeout(run, ms * (1 + Math.random()));
+}
+
+export const deferred = (): Promise<void> => new Promise((resolve) => defer(resolve));
+
+/** Ends the wait, for something that depends on these requests. Settles when they have been answered. */
+export function hurry(): Promise<unknown> {
+    presentAt = performance.now();
+    return run();
+}
+
+for (const name of ["pointermove", "pointerdown", "keydown", "wheel"]) {
+    addEventListener(name, hurry, { capture: true, passive: true });
+}
+document.addEventListener("visibilitychange", () => document.hidden || hurry());
