@@ -14,6 +14,7 @@ pub mod append;
 pub mod claims;
 pub mod communities;
 pub mod credentials;
+pub mod crowds;
 pub mod deleted;
 pub mod feed;
 pub mod fence;
@@ -110,7 +111,16 @@ macro_rules! conformance_tests {
             ;
             threads:
                 a_new_title_replaces_the_old_one_in_room_and_log,
-                threads_with_unread_mentions_are_found_by_user,
+            ;
+            crowds:
+                a_read_state_has_the_markers_and_the_mentions_after_them,
+                new_markers_only_move_forward_even_if_some_exist,
+                a_person_is_an_account_with_its_memberships,
+                participants_of_several_conversations_are_read_at_once,
+                members_who_join_together_are_stored_in_order_and_counted_once,
+                sanctions_of_several_users_are_read_at_once,
+                several_uses_of_an_invite_count_all_or_none,
+                a_session_is_signed_in_until_it_ends_or_its_account_is_disabled,
             ;
             keys:
                 recent_keys_are_those_of_the_window_newest_first,
@@ -184,11 +194,13 @@ macro_rules! conformance_tests {
                 the_audit_log_is_read_newest_first_and_filtered,
                 a_reporter_reports_the_same_thing_once,
                 a_deleted_community_leaves_no_moderation_behind,
+                the_rooms_that_a_user_wrote_in_are_found_by_community_and_time,
                 the_messages_of_one_author_are_found_in_a_range,
                 a_block_has_a_direction_and_shows_in_a_conversation,
             ;
             inbox:
                 decisions_are_stored_once_with_their_position,
+                a_deferred_event_is_kept_until_it_is_finished,
                 a_push_is_due_until_it_is_postponed_or_finished,
                 a_subscription_lasts_as_long_as_its_session_and_its_browser,
                 settings_are_found_by_user_and_by_time,

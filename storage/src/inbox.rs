@@ -50,6 +50,17 @@ impl Notification {
 /// The order of an inbox.
 pub type InboxPlace = (Timestamp, RoomId, Seq);
 
+/// An event that is decided apart from its shard's feed, because it may concern many people.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Deferred {
+    /// The event's room.
+    pub room: RoomId,
+    /// The event.
+    pub seq: Seq,
+    /// The first and the last message that it is about; they differ only for a purge.
+    pub messages: (Seq, Seq),
+}
+
 /// What follows from some events. It is stored in one transaction, and storing it twice changes nothing.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Decisions {
@@ -63,6 +74,10 @@ pub struct Decisions {
     pub follows: Vec<Follow>,
     /// The time of the newest message of threads.
     pub activity: BTreeMap<RoomId, Timestamp>,
+    /// Events that `positions` pass without their being decided.
+    pub deferred: Vec<Deferred>,
+    /// The deferred event that is decided with this.
+    pub finished: Option<Deferred>,
     /// How far the feeds of shards are decided with this. A position never moves back.
     pub positions: BTreeMap<ShardId, ShardSeq>,
 }
@@ -73,15 +88,19 @@ pub trait InboxStore: Send + Sync + Debug {
     /// How far the feed of each shard has been decided; shards that are left out, not at all.
     async fn notification_positions(&self) -> Result<BTreeMap<ShardId, ShardSeq>, StoreError>;
 
+    /// The deferred events that are not finished, by room and seq.
+    async fn deferred_events(&self) -> Result<Vec<Deferred>, StoreError>;
+
     /// Stores all of `decisions`, or nothing.
     async fn record_decisions(&self, decisions: &Decisions) -> Result<(), StoreError>;
 
-    /// The notifications about the messages of `room` from `first` to `last`.
+    /// Up to `limit` notifications about the messages of `room` from `first` to `last`.
     async fn notifications_about(
         &self,
         room: RoomId,
         first: Seq,
         last: Seq,
+        limit: usize,
     ) -> Result<Vec<Notification>, StoreError>;
 
     /// The notifications for these recipients that belong in an inbox, newest first, from below `before`.
@@ -92,8 +111,13 @@ pub trait InboxStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<Notification>, StoreError>;
 
-    /// The notifications that are to be pushed at `now`, oldest first, at most `limit`.
-    async fn due_pushes(&self, now: Timestamp, limit: usize) -> Result<Vec<Notification>, StoreError>;
+    /// The notifications that are due later than `after` and by `now`, oldest first, at most `limit`.
+    async fn due_pushes(
+        &self,
+        after: Option<Timestamp>,
+        now: Timestamp,
+        limit: usize,
+    ) -> Result<Vec<Notification>, StoreError>;
 
     /// Sets the time of the next push of these notifications. Without one, those that no inbox lists are removed.
     async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), StoreError>;

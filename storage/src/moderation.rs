@@ -67,7 +67,11 @@ pub trait ModerationStore: Send + Sync + Debug {
     /// The policies of those communities that have one, in any order.
     async fn policies(&self, communities: &[CommunityId]) -> Result<Vec<(CommunityId, Policy)>, StoreError>;
     /// A user's sanctions in a community, including those that are over; a ban comes first.
-    async fn sanctions_of(&self, community: CommunityId, user: UserId) -> Result<Vec<Sanction>, StoreError>;
+    async fn sanctions_of(&self, community: CommunityId, user: UserId) -> Result<Vec<Sanction>, StoreError> {
+        self.sanctions_of_all(&[(community, user)]).await
+    }
+    /// The same for several distinct pairs of community and user.
+    async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError>;
     /// Sanctions of one kind that apply at `now`, by user id after `after`, at most `limit`.
     async fn sanctions(
         &self,
@@ -97,6 +101,14 @@ pub trait ModerationStore: Send + Sync + Debug {
     async fn report(&self, community: CommunityId, id: EntryId) -> Result<Option<Report>, StoreError>;
     /// How many reports of a reporter are waiting; `None` counts those of automod.
     async fn report_count(&self, community: CommunityId, reporter: Option<UserId>) -> Result<u64, StoreError>;
+    /// The rooms and threads of a community in which `user` wrote at `since` or later, by id. Those in which the user
+    /// wrote up to a week earlier may be among them.
+    async fn rooms_written_in(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        since: Timestamp,
+    ) -> Result<Vec<RoomId>, StoreError>;
     /// The messages of `user` in `room` with seqs above `after` and up to `until`, in order, with their times.
     async fn messages_by(
         &self,

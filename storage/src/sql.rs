@@ -75,6 +75,9 @@ pub(crate) trait Database: Send + Sync + Debug {
     /// The database's row type.
     type Row: Columns;
 
+    /// A table and a condition, whose rows have the `room_id` of every message that user `$1` wrote at `$2` or later.
+    const WRITTEN_SINCE: &'static str;
+
     /// Exposes a list parameter as a table `wanted` with one column, `value`.
     fn list(parameter: usize, of: ListOf) -> String;
 
@@ -92,6 +95,10 @@ pub(crate) trait Database: Send + Sync + Debug {
 
     /// A condition: the `body` of the row `row` contains `bytes`, which are ASCII without an apostrophe or backslash.
     fn body_contains(row: &str, bytes: &str) -> String;
+
+    /// Inserts markers from lists of users, rooms and seqs, and fails if one exists; for a database in which that is
+    /// much faster than an upsert.
+    const INSERT_MARKERS: Option<&'static str> = None;
 
     /// The statements for effects, in order.
     fn effects(effects: &[Effect]) -> Vec<Statement> {

@@ -19,7 +19,7 @@ use super::{
 use crate::{
     Effect, Store,
     facts::Session,
-    inbox::{Decisions, Notification},
+    inbox::{Decisions, Deferred, Notification},
     notifications::ChosenLevel,
     push::PushSubscription,
 };
@@ -45,7 +45,8 @@ pub async fn decisions_are_stored_once_with_their_position(store: Arc<dyn Store>
     }
     assert_eq!(store.notification_positions().await.expect("a read")[&SHARD], ShardSeq(9));
     assert_eq!(store.mention_counts(ADA, &[ROOM]).await.expect("a read")[&ROOM], 1);
-    assert_eq!(store.notifications_about(ROOM, Seq(1), Seq(2)).await.expect("a read"), added[..3]);
+    assert_eq!(store.notifications_about(ROOM, Seq(1), Seq(2), 9).await.expect("a read"), added[..3]);
+    assert_eq!(store.notifications_about(ROOM, Seq(1), Seq(2), 2).await.expect("a read"), added[..2]);
     assert_eq!(store.inbox(&[ADA], None, 9).await.expect("a read"), [added[3], added[0]]);
     assert_eq!(store.inbox(&[ADA, EVE], Some(added[3].place()), 9).await.expect("a read"), added[..1]);
 
@@ -60,16 +61,31 @@ pub async fn decisions_are_stored_once_with_their_position(store: Arc<dyn Store>
     assert_eq!(store.inbox(&[ADA], None, 9).await.expect("a read"), []);
 }
 
+pub async fn a_deferred_event_is_kept_until_it_is_finished(store: Arc<dyn Store>) {
+    let deferred = [4, 5].map(|seq| Deferred { room: ROOM, seq: Seq(seq), messages: (Seq(1), Seq(3)) }).to_vec();
+    for _ in 0..2 {
+        let decisions = Decisions { deferred: deferred.clone(), ..Decisions::default() };
+        store.record_decisions(&decisions).await.expect("a write");
+    }
+    assert_eq!(store.deferred_events().await.expect("a read"), deferred);
+    store
+        .record_decisions(&Decisions { finished: Some(deferred[0]), ..Decisions::default() })
+        .await
+        .expect("a write");
+    assert_eq!(store.deferred_events().await.expect("a read"), deferred[1..]);
+}
+
 pub async fn a_push_is_due_until_it_is_postponed_or_finished(store: Arc<dyn Store>) {
     let added = vec![about(ADA, 1, Cause::Mention), about(ADA, 2, Cause::Dm), about(ADA, 3, Cause::Dm)];
     store.record_decisions(&Decisions { added: added.clone(), ..Decisions::default() }).await.expect("a write");
-    assert_eq!(store.due_pushes(Timestamp(2), 9).await.expect("a read"), added[..2]);
+    assert_eq!(store.due_pushes(None, Timestamp(2), 9).await.expect("a read"), added[..2]);
+    assert_eq!(store.due_pushes(Some(Timestamp(1)), Timestamp(2), 9).await.expect("a read"), added[1..2]);
     store.set_push_at(&added[..2], None).await.expect("a write");
     store.set_push_at(&added[2..], Some(Timestamp(9))).await.expect("a write");
-    assert_eq!(store.due_pushes(Timestamp(8), 9).await.expect("a read"), []);
+    assert_eq!(store.due_pushes(None, Timestamp(8), 9).await.expect("a read"), []);
     let left =
         [Notification { push_at: None, ..added[0] }, Notification { push_at: Some(Timestamp(9)), ..added[2] }];
-    assert_eq!(store.notifications_about(ROOM, Seq(0), Seq(9)).await.expect("a read"), left);
+    assert_eq!(store.notifications_about(ROOM, Seq(0), Seq(9), 9).await.expect("a read"), left);
 }
 
 pub async fn a_subscription_lasts_as_long_as_its_session_and_its_browser(store: Arc<dyn Store>) {

@@ -182,6 +182,21 @@ pub async fn the_messages_of_one_author_are_found_in_a_range(store: Arc<dyn Stor
     assert_eq!(store.messages_by(ROOM, BOB, Seq(4), Seq(9)).await.expect("a read"), [at(5)]);
 }
 
+pub async fn the_rooms_that_a_user_wrote_in_are_found_by_community_and_time(store: Arc<dyn Store>) {
+    let put = |id| Effect::PutRoom(Box::new(room(id, Some(OWLS), RoomKind::Text)));
+    apply(&store, &[ROOM, OTHER_ROOM].map(put)).await;
+    let mut owner = Owner::of(&store, SHARD).await;
+    owner.put(OTHER_ROOM, BOB, EventBody::MessageCreated(Box::default())).await;
+    owner.now = owner.now.plus_ms(8 * 24 * 3_600 * 1_000);
+    for (room, by) in [(ROOM, BOB), (ROOM, BOB), (OTHER_ROOM, ADA)] {
+        owner.stage(room, by, EventBody::MessageCreated(Box::default()));
+    }
+    owner.put(OTHER_ROOM, BOB, EventBody::MessagePinned { target: Seq(1) }).await;
+    assert_eq!(store.rooms_written_in(OWLS, BOB, owner.now).await.expect("a read"), [ROOM]);
+    assert_eq!(store.rooms_written_in(OWLS, BOB, DAWN).await.expect("a read").len(), 2);
+    assert_eq!(store.rooms_written_in(CATS, BOB, DAWN).await.expect("a read"), []);
+}
+
 pub async fn a_block_has_a_direction_and_shows_in_a_conversation(store: Arc<dyn Store>) {
     let members = [(ROOM, ADA), (ROOM, BOB), (OTHER_ROOM, BOB), (OTHER_ROOM, EVE)];
     apply(&store, &members.map(|(room, user)| Effect::PutRoomMember { room, user })).await;

@@ -22,8 +22,8 @@ use crate::{
     credentials::Credential,
     effect::{Effect, but_for},
     error::StoreError,
-    facts::{Community, Invite, Member, MentionedThread, ResumeState, Room, SanctionKind, Session, User},
-    inbox::Notification,
+    facts::{Community, Invite, Member, ResumeState, Room, SanctionKind, Session, User},
+    inbox::{Deferred, Notification},
     integrations::{Delivery, Integration},
     moderation::ModerationEffect,
     notifications::ChosenLevel,
@@ -64,6 +64,7 @@ pub(super) struct Facts {
     pub(super) notification_levels: BTreeMap<(UserId, RoomId), ChosenLevel>,
     pub(super) notification_settings: BTreeMap<UserId, (NotificationSettings, Timestamp)>,
     pub(super) notifications: BTreeMap<(RoomId, Seq, UserId, Cause), Notification>,
+    pub(super) deferred_events: BTreeSet<Deferred>,
     pub(super) notification_positions: BTreeMap<ShardId, ShardSeq>,
     pub(super) push_subscriptions: BTreeMap<DeviceId, PushSubscription>,
     pub(super) room_preferences: BTreeMap<(UserId, RoomId), RoomPreference>,
@@ -340,12 +341,7 @@ impl Facts {
         all.filter(|(_, seqs)| !seqs.is_empty()).collect()
     }
 
-    pub(super) fn mentioned_threads_of(&self, users: &[UserId]) -> Vec<MentionedThread> {
-        let users: BTreeSet<UserId> = users.iter().copied().collect();
-        users.into_iter().flat_map(|user| self.mentioned_threads(user)).collect()
-    }
-
-    fn unread_mentions(&self, user: UserId, room: RoomId) -> Vec<Seq> {
+    pub(super) fn unread_mentions(&self, user: UserId, room: RoomId) -> Vec<Seq> {
         let read = self.markers.get(&(user, room)).copied().unwrap_or_default();
         let from = (room, Seq(read.0.saturating_add(1)), None);
         let until = (room, Seq(u64::MAX), Some(USER_MAX));
@@ -354,18 +350,5 @@ impl Facts {
         let mine = rows.filter(|(_, seq, whom)| whom.map_or_else(|| !is_own(*seq), |whom| whom == user));
         let seqs: BTreeSet<Seq> = mine.map(|&(_, seq, _)| seq).collect();
         seqs.into_iter().collect()
-    }
-
-    fn mentioned_threads(&self, user: UserId) -> impl Iterator<Item = MentionedThread> {
-        let mut found = BTreeMap::new();
-        for &(thread, seq, whom) in &self.mentions {
-            let Some(Room { parent: Some(parent), community, .. }) = self.rooms.get(&thread) else { continue };
-            let is_member = community.is_some_and(|community| self.is_member(community, user));
-            let read = self.markers.get(&(user, thread)).copied().unwrap_or_default();
-            if seq > read && whom.map_or(is_member, |whom| whom == user) {
-                found.insert(thread, MentionedThread { user, thread, parent: parent.room, seq });
-            }
-        }
-        found.into_values()
     }
 }

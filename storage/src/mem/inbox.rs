@@ -13,7 +13,7 @@ use super::{MemStore, threads};
 use crate::{
     InboxStore,
     error::StoreError,
-    inbox::{Decisions, InboxPlace, Notification},
+    inbox::{Decisions, Deferred, InboxPlace, Notification},
 };
 
 fn raise<K: Ord + Copy, V: Ord + Copy>(stored: &mut BTreeMap<K, V>, values: &BTreeMap<K, V>) {
@@ -28,6 +28,10 @@ impl InboxStore for MemStore {
         Ok(self.read("positions").await?.facts.notification_positions.clone())
     }
 
+    async fn deferred_events(&self) -> Result<Vec<Deferred>, StoreError> {
+        Ok(self.read("deferred events").await?.facts.deferred_events.iter().copied().collect())
+    }
+
     async fn record_decisions(&self, decisions: &Decisions) -> Result<(), StoreError> {
         let mut state = self.write("notifications").await?;
         state.apply(&decisions.effects)?;
@@ -39,6 +43,8 @@ impl InboxStore for MemStore {
             facts.notifications.entry(one.key()).or_insert(*one);
         }
         decisions.follows.iter().for_each(|follow| threads::put(facts, *follow));
+        facts.deferred_events.extend(&decisions.deferred);
+        facts.deferred_events.retain(|one| Some(*one) != decisions.finished);
         raise(&mut facts.activity, &decisions.activity);
         raise(&mut facts.notification_positions, &decisions.positions);
         Ok(())
@@ -49,9 +55,15 @@ impl InboxStore for MemStore {
         room: RoomId,
         first: Seq,
         last: Seq,
+        limit: usize,
     ) -> Result<Vec<Notification>, StoreError> {
         let all = &self.read("notifications").await?.facts.notifications;
-        Ok(all.values().filter(|one| one.room == room && (first..=last).contains(&one.seq)).copied().collect())
+        Ok(all
+            .values()
+            .filter(|one| one.room == room && (first..=last).contains(&one.seq))
+            .take(limit)
+            .copied()
+            .collect())
     }
 
     async fn inbox(
@@ -69,10 +81,18 @@ impl InboxStore for MemStore {
         Ok(found)
     }
 
-    async fn due_pushes(&self, now: Timestamp, limit: usize) -> Result<Vec<Notification>, StoreError> {
+    async fn due_pushes(
+        &self,
+        after: Option<Timestamp>,
+        now: Timestamp,
+        limit: usize,
+    ) -> Result<Vec<Notification>, StoreError> {
         let all = &self.read("notifications").await?.facts.notifications;
-        let mut due: Vec<Notification> =
-            all.values().filter(|one| one.push_at.is_some_and(|at| at <= now)).copied().collect();
+        let mut due: Vec<Notification> = all
+            .values()
+            .filter(|one| one.push_at > after && one.push_at.is_some_and(|at| at <= now))
+            .copied()
+            .collect();
         due.sort_by_key(|one| one.push_at);
         due.truncate(limit);
         Ok(due)

@@ -28,10 +28,13 @@ impl ModerationStore for MemStore {
         Ok(distinct(communities).filter_map(|id| Some((*id, all.get(id)?.policy.clone()?))).collect())
     }
 
-    async fn sanctions_of(&self, community: CommunityId, user: UserId) -> Result<Vec<Sanction>, StoreError> {
+    async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
         let all = &self.read("sanctions").await?.facts.moderation;
-        let sanctions = all.get(&community).into_iter().flat_map(|facts| facts.sanctions.values());
-        Ok(sanctions.filter(|sanction| sanction.user == user).cloned().collect())
+        let of = |&(community, user): &(CommunityId, UserId)| {
+            let sanctions = all.get(&community).into_iter().flat_map(|facts| facts.sanctions.values());
+            sanctions.filter(move |sanction| sanction.user == user)
+        };
+        Ok(asked.iter().flat_map(of).cloned().collect())
     }
 
     async fn sanctions(
@@ -84,6 +87,23 @@ impl ModerationStore for MemStore {
         let all = &self.read("reports").await?.facts.moderation;
         let reports = all.get(&community).into_iter().flat_map(|facts| facts.reports.values());
         Ok(reports.filter(|report| report.reporter == reporter).count() as u64)
+    }
+
+    async fn rooms_written_in(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        since: Timestamp,
+    ) -> Result<Vec<RoomId>, StoreError> {
+        let state = self.read("rooms").await?;
+        let has_written = |room: &RoomId| {
+            let events = state.log.rooms.get(room).map_or_else(Vec::new, |log| log.after(Seq(0), usize::MAX));
+            events
+                .iter()
+                .any(|event| event.by == user && event.kind == EventKind::MessageCreated && event.ts >= since)
+        };
+        let here = state.facts.rooms.values().filter(|room| room.community == Some(community));
+        Ok(here.map(|room| room.id).filter(has_written).collect())
     }
 
     async fn messages_by(

@@ -176,6 +176,14 @@ pub(super) async fn read_with_permit(
 impl Database for PostgresStore {
     type Row = PgRow;
 
+    const WRITTEN_SINCE: &'static str = "message WHERE sender = $1 AND ts >= $2 AND kind = 1";
+
+    // A row takes 4.5 µs instead of 11 µs.
+    const INSERT_MARKERS: Option<&'static str> = Some(
+        "INSERT INTO user_room (user_id, room_id, read_seq) \
+         SELECT * FROM unnest($1::bigint[], $2::bigint[], $3::bigint[]) ORDER BY 1, 2",
+    );
+
     fn list(parameter: usize, of: ListOf) -> String {
         let kind = match of {
             ListOf::Numbers => "bigint",

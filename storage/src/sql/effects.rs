@@ -156,8 +156,11 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
         "DELETE FROM room_preference WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM thread_follow WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM file_use WHERE community_id = $1",
+        "DELETE FROM file_total WHERE community_id = $1",
         "DELETE FROM room WHERE community_id = $1",
         "DELETE FROM member WHERE community_id = $1",
+        "DELETE FROM member_total WHERE community_id = $1",
+        "DELETE FROM everyone_room WHERE scope = $1",
         "DELETE FROM invite WHERE community_id = $1",
         "DELETE FROM policy WHERE community_id = $1",
         "DELETE FROM member_role WHERE community_id = $1",
@@ -203,7 +206,7 @@ fn put_member(member: &Member) -> Vec<Statement> {
 
 fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {
     let rooms = "DELETE FROM room_member WHERE user_id = $2 \
-                 AND room_id IN (SELECT id FROM room WHERE community_id = $1)";
+                 AND (SELECT community_id FROM room WHERE id = room_member.room_id) = $1";
     let roles = "DELETE FROM member_role WHERE community_id = $1 AND user_id = $2";
     let texts = [rooms, roles, "DELETE FROM member WHERE community_id = $1 AND user_id = $2"];
     texts.map(|sql| Statement::of(sql).bind(community.to_sql()).bind(user.to_sql())).to_vec()

@@ -207,7 +207,7 @@ impl<D: Database> FileStore for D {
     }
 
     async fn file_bytes_of_community(&self, community: CommunityId) -> Result<u64, StoreError> {
-        let sql = "SELECT CAST(sum(size) AS bigint) FROM file_use WHERE community_id = $1";
+        let sql = "SELECT CAST(sum(bytes) AS bigint) FROM file_total WHERE community_id = $1";
         count(self, from(sql).bind(community.to_sql())).await
     }
 

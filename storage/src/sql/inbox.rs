@@ -21,7 +21,7 @@ use super::{
 use crate::{
     InboxStore,
     error::StoreError,
-    inbox::{Decisions, InboxPlace, Notification},
+    inbox::{Decisions, Deferred, InboxPlace, Notification},
 };
 
 /// Selects the rows of a group; see [`grouped`].
@@ -69,8 +69,18 @@ impl<D: Database> InboxStore for D {
         Ok(found.iter().filter_map(of).collect())
     }
 
+    async fn deferred_events(&self) -> Result<Vec<Deferred>, StoreError> {
+        let all = from("SELECT room_id, seq, first_seq, last_seq FROM notification_deferred ORDER BY 1, 2");
+        let of = |row: &D::Row| Deferred {
+            room: RoomId::from_sql(row.number(0)),
+            seq: Seq::from_sql(row.number(1)),
+            messages: (Seq::from_sql(row.number(2)), Seq::from_sql(row.number(3))),
+        };
+        Ok(self.read("deferred events", all).await?.iter().map(of).collect())
+    }
+
     async fn record_decisions(&self, decisions: &Decisions) -> Result<(), StoreError> {
-        let Decisions { withdrawn, added, effects, follows, activity, positions } = decisions;
+        let Decisions { withdrawn, added, effects, follows, activity, deferred, finished, positions } = decisions;
         let mut all: Vec<Statement> =
             grouped::<D>(withdrawn, &format!("DELETE FROM notification {THESE}")).map(|(sql, _)| sql).collect();
         let insert = "INSERT INTO notification (room_id, seq, cause, recipient, event_seq, sender, ts, push_at) \
@@ -87,6 +97,16 @@ impl<D: Database> InboxStore for D {
         all.extend(follows.iter().map(threads::put));
         let active = "UPDATE room SET active_at = $2 WHERE id = $1 AND (active_at IS NULL OR active_at < $2)";
         all.extend(activity.iter().map(|(thread, at)| Statement::of(active).bind(thread.to_sql()).bind(at.0)));
+        let event = |sql, one: &Deferred| from(sql).bind(one.room.to_sql()).bind(one.seq.to_sql());
+        let defer = "INSERT INTO notification_deferred (room_id, seq, first_seq, last_seq) VALUES ($1, $2, $3, $4) \
+                     ON CONFLICT DO NOTHING";
+        all.extend(
+            deferred
+                .iter()
+                .map(|one| event(defer, one).bind(one.messages.0.to_sql()).bind(one.messages.1.to_sql())),
+        );
+        let finish = "DELETE FROM notification_deferred WHERE room_id = $1 AND seq = $2";
+        all.extend(finished.iter().map(|one| event(finish, one)));
         if !positions.is_empty() {
             let sql = format!(
                 "INSERT INTO notification_position (shard_id, shard_seq) SELECT wanted.value, wanted.other FROM {} \
@@ -107,10 +127,12 @@ impl<D: Database> InboxStore for D {
         room: RoomId,
         first: Seq,
         last: Seq,
+        limit: usize,
     ) -> Result<Vec<Notification>, StoreError> {
-        let about =
-            from("notification WHERE room_id = $1 AND seq BETWEEN $2 AND $3 ORDER BY seq, recipient, cause");
-        read(self, about.bind(room.to_sql()).bind(first.to_sql()).bind(last.to_sql())).await
+        let about = from(
+            "notification WHERE room_id = $1 AND seq BETWEEN $2 AND $3 ORDER BY seq, recipient, cause LIMIT $4",
+        );
+        read(self, about.bind(room.to_sql()).bind(first.to_sql()).bind(last.to_sql()).bind(limit_of(limit))).await
     }
 
     async fn inbox(
@@ -131,12 +153,14 @@ impl<D: Database> InboxStore for D {
         read(self, page.bind(limit_of(limit))).await
     }
 
-    async fn due_pushes(&self, now: Timestamp, limit: usize) -> Result<Vec<Notification>, StoreError> {
-        read(
-            self,
-            from("notification WHERE push_at <= $1 ORDER BY push_at LIMIT $2").bind(now.0).bind(limit_of(limit)),
-        )
-        .await
+    async fn due_pushes(
+        &self,
+        after: Option<Timestamp>,
+        now: Timestamp,
+        limit: usize,
+    ) -> Result<Vec<Notification>, StoreError> {
+        let due = from("notification WHERE push_at > $1 AND push_at <= $2 ORDER BY push_at LIMIT $3");
+        read(self, due.bind(after.map_or(i64::MIN, |after| after.0)).bind(now.0).bind(limit_of(limit))).await
     }
 
     async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), StoreError> {

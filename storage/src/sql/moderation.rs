@@ -12,6 +12,7 @@ use super::{
     columns::Columns,
     limit_of,
     select::{after_of, among, count, from, selecting},
+    statement::Statement,
 };
 use crate::{
     error::StoreError,
@@ -80,9 +81,14 @@ impl<D: Database> ModerationStore for D {
         found.iter().map(policy).collect()
     }
 
-    async fn sanctions_of(&self, community: CommunityId, user: UserId) -> Result<Vec<Sanction>, StoreError> {
-        let theirs = from("sanction WHERE community_id = $1 AND kind IN (1, 2) AND user_id = $2 ORDER BY kind");
-        let theirs = selecting(SANCTION, theirs.bind(community.to_sql()).bind(user.to_sql()));
+    async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
+        let sql = format!(
+            "SELECT {SANCTION} FROM {} CROSS JOIN sanction \
+             WHERE community_id = wanted.value AND kind IN (1, 2) AND user_id = wanted.other ORDER BY kind",
+            D::pairs(1)
+        );
+        let pairs = asked.iter().map(|(community, user)| (community.to_sql(), user.to_sql()));
+        let theirs = D::bind_pairs(Statement::of(sql), pairs);
         Ok(self.read("sanctions", theirs).await?.iter().map(sanction).collect())
     }
 
@@ -138,6 +144,21 @@ impl<D: Database> ModerationStore for D {
     async fn report_count(&self, community: CommunityId, reporter: Option<UserId>) -> Result<u64, StoreError> {
         let theirs = from("SELECT count(*) FROM report WHERE community_id = $1 AND reporter = $2");
         count(self, theirs.bind(community.to_sql()).bind(reporter.map_or(0, UserId::to_sql))).await
+    }
+
+    async fn rooms_written_in(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        since: Timestamp,
+    ) -> Result<Vec<RoomId>, StoreError> {
+        let sql = format!(
+            "SELECT room_id FROM (SELECT DISTINCT room_id FROM {}) AS who \
+             WHERE (SELECT community_id FROM room WHERE id = who.room_id) = $3 ORDER BY 1",
+            D::WRITTEN_SINCE
+        );
+        let theirs = Statement::of(sql).bind(user.to_sql()).bind(since.0).bind(community.to_sql());
+        Ok(self.read("rooms", theirs).await?.iter().map(|row| RoomId::from_sql(row.number(0))).collect())
     }
 
     async fn messages_by(

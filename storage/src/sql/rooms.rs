@@ -17,8 +17,10 @@ impl<D: Database> RoomStore for D {
     }
 
     async fn rooms_of(&self, community: CommunityId, threads: bool) -> Result<Vec<Room>, StoreError> {
-        let of = "room r WHERE r.community_id = $1 AND ($2 OR r.kind <> 'thread') ORDER BY r.position, r.id";
-        rooms(self, from(of).bind(community.to_sql()).bind(threads)).await
+        let (index, kinds) =
+            if threads { ("room_community", "") } else { ("room_listed", " AND r.kind <> 'thread'") };
+        let of = format!("room r{} WHERE r.community_id = $1{kinds} ORDER BY r.position, r.id", D::by_index(index));
+        rooms(self, Statement::of(of).bind(community.to_sql())).await
     }
 
     async fn dm_of(&self, one: UserId, other: UserId) -> Result<Option<Room>, StoreError> {

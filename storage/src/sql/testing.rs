@@ -64,9 +64,9 @@ async fn notify(store: &impl Store) {
     store.follows(&[ROOM], None).await.expect("a read");
     store.threads_by_activity(ROOM, &filter, None, 9).await.expect("a read");
     store.followed_threads(ADA, None, 9).await.expect("a read");
-    store.notifications_about(ROOM, Seq(1), Seq(1)).await.expect("a read");
+    store.notifications_about(ROOM, Seq(1), Seq(1), 9).await.expect("a read");
     store.inbox(&[ADA], None, 9).await.expect("a read");
-    store.due_pushes(now, 9).await.expect("a read");
+    store.due_pushes(None, now, 9).await.expect("a read");
     store.due_reminders(now, 9).await.expect("a read");
     store.due_scheduled(now, 9).await.expect("a read");
     store.room_preferences(ADA, None, 9).await.expect("a read");
@@ -173,9 +173,11 @@ async fn read_the_facts(store: &impl Store) {
     store.invites_of(community).await.expect("a read");
     store.markers(one).await.expect("a read");
     store.mention_counts(one, &[room]).await.expect("a read");
-    store.mentioned_threads(&[one]).await.expect("a read");
+    store.read_states(&[one]).await.expect("a read");
     store.memberships(&[one]).await.expect("a read");
-    store.own_rooms_of(&[one]).await.expect("a read");
+    store.persons(&[one]).await.expect("a read");
+    store.participants(&[room]).await.expect("a read");
+    store.signed_in(&[DeviceId::from_raw(1)]).await.expect("a read");
     store.heads(&[room, ROOM]).await.expect("a read");
     store.resume_state(SessionId::from_raw(1)).await.expect("a read");
     for kind in [ImportKind::Message, ImportKind::User] {
@@ -193,6 +195,9 @@ async fn moderate(store: &impl Store) {
     store.reports(community, None, None, 5).await.expect("a read");
     store.report(community, id).await.expect("a read");
     store.report_count(community, None).await.expect("a read");
+    store.rooms_of(community, false).await.expect("a read");
+    store.rooms_written_in(community, ADA, Timestamp(1)).await.expect("a read");
+    store.file_bytes_of_community(community).await.expect("a read");
     store.messages_by(ROOM, ADA, Seq(1), Seq(20)).await.expect("a read");
     store.blocked_by(ADA, None, 5).await.expect("a read");
     store.blockers(&[ADA], ADA).await.expect("a read");

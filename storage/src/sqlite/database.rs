@@ -89,6 +89,8 @@ impl AsyncWork<WriteResult<SqliteRow>> for Statements {
 impl Database for SqliteStore {
     type Row = SqliteRow;
 
+    const WRITTEN_SINCE: &'static str = "room_author WHERE sender = $1 AND week >= $2 / 604800000";
+
     fn list(parameter: usize, _of: ListOf) -> String {
         format!("json_each(${parameter}) AS wanted")
     }

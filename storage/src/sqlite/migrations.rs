@@ -14,6 +14,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0010_files.sql"),
     include_str!("schema/0011_claims_webhooks.sql"),
     include_str!("schema/0012_credentials.sql"),
+    include_str!("schema/0013_crowds.sql"),
 ];
 
 /// The schema this program writes.

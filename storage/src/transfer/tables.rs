@@ -1,6 +1,8 @@
 //! Every table in the schema, and what its columns hold.
 //!
 //! A test compares the list with both schemas, so that new tables and columns are transferred too.
+//! `everyone_room`, `file_total`, `member_total` and `room_author` are left out: triggers fill them as the rows they
+//! derive from arrive.
 
 use Kind::{Bytes, Flag, Key, Number, Text};
 use sqlx::{Row, postgres::PgRow, sqlite::SqliteRow};
@@ -247,6 +249,10 @@ pub(super) const TABLES: &[Table] = &[
             ("ts", Number),
             ("push_at", Number),
         ],
+    ),
+    table(
+        "notification_deferred",
+        &[("room_id", Number), ("seq", Number), ("first_seq", Number), ("last_seq", Number)],
     ),
     table("notification_position", &[("shard_id", Number), ("shard_seq", Number)]),
     table(

@@ -122,6 +122,9 @@ async fn an_account_can_be_used_after_the_move() {
     assert_eq!(moved.secret_or("key", b"other").await.expect("a write"), [0, 255]);
 }
 
+/// Tables that triggers fill.
+const DERIVED: [&str; 4] = ["everyone_room", "file_total", "member_total", "room_author"];
+
 /// Names of tables with their columns.
 type Columns = BTreeMap<String, BTreeSet<String>>;
 
@@ -140,6 +143,7 @@ async fn the_list_of_tables_is_that_of_both_schemas() {
     for row in sqlx::query(sql).fetch_all(&mut reader).await.expect("a schema") {
         found.entry(row.get(0)).or_default().insert(row.get(1));
     }
+    found.retain(|table, _| !DERIVED.contains(&table.as_str()));
     assert_eq!(found, listed());
     let target = Database::fresh().await;
     let sql = "SELECT table_name::text, column_name::text FROM information_schema.columns \
@@ -148,5 +152,6 @@ async fn the_list_of_tables_is_that_of_both_schemas() {
     for row in sqlx::query(sql).fetch_all(&mut target.connect().await).await.expect("a schema") {
         found.entry(row.get(0)).or_default().insert(row.get(1));
     }
+    found.retain(|table, _| !DERIVED.contains(&table.as_str()));
     assert_eq!(found, listed());
 }

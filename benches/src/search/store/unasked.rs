@@ -22,17 +22,15 @@ use hubbub_storage::{
     claims::{Claim, ClaimLink, ClaimRequest, ClaimStore},
     credentials::Credential,
     effect::ImportKind,
-    facts::{
-        Community, Invite, Member, MentionedThread, Policy, Report, ResumeState, Room, Sanction, SanctionKind,
-        Session, User,
-    },
+    facts::{Community, Invite, Member, Policy, Report, ResumeState, Room, Sanction, SanctionKind, Session, User},
     files::{File, FileFilter, FileStore, FileUse},
-    inbox::{Decisions, InboxPlace, InboxStore, Notification},
+    inbox::{Decisions, Deferred, InboxPlace, InboxStore, Notification},
     integrations::{Delivery, Integration, IntegrationStore},
-    members::Grants,
+    members::{Grants, Person},
     notifications::ChosenLevel,
     preferences::PreferenceStore,
     push::{PushStore, PushSubscription},
+    read_state::ReadState,
     saved::{Saved, SavedStore},
     scheduled::{Scheduled, ScheduledStore},
     security_log::SecurityEntry,
@@ -104,6 +102,7 @@ part! {
     SessionStore {}
     create_session(&Session) -> ();
     sessions(&[DeviceId]) -> Vec<Session>;
+    signed_in(&[DeviceId]) -> Vec<(DeviceId, UserId)>;
     sessions_of(UserId, Timestamp) -> Vec<Session>;
     tokens(Option<UserId>, Timestamp, Option<DeviceId>, usize) -> Vec<Session>;
     rotate_session(DeviceId, &[u8; 32], &[u8; 32], Timestamp, Timestamp, Option<&str>) -> bool;
@@ -137,11 +136,11 @@ part! {
     memberships(&[UserId]) -> Vec<Member>;
     member(CommunityId, UserId) -> Option<Member>;
     members(CommunityId, Option<UserId>, usize, Option<&str>) -> Vec<(Member, User)>;
-    member_count(CommunityId) -> u64;
     member_counts(&[CommunityId]) -> BTreeMap<CommunityId, u64>;
     acquainted(UserId, UserId) -> bool;
     own_rooms(UserId) -> Vec<Room>;
-    own_rooms_of(&[UserId]) -> Vec<(UserId, RoomId)>;
+    persons(&[UserId]) -> BTreeMap<UserId, Person>;
+    participants(&[RoomId]) -> BTreeMap<RoomId, Vec<UserId>>;
     is_room_member(RoomId, UserId) -> bool;
     room_members(RoomId, Option<UserId>, usize, Option<&str>) -> Vec<User>;
     room_member_count(RoomId) -> u64;
@@ -161,9 +160,9 @@ part! {
 
 part! {
     InviteStore {}
-    invite(&str) -> Option<Invite>;
+    invites_by_code(&[String]) -> Vec<Invite>;
     invites(CommunityId, Option<UserId>, Option<(Timestamp, &str)>, usize) -> Vec<Invite>;
-    use_invite(&str, Timestamp) -> Option<Invite>;
+    add_invite_uses(&str, u32, Timestamp) -> Option<Invite>;
     give_back_invite(&str) -> ();
 }
 
@@ -171,7 +170,8 @@ part! {
     ReadStateStore {}
     markers_of(&[UserId]) -> HashMap<(UserId, RoomId), Seq>;
     unread_mentions(&[(UserId, RoomId)]) -> HashMap<(UserId, RoomId), Vec<Seq>>;
-    mentioned_threads(&[UserId]) -> Vec<MentionedThread>;
+    put_new_markers(&[(UserId, RoomId, Seq)]) -> ();
+    read_states(&[UserId]) -> HashMap<UserId, ReadState>;
 }
 
 part! {
@@ -204,12 +204,13 @@ part! {
 part! {
     ModerationStore {}
     policies(&[CommunityId]) -> Vec<(CommunityId, Policy)>;
-    sanctions_of(CommunityId, UserId) -> Vec<Sanction>;
+    sanctions_of_all(&[(CommunityId, UserId)]) -> Vec<Sanction>;
     sanctions(CommunityId, SanctionKind, Timestamp, Option<UserId>, usize) -> Vec<Sanction>;
     audit_entries(CommunityId, &AuditFilter, Option<EntryId>, usize) -> Vec<AuditEntry>;
     reports(CommunityId, Option<UserId>, Option<EntryId>, usize) -> Vec<Report>;
     report(CommunityId, EntryId) -> Option<Report>;
     report_count(CommunityId, Option<UserId>) -> u64;
+    rooms_written_in(CommunityId, UserId, Timestamp) -> Vec<RoomId>;
     messages_by(RoomId, UserId, Seq, Seq) -> Vec<(Seq, Timestamp)>;
 }
 
@@ -273,9 +274,10 @@ part! {
     InboxStore {}
     notification_positions() -> BTreeMap<ShardId, ShardSeq>;
     record_decisions(&Decisions) -> ();
-    notifications_about(RoomId, Seq, Seq) -> Vec<Notification>;
+    deferred_events() -> Vec<Deferred>;
+    notifications_about(RoomId, Seq, Seq, usize) -> Vec<Notification>;
     inbox(&[UserId], Option<InboxPlace>, usize) -> Vec<Notification>;
-    due_pushes(Timestamp, usize) -> Vec<Notification>;
+    due_pushes(Option<Timestamp>, Timestamp, usize) -> Vec<Notification>;
     set_push_at(&[Notification], Option<Timestamp>) -> ();
     forget_notifications(Timestamp, usize) -> u64;
 }

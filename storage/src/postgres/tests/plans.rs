@@ -21,9 +21,10 @@ const MAY: [&str; 2] = [
     "SELECT count(*) FROM user_account WHERE NOT imported",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
 ];
-/// The statements that touch every partition: a shard's feed, for consumers that follow all of its rooms, and the
-/// heads and newest messages of many rooms, where each iteration touches only one.
-const EVERY_PARTITION: [&str; 3] = [
+/// The statements that touch every partition: a shard's feed, for consumers that follow all of its rooms, the
+/// heads and newest messages of many rooms, where each iteration touches only one, and the rooms that a user wrote in.
+const EVERY_PARTITION: [&str; 4] = [
+    "WHERE sender = $1 AND ts >= $2",
     "WHERE shard_id = $1 AND shard_seq > $2",
     "WHERE room_id = wanted.value ORDER BY seq DESC",
     "WITH newest AS MATERIALIZED",
@@ -51,6 +52,8 @@ const FILL: &str = "
     INSERT INTO invite SELECT 'i' || g, g % 400, g, NULL, 0, NULL, g FROM generate_series(1, 8000) g;
     INSERT INTO user_room SELECT g % 900, g, 1 FROM generate_series(1000, 20000) g;
     INSERT INTO mention SELECT g % 900, g % 700, g FROM generate_series(1000, 20000) g;
+    INSERT INTO member_total SELECT g, g FROM generate_series(1000, 9000) g;
+    INSERT INTO everyone_room SELECT 1 + g % 4000, g FROM generate_series(10000, 30000) g;
     INSERT INTO resume_state SELECT g, g, '\\x01', g FROM generate_series(1000, 9000) g;
     INSERT INTO imported SELECT g % 9, 2, 'e' || g, g, 0 FROM generate_series(1, 20000) g;
     INSERT INTO room_tally SELECT g, 1, 1, 1 FROM generate_series(10000, 30000) g;
@@ -68,6 +71,7 @@ const FILL: &str = "
     INSERT INTO notification_settings SELECT g, '{}', -g FROM generate_series(1000, 20000) g;
     INSERT INTO notification SELECT g % 700, g, g % 900, 1, g, g, g, g FROM generate_series(1000, 20000) g;
     INSERT INTO push_subscription SELECT g, g, 'e' || g, '\\x01', '\\x01', NULL FROM generate_series(1000, 20000) g;
+    INSERT INTO file_total (community_id, bytes) SELECT g, g FROM generate_series(1000, 9000) g;
     INSERT INTO shard_fence SELECT g, 1, 1, 0 FROM generate_series(100, 4000) g;
     INSERT INTO message SELECT 6000 + g / 100, g % 100, g, 101, g, CASE WHEN g % 5 = 0 THEN g % 100 - 1 END,
         100 + g % 50, 1 + g % 9, NULL, '\\x01' FROM generate_series(0, 59999) g;

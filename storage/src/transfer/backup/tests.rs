@@ -189,6 +189,7 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         "scheduled_message",
         "notification_settings",
         "notification",
+        "notification_deferred",
         "notification_position",
         "push_subscription",
         "file",
