@@ -2,19 +2,23 @@
 //!
 //! * `follower`, run by `background`, reads the logs of this node's shards from where it stopped.
 //! * `batch` collects what follows from them.
+//! * Events that may concern a crowd go to the `backlog` instead, which `deferred` decides beside the follower.
 //! * `messages` handles each event; `candidates` finds whom a text concerns, with `keywords`; `rules` decides.
 //! * `inbox` and [`pushes`] read the decisions; `settings` holds what users have chosen.
 //!
 //! # Invariants
 //!
 //! * Sending a message never waits for any of this.
+//! * The events about one message are decided in order; a deferred event holds up no others.
 //! * Decisions are stored before the position that covers them, and making one twice changes nothing, so a crash or a
 //!   move of a shard neither loses nor repeats a notification.
 //! * Rights are checked when a decision is made, and again when it is shown or pushed.
 
 mod background;
+mod backlog;
 mod batch;
 mod candidates;
+mod deferred;
 mod dependencies;
 mod follower;
 mod inbox;
@@ -26,8 +30,8 @@ mod settings;
 
 use std::sync::Arc;
 
-pub(crate) use self::dependencies::Dependencies;
 use self::follower::Follower;
+pub(crate) use self::{backlog::Backlog, dependencies::Dependencies};
 
 /// The notifications of all users. Clones share them.
 #[derive(Debug, Clone)]

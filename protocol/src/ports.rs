@@ -38,6 +38,11 @@ pub trait Placement: Send + Sync + Debug {
     fn map_version(&self) -> u64;
     /// The other members that are not down.
     fn live_peers(&self) -> Arc<[NodeId]>;
+    /// The pause for a loop that every node runs against the store, such that up to eight nodes together ask as often
+    /// as a single one that pauses for `alone`.
+    fn shared_pause(&self, alone: std::time::Duration) -> std::time::Duration {
+        alone * u32::try_from(self.live_peers().len() + 1).unwrap_or(u32::MAX).min(8)
+    }
     /// An epoch for a new activation of `shard` on this node, higher than `stored`, the one in the fence, and than
     /// any this port gave before. `None` when the shard is another node's, or when no leader answers within a few
     /// seconds.

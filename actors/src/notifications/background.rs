@@ -8,7 +8,8 @@ use tokio::time::Instant;
 use super::Notifications;
 
 /// The pause after a round is four times its length within these bounds, so that a busy node decides in large batches.
-const PAUSE_MIN: Duration = Duration::from_millis(50);
+/// The shortest pause grows with the number of nodes, so that a cluster runs no more rounds than a single node.
+const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 /// How often the heads of all shards are read, to find those that have come from another node.
 const CHECK_EVERY: Duration = Duration::from_secs(5);
@@ -24,11 +25,15 @@ impl Notifications {
     /// # Errors
     /// `unavailable`, `busy`.
     pub async fn catch_up(&self) -> Result<(), Refusal> {
-        let mut follower = self.follower.lock().await;
         loop {
-            follower.check_shards(&self.deps.env).await?;
+            self.follower.lock().await.check_shards(&self.deps).await?;
+            self.decide_deferred().await?;
+            let mut follower = self.follower.lock().await;
+            follower.check_shards(&self.deps).await?;
             if follower.behind.is_empty() {
-                return Ok(());
+                drop(follower);
+                // A round of the background task may have deferred more meanwhile.
+                return self.decide_deferred().await;
             }
             follower.round(&self.deps).await?;
         }
@@ -37,7 +42,16 @@ impl Notifications {
     /// Decides events as they are committed, and removes old notifications. It never returns, and may be dropped at
     /// any time.
     pub async fn follow(&self) {
-        tokio::join!(self.decide_new_events(), self.forget_old());
+        tokio::join!(self.decide_new_events(), self.work_off_backlog(), self.forget_old());
+    }
+
+    async fn work_off_backlog(&self) {
+        loop {
+            if let Err(refusal) = Box::pin(self.decide_deferred()).await {
+                tracing::debug!(%refusal, "notifications of large audiences are delayed");
+            }
+            let _ = tokio::time::timeout(CHECK_EVERY, self.deps.backlog.added()).await;
+        }
     }
 
     async fn decide_new_events(&self) {
@@ -48,7 +62,7 @@ impl Notifications {
                 let shards = changed.take();
                 let is_known = shards.iter().all(|shard| follower.positions.contains_key(shard));
                 if !is_known || checked_at.is_none_or(|at| at.elapsed() >= CHECK_EVERY) {
-                    follower.check_shards(&self.deps.env).await?;
+                    follower.check_shards(&self.deps).await?;
                     checked_at = Some(began);
                 }
                 follower.behind.extend(shards);
@@ -61,7 +75,8 @@ impl Notifications {
                 checked_at = None;
                 tokio::time::sleep(CHECK_EVERY).await;
             } else if !is_behind {
-                tokio::time::sleep((began.elapsed() * 4).clamp(PAUSE_MIN, PAUSE_MAX)).await;
+                let shortest = self.deps.env.ports.placement.shared_pause(PAUSE_MIN);
+                tokio::time::sleep((began.elapsed() * 4).max(shortest).min(PAUSE_MAX)).await;
                 let _ = tokio::time::timeout(CHECK_EVERY, changed.wait()).await;
             }
         }

@@ -15,10 +15,12 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     facts::Room,
-    inbox::{Decisions, Notification},
+    inbox::{Decisions, Deferred, Notification},
 };
+use tokio::sync::MutexGuard;
 
 use super::{
+    backlog::overlap,
     dependencies::Dependencies,
     keywords::Keywords,
     rules::{self, Recipient, Verdict},
@@ -65,6 +67,10 @@ pub(super) struct Batch<'a> {
     pub(super) decisions: Decisions,
     /// Whether a part has been stored already.
     pub(super) has_stored: bool,
+    /// Whether the event comes from the backlog, and so is decided however many people it concerns.
+    pub(super) is_deferred: bool,
+    /// Events left to the backlog. They are stored only with the position, or a replay could decide them twice.
+    deferring: Vec<Deferred>,
     badges: Vec<(MentionChange, Seq)>,
     pushes: Vec<(Vec<UserId>, Push)>,
 }
@@ -76,18 +82,48 @@ impl<'a> Batch<'a> {
             keywords,
             decisions: Decisions::default(),
             has_stored: false,
+            is_deferred: false,
+            deferring: Vec::new(),
             badges: Vec::new(),
             pushes: Vec::new(),
         }
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.decisions == Decisions::default() && self.pushes.is_empty()
+    pub(super) fn of_deferred(deps: &'a Dependencies, keywords: &'a Keywords) -> Self {
+        Self { is_deferred: true, ..Self::new(deps, keywords) }
     }
 
-    /// Stores what has been collected with `positions`, then updates badges and tells connected users.
+    pub(super) fn is_empty(&self) -> bool {
+        self.decisions == Decisions::default() && self.pushes.is_empty() && self.deferring.is_empty()
+    }
+
+    /// Leaves an event about `messages` to the backlog if it `is_large`, or follows one that waits there. Returns
+    /// whether it did.
+    pub(super) fn defer(&mut self, about: &About, messages: (Seq, Seq), is_large: bool) -> bool {
+        let event = Deferred { room: about.room.id, seq: about.event_seq, messages };
+        let must_wait =
+            || self.deferring.iter().any(|one| overlap(one, &event)) || self.deps.backlog.blocks(&event);
+        let defers = !self.is_deferred && (is_large || must_wait());
+        self.deferring.extend(defers.then_some(event));
+        defers
+    }
+
+    /// Waits for a deferred event's turn at one chunk of work.
+    pub(super) async fn turn(&self) -> Option<MutexGuard<'a, ()>> {
+        if self.is_deferred { Some(self.deps.backlog.turn.lock().await) } else { None }
+    }
+
+    /// Stores the rest with `positions`, and hands the deferred events to the backlog.
     pub(super) async fn store(&mut self, positions: BTreeMap<ShardId, ShardSeq>) -> Result<(), Refusal> {
-        let decisions = Decisions { positions, ..std::mem::take(&mut self.decisions) };
+        (self.decisions.positions, self.decisions.deferred) = (positions, self.deferring.clone());
+        self.store_part().await?;
+        self.deps.backlog.extend(std::mem::take(&mut self.deferring));
+        Ok(())
+    }
+
+    /// Stores what has been collected, then updates badges and tells connected users.
+    pub(super) async fn store_part(&mut self) -> Result<(), Refusal> {
+        let decisions = std::mem::take(&mut self.decisions);
         if decisions != Decisions::default() {
             self.deps.env.store.record_decisions(&decisions).await.or_unavailable()?;
             self.has_stored = true;
@@ -100,11 +136,7 @@ impl<'a> Batch<'a> {
 
     pub(super) async fn store_if_full(&mut self) -> Result<(), Refusal> {
         let Decisions { withdrawn, added, effects, .. } = &self.decisions;
-        if withdrawn.len() + added.len() + effects.len() >= CHUNK {
-            self.store(BTreeMap::new()).await
-        } else {
-            Ok(())
-        }
+        if withdrawn.len() + added.len() + effects.len() >= CHUNK { self.store_part().await } else { Ok(()) }
     }
 
     /// Changes who has an unread mention for a message, from `before` to `after`.
@@ -126,6 +158,7 @@ impl<'a> Batch<'a> {
         candidates.sort_unstable_by_key(|(user, cause)| (*cause, *user));
         let mut shown = Vec::new();
         for chunk in candidates.chunks(CHUNK) {
+            let _turn = self.turn().await;
             let verdicts = self.verdicts(about, chunk).await?;
             self.add(about, &verdicts);
             shown.extend(
@@ -135,6 +168,7 @@ impl<'a> Batch<'a> {
                     .map(|(user, cause, _)| (*user, *cause)),
             );
             self.store_if_full().await?;
+            tokio::task::yield_now().await;
         }
         Ok(shown)
     }

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoleId, UserId},
-    limits::GROUP_MEMBERS_MAX,
     notification::Cause,
     permissions::Permissions,
     text::Mentions,
@@ -62,7 +61,7 @@ impl Batch<'_> {
             }
         }
         if mentions.here {
-            add(&mut candidates, Cause::Here, deps.notifier.connected_users(Some(community)).await);
+            add(&mut candidates, Cause::Here, deps.notifier.connected_members(community).await);
         } else if mentions.everyone {
             add(
                 &mut candidates,
@@ -92,13 +91,6 @@ impl Batch<'_> {
 
     /// The people of a conversation.
     pub(super) async fn participants(&self, about: &About) -> Result<Vec<UserId>, Refusal> {
-        let users = self
-            .deps
-            .env
-            .store
-            .room_members(about.room.id, None, GROUP_MEMBERS_MAX, None)
-            .await
-            .or_unavailable()?;
-        Ok(users.iter().map(|user| user.id).collect())
+        Ok(self.deps.directory.participants(about.room.id).await?.to_vec())
     }
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::{backlog::Backlog, keywords::KnownKeywords};
 use crate::{
     directory::Directory, env::Env, member_lists::MemberLists, peers::Notifier, room::Rooms, user_locks::UserLocks,
 };
@@ -15,4 +16,6 @@ pub(crate) struct Dependencies {
     pub(crate) notifier: Arc<Notifier>,
     pub(crate) member_lists: Arc<MemberLists>,
     pub(crate) rooms: Rooms,
+    pub(crate) backlog: Backlog,
+    pub(crate) keywords: tokio::sync::Mutex<KnownKeywords>,
 }

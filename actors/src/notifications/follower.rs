@@ -1,30 +1,21 @@
 //! Follows the logs of the shards that this node owns.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
-    sync::Arc,
+    collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
 
-use hubbub_protocol::{
-    error::Refusal,
-    ids::{ShardSeq, UserId},
-    rest::NotificationSettings,
-    shard::ShardId,
-    time::Timestamp,
-};
+use hubbub_protocol::{error::Refusal, ids::ShardSeq, shard::ShardId};
 use hubbub_storage::feed;
 use tokio::time::Instant;
 
-use super::{batch::Batch, dependencies::Dependencies, keywords::Keywords};
-use crate::{answer::OrUnavailable, env::Env};
+use super::{batch::Batch, dependencies::Dependencies};
+use crate::answer::{OrUnavailable, busy};
 
 /// Events read from one shard at a time, and about as many as are decided together.
 const PAGE: usize = 500;
 /// How often positions are stored when no decision is. After a crash, events that decide nothing are read again.
 const SAVE_EVERY: Duration = Duration::from_secs(30);
-/// Settings are read again from this long before the last read, for nodes whose clocks are behind.
-const SETTINGS_OVERLAP_MS: i64 = 60_000;
 
 /// What is remembered between rounds.
 #[derive(Debug, Default)]
@@ -36,20 +27,24 @@ pub(super) struct Follower {
     saved_at: Option<Instant>,
     /// The shards to read next.
     pub(super) behind: BTreeSet<ShardId>,
-    keywords_of: HashMap<UserId, Vec<String>>,
-    keywords: Arc<Keywords>,
-    keywords_read_at: Option<Timestamp>,
 }
 
 impl Follower {
     /// Finds out which shards this node owns, and which of them have events to decide.
-    pub(super) async fn check_shards(&mut self, env: &Env) -> Result<(), Refusal> {
-        let placement = &env.ports.placement;
+    pub(super) async fn check_shards(&mut self, deps: &Dependencies) -> Result<(), Refusal> {
+        let (env, placement) = (&deps.env, &deps.env.ports.placement);
         let all = (0..placement.shard_bits().count()).map(ShardId);
         let owned: Vec<ShardId> =
             all.filter(|shard| placement.ownership(*shard).owner == env.this_node()).collect();
         if !self.positions.keys().eq(&owned) {
             let stored = env.store.notification_positions().await.or_unavailable()?;
+            // Read second, so that it has every event that the positions have passed.
+            let mut deferred = env.store.deferred_events().await.or_unavailable()?;
+            let is_owned = |room| owned.binary_search(&env.shard_of(room)).is_ok();
+            deferred
+                .retain(|event| is_owned(event.room) && !self.positions.contains_key(&env.shard_of(event.room)));
+            deps.backlog.retain_rooms(is_owned);
+            deps.backlog.extend(deferred);
             let position =
                 |shard: &ShardId| stored.get(shard).max(self.positions.get(shard)).copied().unwrap_or_default();
             self.positions = owned.iter().map(|shard| (*shard, position(shard))).collect();
@@ -63,31 +58,11 @@ impl Follower {
         Ok(())
     }
 
-    async fn read_keywords(&mut self, env: &Env) -> Result<(), Refusal> {
-        let (now, mut changed) = (env.now(), false);
-        let since =
-            self.keywords_read_at.map_or(Timestamp(i64::MIN), |at| at.min(now).plus_ms(-SETTINGS_OVERLAP_MS));
-        for (user, NotificationSettings { keywords, .. }) in
-            env.store.notification_settings_since(since).await.or_unavailable()?
-        {
-            changed |= self.keywords_of.get(&user).map_or(!keywords.is_empty(), |known| *known != keywords);
-            if keywords.is_empty() {
-                self.keywords_of.remove(&user)
-            } else {
-                self.keywords_of.insert(user, keywords)
-            };
-        }
-        self.keywords_read_at = Some(now);
-        if changed {
-            let all = self.keywords_of.clone();
-            let built = tokio::task::spawn_blocking(move || Keywords::new(&all)).await;
-            self.keywords = Arc::new(built.or_unavailable()?);
-        }
-        Ok(())
-    }
-
     /// Decides the next page of every shard that is behind.
     pub(super) async fn round(&mut self, deps: &Dependencies) -> Result<(), Refusal> {
+        if deps.backlog.is_full() {
+            return Err(busy());
+        }
         let mut shards = std::mem::take(&mut self.behind).into_iter().peekable();
         while shards.peek().is_some() {
             let (mut events, mut reached) = (Vec::new(), BTreeMap::new());
@@ -101,8 +76,8 @@ impl Follower {
             if events.is_empty() {
                 continue;
             }
-            self.read_keywords(&deps.env).await?;
-            let mut batch = Batch::new(deps, &self.keywords);
+            let keywords = deps.keywords.lock().await.current(&deps.env).await?;
+            let mut batch = Batch::new(deps, &keywords);
             batch.decide(&events).await?;
             let unsaved = self.unsaved.iter().chain(&reached).map(|(shard, seq)| (*shard, *seq)).collect();
             let is_due = self.saved_at.get_or_insert_with(Instant::now).elapsed() >= SAVE_EVERY;

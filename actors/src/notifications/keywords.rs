@@ -1,9 +1,55 @@
 //! Finds the users whose keywords a text contains, in one pass however many there are.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Arc,
+};
 
 use aho_corasick::AhoCorasick;
-use hubbub_protocol::{ids::UserId, names};
+use hubbub_protocol::{error::Refusal, ids::UserId, names, rest::NotificationSettings, time::Timestamp};
+
+use crate::{answer::OrUnavailable as _, env::Env};
+
+/// Settings are read again from this long before the last read, for nodes whose clocks are behind.
+const SETTINGS_OVERLAP_MS: i64 = 60_000;
+
+/// The keywords as they were last read from the store.
+#[derive(Debug, Default)]
+pub(crate) struct KnownKeywords {
+    of_users: HashMap<UserId, Vec<String>>,
+    /// None while it lags behind `of_users`.
+    built: Option<Arc<Keywords>>,
+    read_at: Option<Timestamp>,
+}
+
+impl KnownKeywords {
+    /// Reads the settings that have changed, and returns everybody's keywords.
+    pub(super) async fn current(&mut self, env: &Env) -> Result<Arc<Keywords>, Refusal> {
+        let now = env.now();
+        let since = self.read_at.map_or(Timestamp(i64::MIN), |at| at.min(now).plus_ms(-SETTINGS_OVERLAP_MS));
+        let changed = env.store.notification_settings_since(since).await.or_unavailable()?;
+        for (user, NotificationSettings { keywords, .. }) in changed {
+            if self.of_users.get(&user).map_or(!keywords.is_empty(), |known| *known != keywords) {
+                self.built = None;
+            }
+            if keywords.is_empty() {
+                self.of_users.remove(&user)
+            } else {
+                self.of_users.insert(user, keywords)
+            };
+        }
+        self.read_at = Some(now);
+        if let Some(built) = &self.built {
+            return Ok(built.clone());
+        }
+        if self.of_users.is_empty() {
+            return Ok(self.built.insert(Arc::default()).clone());
+        }
+        let all = self.of_users.clone();
+        let built = tokio::task::spawn_blocking(move || Keywords::new(&all)).await.or_unavailable()?;
+        Ok(self.built.insert(Arc::new(built)).clone())
+    }
+}
 
 /// The keywords of all users.
 #[derive(Debug, Default)]

@@ -42,6 +42,11 @@ impl Run {
     }
 }
 
+/// Whether a text may concern any number of people. Even finding out who they are can take long.
+fn calls_a_crowd(about: &About, mentions: &Mentions) -> bool {
+    about.room.community.is_some() && (mentions.everyone || !mentions.roles.is_empty())
+}
+
 impl Batch<'_> {
     /// Decides events, which are in order within each room.
     pub(super) async fn decide(&mut self, events: &[StoredEvent]) -> Result<(), Refusal> {
@@ -90,18 +95,27 @@ impl Batch<'_> {
             named.chain(mentions.has_all_members().then_some(None)).map(|whom| (whom, about.seq)).collect();
         // The reply that a copy repeats has matched the keywords already.
         let text = if content.forwarded.is_some_and(|from| from.from_thread) { "" } else { text };
+        if !self.is_deferred {
+            if about.room.parent.is_some() {
+                run.follow(about.room.id, [about.by], about.seq);
+            }
+            if content.also_to_room {
+                Box::pin(self.mirror(&about, true)).await?;
+            }
+        }
+        let message = (about.seq, about.seq);
+        if self.defer(&about, message, calls_a_crowd(&about, mentions)) {
+            return Ok(());
+        }
         let mut found = self.of_text(&about, text, mentions).await?;
+        if self.defer(&about, message, found.len() > CHUNK) {
+            return Ok(());
+        }
         if let Some(seq) = reply_to.filter(|_| about.room.community.is_some()) {
             let answered = self.deps.env.store.message(about.room.id, seq).await.or_unavailable()?;
             candidates::add(&mut found, Cause::Reply, answered.map(|answered| answered.by));
         }
         let notified = self.notify_all(run, &about, found, mentions.has_all_members()).await?;
-        if about.room.parent.is_some() {
-            run.follow(about.room.id, [about.by], about.seq);
-        }
-        if content.also_to_room {
-            Box::pin(self.mirror(&about, true)).await?;
-        }
         run.last.insert(about.room.id, (about, notified));
         Ok(())
     }
@@ -149,36 +163,57 @@ impl Batch<'_> {
             Some(EventBody::MessageEdited { text, mentions, .. }) => (text, mentions),
             _ => return Ok(()),
         };
+        if message.also_to_room {
+            self.mirror(&about, false).await?;
+        }
+        let is_large = calls_a_crowd(&about, mentions) || calls_a_crowd(&about, &mentions_before);
+        if self.defer(&about, (about.seq, about.seq), is_large) {
+            return Ok(());
+        }
         let before = self.of_text(&about, &text_before, &mentions_before).await?;
         let mut found = self.of_text(&about, text, mentions).await?;
+        if self.defer(&about, (about.seq, about.seq), found.len() > CHUNK) {
+            return Ok(());
+        }
         let is_outdated = |one: &Notification| match one.cause {
             Cause::Mention | Cause::Role | Cause::Keyword => found.get(&one.recipient) != Some(&one.cause),
             Cause::Here => !mentions.here,
             Cause::Everyone => !mentions.has_all_members(),
             _ => false,
         };
-        self.withdraw(&about, (about.seq, about.seq), is_outdated).await?;
+        if !self.withdraw(&about, (about.seq, about.seq), is_outdated).await? {
+            return Ok(());
+        }
         found.retain(|user, cause| before.get(user) != Some(cause));
         self.notify_all(run, &about, found, mentions.has_all_members() && !mentions_before.has_all_members())
             .await?;
-        if message.also_to_room { self.mirror(&about, false).await } else { Ok(()) }
+        Ok(())
     }
 
-    /// Removes the notifications about the messages `range` for which `is_gone` holds, with their badges.
+    /// Removes the notifications about the messages `range` for which `is_gone` holds, with their badges. Returns
+    /// `false` if the event was deferred instead.
     async fn withdraw(
         &mut self,
         about: &About,
         (first, last): (Seq, Seq),
         is_gone: impl Fn(&Notification) -> bool,
-    ) -> Result<(), Refusal> {
-        if self.decisions.added.iter().any(|added| added.room == about.room.id) {
-            self.store(BTreeMap::new()).await?;
+    ) -> Result<bool, Refusal> {
+        if self.defer(about, (first, last), false) {
+            return Ok(false);
         }
+        if self.decisions.added.iter().any(|added| added.room == about.room.id) {
+            self.store_part().await?;
+        }
+        let limit = if self.is_deferred { usize::MAX } else { CHUNK + 1 };
         let mut gone =
-            self.deps.env.store.notifications_about(about.room.id, first, last).await.or_unavailable()?;
+            self.deps.env.store.notifications_about(about.room.id, first, last, limit).await.or_unavailable()?;
+        if self.defer(about, (first, last), gone.len() > CHUNK) {
+            return Ok(false);
+        }
         gone.retain(is_gone);
         gone.sort_by_key(|one| (one.seq, one.cause));
         for chunk in gone.chunks(CHUNK) {
+            let _turn = self.turn().await;
             self.decisions.withdrawn.extend(chunk);
             let counted = chunk
                 .iter()
@@ -191,7 +226,7 @@ impl Batch<'_> {
             );
             self.store_if_full().await?;
         }
-        Ok(())
+        Ok(true)
     }
 
     /// Brings the copy of a reply in its thread's room up to date.

@@ -18,6 +18,9 @@ use crate::answer::{OrUnavailable, unless_refused};
 
 /// A notification that could not be pushed for this long is dropped: an hour.
 const PUSH_FOR_MS: u64 = 3_600_000;
+/// The pages that are read beyond a full first one, and their size. So many crowds can be overtaken at once.
+const LATER_PAGES_MAX: usize = 16;
+const LATER_PAGE: usize = 50;
 
 /// What a browser is given to show.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -55,8 +58,7 @@ impl Notifications {
     /// `unavailable`.
     pub async fn due_pushes(&self) -> Result<(Vec<DuePush>, bool), Refusal> {
         let (store, now) = (&self.deps.env.store, self.deps.env.now());
-        let mut due = store.due_pushes(now, CHUNK).await.or_unavailable()?;
-        let is_full = due.len() == CHUNK;
+        let (mut due, is_full) = self.due_notifications(now).await?;
         due.retain(|one| self.deps.notifier.homes.is_local(one.recipient));
         if due.is_empty() {
             return Ok((Vec::new(), false));
@@ -99,6 +101,23 @@ impl Notifications {
         }
         self.set_push_at(&dropped, None).await?;
         Ok((pushes, is_full))
+    }
+
+    /// The oldest due notifications, and whether there are more. Those of one message are due at the same time, so a
+    /// few from each later time are taken too: they would otherwise wait until a whole crowd has been served.
+    async fn due_notifications(&self, now: Timestamp) -> Result<(Vec<Notification>, bool), Refusal> {
+        let store = &self.deps.env.store;
+        let mut due = store.due_pushes(None, now, CHUNK).await.or_unavailable()?;
+        let is_full = due.len() == CHUNK;
+        for _ in 0..if is_full { LATER_PAGES_MAX } else { 0 } {
+            let after = due.last().and_then(|last| last.push_at);
+            let page = store.due_pushes(after, now, LATER_PAGE).await.or_unavailable()?;
+            due.extend(&page);
+            if page.len() < LATER_PAGE {
+                break;
+            }
+        }
+        Ok((due, is_full))
     }
 
     async fn content_of(&self, about: &Notification) -> Result<Option<PushContent>, Refusal> {

@@ -5,6 +5,7 @@ mod support;
 
 mod budget;
 mod busy_room;
+mod crowds;
 mod expiry;
 mod following;
 mod joining;
@@ -16,4 +17,5 @@ mod resting;
 mod rooms;
 mod rush;
 mod session;
+mod sync;
 mod waiting;

@@ -49,7 +49,7 @@ impl Webhooks {
                 Ok(false) => {}
                 Err(refusal) => tracing::debug!(%refusal, "webhooks are delayed"),
             }
-            let _ = tokio::time::timeout(CHECK_EVERY, self.due.notified()).await;
+            let _ = tokio::time::timeout(self.placement.shared_pause(CHECK_EVERY), self.due.notified()).await;
         }
     }
 

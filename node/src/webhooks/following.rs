@@ -23,7 +23,7 @@ use super::{Webhooks, stored};
 
 /// Events read from one shard at a time.
 const PAGE: usize = 500;
-/// The pause between rounds, while a webhook sends and while none does.
+/// The pause between rounds, while a webhook sends and while none does. Both grow with the number of nodes.
 const PAUSE: Duration = Duration::from_millis(200);
 const IDLE_PAUSE: Duration = Duration::from_secs(1);
 /// How often positions are stored when no delivery is. After a crash, events that gave none are read again.
@@ -83,12 +83,12 @@ impl Webhooks {
     pub(super) async fn follow_once(&self, follower: &mut Follower) -> Result<Duration, Refusal> {
         let store = &**self.hub.store();
         if stored(store.sending_communities().await)?.is_empty() {
-            return Ok(IDLE_PAUSE);
+            return Ok(self.placement.shared_pause(IDLE_PAUSE));
         }
         let all = (0..self.placement.shard_bits().count()).map(ShardId);
         let owned: Vec<ShardId> =
             all.filter(|shard| self.placement.ownership(*shard).owner == self.placement.this_node()).collect();
-        let (saved, mut pause) = (stored(store.webhook_positions().await)?, PAUSE);
+        let (saved, mut pause) = (stored(store.webhook_positions().await)?, self.placement.shared_pause(PAUSE));
         for (shard, head) in stored(feed::heads(store, &owned).await)? {
             let position = saved.get(&shard).max(follower.positions.get(&shard)).copied().unwrap_or_default();
             let events =
