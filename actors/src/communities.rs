@@ -1,7 +1,7 @@
 //! Communities and their members. A change is checked against the caller's permissions, and stored as an event in
 //! the community's log together with the facts that it changes.
 //!
-//! * Here: communities. `members`, `joining`, [`invites`], `discovery` and `owner`: who belongs to them.
+//! * Here: communities. `members`, `joining`, `join_steps`, [`invites`], `discovery` and `owner`: who belongs to them.
 //! * [`rooms`], `unlisted_rooms`, [`threads`], [`room_members`], `viewers`, [`conversations`] and `blocks`.
 //! * `welcome` and `emoji`.
 //! * `claims`, `claim_offers` and `erasing`: imported people, and the removal of personal data.
@@ -18,8 +18,8 @@
 //!
 //! # Failure
 //!
-//! Everything needed to revoke a permission is read before the commit, so once the facts have changed, no failure
-//! can prevent the remaining steps.
+//! A user whose permissions cannot be read after the commit loses the subscriptions in question, so no failure leaves
+//! a revoked permission in effect.
 
 mod audit_log;
 mod automod;
@@ -38,6 +38,7 @@ mod file_rules;
 mod governing;
 mod integrations;
 pub mod invites;
+mod join_steps;
 mod joining;
 mod members;
 mod notifying;
@@ -84,11 +85,13 @@ use crate::{
     directory::Directory,
     env::Env,
     member_lists::MemberLists,
-    peers::{Fact, Invalidator, Notifier},
+    peers::{Fact, Invalidator, Notifier, wire::Who},
     rights::MemberContext,
     room::Rooms,
     user_locks::UserLocks,
 };
+
+pub(crate) use self::join_steps::JoinSteps;
 
 /// The dependencies of [`Communities`].
 #[derive(Debug)]
@@ -109,6 +112,8 @@ pub struct Dependencies {
     pub(crate) rooms: Rooms,
     /// Communities whose moderators are about to be told of new reports.
     pub(crate) announcing_reports: Mutex<HashSet<CommunityId>>,
+    /// The batched steps of joining.
+    pub(crate) joins: JoinSteps,
     /// Who belongs to communities.
     pub(crate) member_lists: Arc<MemberLists>,
 }
@@ -167,8 +172,7 @@ impl Communities {
     }
 
     async fn rest_community(&self, community: &facts::Community) -> Result<rest::Community, Refusal> {
-        let count = self.deps.env.store.member_count(community.id).await;
-        Ok(rest_community_with(community, count.or_unavailable()?))
+        Ok(rest_community_with(community, self.deps.directory.community_member_count(community.id).await?))
     }
 
     /// Adds the caller's rights. A failed read leaves them out, so that it cannot turn a finished change into an error.
@@ -240,10 +244,9 @@ impl Communities {
     /// # Errors
     /// `unavailable`.
     pub async fn mine(&self, caller: Caller) -> Result<Vec<rest::Community>, Refusal> {
-        let read = self.deps.env.store.communities_of(caller.user).await;
         let mut shown = Vec::new();
-        for community in read.or_unavailable()? {
-            shown.push(self.with_rights(caller, self.rest_community(&community).await?).await);
+        for (community, rights) in self.deps.directory.communities_with_rights(caller.user).await? {
+            shown.push(rest::Community { permissions: Some(rights), ..self.rest_community(&community).await? });
         }
         Ok(shown)
     }
@@ -264,7 +267,7 @@ impl Communities {
         let name = name.map(|name| names::checked("name", name)).transpose()?;
         let description =
             description.map(|text| optional_line("description", text, TOPIC_CHARS_MAX)).transpose()?;
-        let members = self.deps.env.store.member_count(id).await.or_unavailable()?;
+        let members = self.deps.directory.community_member_count(id).await?;
         let (community, changed) = self
             .change_community(caller.user, id, |before| {
                 let (mut after, mut changed) = (before.clone(), Map::new());
@@ -290,7 +293,7 @@ impl Communities {
             .await?;
         if !changed.is_empty() {
             self.deps.invalidator.facts_changed(vec![Fact::Community(id)]).await;
-            self.push_to_members(id, changed).await;
+            self.push_without_sync(id, Who::Members, changed).await;
         }
         if public == Some(false) {
             self.unpublish_rooms(caller, id).await;
@@ -311,14 +314,14 @@ impl Communities {
         let rooms = self.all_rooms(id).await?;
         let mut changed = Map::new();
         changed.insert("deleted".into(), true.into());
-        let members = self.deps.notifier.connected_users(Some(id)).await;
+        let members = self.deps.notifier.connected_members(id).await;
         let effects = vec![Effect::DeleteCommunity(id)];
         self.deps.rooms.record(id.log(), caller.user, EventBody::CommunityUpdated { changed }, effects).await?;
         let mut facts = vec![Fact::Community(id)];
         facts.extend(rooms.iter().map(|room| Fact::Room { room: *room, community: Some(id) }));
         facts.extend(members.iter().map(|user| Fact::Member { community: id, user: *user }));
         self.deps.invalidator.facts_changed(facts).await;
-        self.deps.invalidator.revoke(members, rooms, Some(id)).await;
+        self.deps.invalidator.community_deleted(id, members, rooms).await;
         Ok(())
     }
 

@@ -110,6 +110,17 @@ impl MemberLists {
         }
     }
 
+    /// The sessions that watch a list, or those among `only`, each with the room by which it does.
+    pub(crate) fn watchers(&self, only: Option<Vec<SessionId>>) -> Vec<(SessionId, RoomId)> {
+        let watched = self.watched.lock();
+        let lists = watched.watchers.values();
+        let found: Vec<_> = match only {
+            Some(only) => lists.flat_map(|list| only.iter().filter_map(|one| list.get_key_value(one))).collect(),
+            None => lists.flatten().collect(),
+        };
+        found.into_iter().map(|(session, watcher)| (*session, watcher.room)).collect()
+    }
+
     /// Takes note of who came or went, as changed facts say.
     pub(crate) fn facts_changed(&self, facts: &[Fact]) {
         for fact in facts {

@@ -10,6 +10,7 @@
 //! * [`homes`] where each user has a home, and which nodes have sessions of whom.
 //! * [`reports`] what homes and the nodes that have their users tell each other, by way of an [`outbox`].
 //! * [`notifier`] sends to users, wherever they are.
+//! * `first_markers` where those who join begin to read.
 //! * [`reachability`] which nodes cannot be reached.
 //!
 //! # Invariants
@@ -17,6 +18,7 @@
 //! * Nothing here is needed for the truth: the log and the facts are in the store, and whoever missed a message of
 //!   another node's reads them there.
 
+pub(crate) mod first_markers;
 pub mod forward;
 pub mod homes;
 pub mod inbox;
@@ -32,14 +34,16 @@ pub mod samples;
 pub mod tree;
 pub mod wire;
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
+use futures_util::future::{Either, join_all};
 use hubbub_protocol::{
-    ids::NodeId,
-    peer::{Class, Envelope, PeerBus, PeerMessage, RequestError, Stream},
+    ids::{CommunityId, NodeId, UserId},
+    peer::{Class, Envelope, PeerBus, PeerMessage, Rejection, RequestError, Stream},
     ports::Placement,
 };
 
+use self::wire::{ConnectedUsers, GetConnectedUsers};
 pub use self::{
     inbox::HubInbox, invalidator::Invalidator, notifier::Notifier, reachability::Reachability, wire::Fact,
 };
@@ -50,6 +54,9 @@ const REPLY_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// The stream for everything that concerns no single room.
 pub(crate) const CONTROL: Stream = Class::Control.stream_for(0);
+
+/// The answers of nodes, and the nodes that run an earlier release, which does not know the question.
+type Answers<A> = (Vec<(NodeId, A)>, Vec<NodeId>);
 
 /// Speaks to the other nodes.
 #[derive(Debug, Clone)]
@@ -100,17 +107,38 @@ impl Peers {
 
     /// Asks every other node, and waits up to [`REPLY_TIMEOUT`] for their answers; those that give none are left out.
     pub(crate) async fn request_all<A: PeerMessage>(&self, question: &impl PeerMessage) -> Vec<(NodeId, A)> {
-        let others = self.live();
-        if others.is_empty() {
-            return Vec::new();
+        self.request_each(&self.live(), question).await.0
+    }
+
+    /// The same for a question that is new in this release. Also returns the nodes that do not know it.
+    pub(crate) async fn request_all_or_older<A: PeerMessage>(&self, question: &impl PeerMessage) -> Answers<A> {
+        self.request_each(&self.live(), question).await
+    }
+
+    /// The users with a session on one of `nodes`; with a community, its members among them.
+    pub(crate) async fn connected_users(&self, nodes: &[NodeId], community: Option<CommunityId>) -> Vec<UserId> {
+        let (answers, _) = self.request_each::<ConnectedUsers>(nodes, &GetConnectedUsers { community }).await;
+        let users: BTreeSet<u64> = answers.into_iter().flat_map(|(_, there)| there.users).collect();
+        users.into_iter().map(UserId::from_raw).collect()
+    }
+
+    /// Asks some of the other nodes.
+    pub(crate) async fn request_each<A: PeerMessage>(
+        &self,
+        nodes: &[NodeId],
+        question: &impl PeerMessage,
+    ) -> Answers<A> {
+        if nodes.is_empty() {
+            return Answers::default();
         }
-        let Some(envelope) = self.pack(question) else { return Vec::new() };
-        let asks = others.iter().map(|node| {
+        let Some(envelope) = self.pack(question) else { return Answers::default() };
+        let asks = nodes.iter().map(|node| {
             let asked = self.bus.request(*node, CONTROL, envelope.clone(), REPLY_TIMEOUT);
             let node = *node;
             async move {
                 match asked.await {
-                    Ok(answer) => answer.open::<A>().ok().map(|answer| (node, answer)),
+                    Ok(answer) => answer.open::<A>().ok().map(|answer| Either::Left((node, answer))),
+                    Err(RequestError::Rejected(Rejection::UnknownKind)) => Some(Either::Right(node)),
                     // That there is no link was logged when it went.
                     Err(error @ RequestError::Send(_)) => {
                         tracing::debug!(node.id = %node, %error, "a node could not be asked");
@@ -123,6 +151,13 @@ impl Peers {
                 }
             }
         });
-        futures_util::future::join_all(asks).await.into_iter().flatten().collect()
+        let (mut answers, mut older) = Answers::default();
+        for outcome in join_all(asks).await.into_iter().flatten() {
+            match outcome {
+                Either::Left(answer) => answers.push(answer),
+                Either::Right(node) => older.push(node),
+            }
+        }
+        (answers, older)
     }
 }

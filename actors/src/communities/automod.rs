@@ -114,8 +114,7 @@ fn check_exemptions(state: &State, settings: &AutomodSettings) -> Result<(), Ref
     }
     // A room that was deleted since may stay in the list.
     let listed = state.policy().automod.iter().flat_map(|rule| &rule.settings.exempt_rooms);
-    let known: Vec<_> =
-        state.rooms.iter().filter(|room| room.parent.is_none()).map(|room| &room.id).chain(listed).collect();
+    let known: Vec<_> = state.rooms.iter().map(|room| &room.id).chain(listed).collect();
     if settings.exempt_rooms.iter().any(|room| !known.contains(&room)) {
         return Err(Refusal::field(
             "exempt_rooms",

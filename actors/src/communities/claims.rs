@@ -21,7 +21,11 @@ use super::{
     Action, Communities,
     governing::{Audience, Decision, State},
 };
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+use crate::{
+    answer::OrUnavailable as _,
+    caller::Caller,
+    peers::{Fact, wire::Scope},
+};
 
 fn conflict(message: &str) -> Refusal {
     Refusal::new(ErrorCode::Conflict, message)
@@ -135,8 +139,9 @@ impl Communities {
             Ok(Some(decision(state, &claim, UNDONE, effects)))
         };
         let state = self.govern(action, person, &decide).await?;
-        let conversations = rooms.iter().filter(|room| room.community.is_none() && lost.contains(&room.id));
-        self.deps.invalidator.revoke(vec![claim.user], conversations.map(|room| room.id).collect(), None).await;
+        for room in rooms.iter().filter(|room| room.community.is_none() && lost.contains(&room.id)) {
+            self.deps.invalidator.recheck(Scope::Room(room.id), Some(claim.user)).await;
+        }
         if !claim.joined || !others.is_empty() || claim.user == state.actor.community.owner {
             return Ok(());
         }
@@ -176,17 +181,15 @@ impl Communities {
                 (claim.gained.remove(&room) && !staying.contains(&user))
                     .then_some(Effect::RemoveRoomMember { room, user })
             };
-            let lost = if matches!(change, Some(Effect::RemoveRoomMember { .. })) {
-                self.with_threads(room).await?
-            } else {
-                Vec::new()
-            };
+            let is_lost = matches!(change, Some(Effect::RemoveRoomMember { .. }));
             let effects: Vec<Effect> =
                 change.into_iter().chain([Effect::PutClaim(Box::new(claim.clone()))]).collect();
             store.apply(&effects).await.or_unavailable()?;
             let facts = vec![Fact::RoomMember { room, user }];
             self.deps.invalidator.facts_changed(facts.clone()).await;
-            self.deps.invalidator.revoke(vec![user], lost, None).await;
+            if is_lost {
+                self.deps.invalidator.recheck(Scope::Room(room), Some(user)).await;
+            }
             self.push_rooms_of(&facts).await;
             *known = claim;
         }

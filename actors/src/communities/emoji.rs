@@ -16,7 +16,7 @@ use super::{
     Action, Communities,
     governing::{Audience, Decision, State},
 };
-use crate::caller::Caller;
+use crate::{caller::Caller, peers::wire::Who};
 
 fn check_name(name: &str) -> Result<(), Refusal> {
     let is_plain = name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'_');
@@ -100,6 +100,6 @@ impl Communities {
     }
 
     async fn push_emoji_changed(&self, id: CommunityId) {
-        self.push_to_members(id, Map::from_iter([("emoji_changed".to_owned(), true.into())])).await;
+        self.push_to_members(id, Who::Members, Map::from_iter([("emoji_changed".to_owned(), true.into())])).await;
     }
 }

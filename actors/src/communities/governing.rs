@@ -3,15 +3,14 @@
 //! A decision is a pure function of a [`State`] that is read from the store, not from the cache, and it is serialised
 //! as in [`super::changing`]. A moderator who has just lost a role therefore cannot use it, on any node.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use hubbub_protocol::{
     audit::AuditEntry,
     error::{ErrorCode, Refusal},
     event::EventBody,
-    ids::{CommunityId, RoomId, UserId},
+    ids::{CommunityId, UserId},
     permissions::Permissions,
-    push::Push,
     roles::Overwrite,
 };
 use hubbub_storage::{
@@ -23,7 +22,10 @@ use serde_json::{Map, json};
 use super::{Action, Communities, changing::TRIES_MAX};
 use crate::{
     answer::{OrUnavailable as _, busy},
-    peers::Fact,
+    peers::{
+        Fact,
+        wire::{Scope, Who},
+    },
     rights::MemberContext,
     room::request::Record,
 };
@@ -39,7 +41,7 @@ pub(super) struct State {
     pub(super) subject: MemberContext,
     /// The subject's sanctions that apply now.
     sanctions: Vec<Sanction>,
-    /// The community's rooms, with its threads and its log.
+    /// The community's rooms and its log, without threads.
     pub(super) rooms: Vec<Arc<Room>>,
     audit: AuditEntry,
 }
@@ -151,11 +153,18 @@ impl Communities {
             let as_of = self.as_of(action.community).await?;
             let state = self.state(action, subject).await?;
             let Some(Decision { body, audit, effects, audience }) = decide(&state)? else { return Ok(state) };
-            let facts = effects.iter().flat_map(changed_facts).collect();
+            let mut facts: Vec<Fact> = effects.iter().flat_map(changed_facts).collect();
+            if let Audience::Removed(user) = audience {
+                facts.push(Fact::RoomsOfMember { rooms: state.rooms.iter().map(|room| room.id).collect(), user });
+            }
+            let scope = match facts[..] {
+                [Fact::Room { room, .. }] => Scope::Room(room),
+                _ => Scope::Community(action.community),
+            };
             let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new) };
             if self.record_as_of(action.community, record, effects).await? {
                 self.deps.invalidator.facts_changed(facts).await;
-                self.enforce(action.community, audience, &state.rooms).await;
+                self.enforce(action.community, scope, audience).await;
                 return Ok(state);
             }
         }
@@ -176,61 +185,33 @@ impl Communities {
             subject: MemberContext { user: subject, member, ..actor.clone() },
             actor,
             sanctions,
-            rooms: self.stored_rooms(id).await?,
+            rooms: store.rooms_of(id, false).await.or_unavailable()?.into_iter().map(Arc::new).collect(),
             audit: self.deps.env.audit_entry(Some(action.by), "", action.reason.clone()),
         })
     }
 
-    async fn stored_rooms(&self, id: CommunityId) -> Result<Vec<Arc<Room>>, Refusal> {
-        Ok(self.deps.env.store.rooms_of(id, true).await.or_unavailable()?.into_iter().map(Arc::new).collect())
-    }
-
-    /// Takes users out of the rooms that they have lost, and tells their devices. `known` stands in for the
-    /// community's rooms if these cannot be read again.
-    pub(super) async fn enforce(&self, id: CommunityId, audience: Audience, known: &[Arc<Room>]) {
-        let rooms = || async { self.stored_rooms(id).await.unwrap_or_else(|_| known.to_vec()) };
+    /// Takes users out of the rooms in `scope` that they have lost, and tells their devices.
+    pub(super) async fn enforce(&self, id: CommunityId, scope: Scope, audience: Audience) {
+        let invalidator = &self.deps.invalidator;
         let mut changed = Map::from_iter([("permissions_changed".to_owned(), true.into())]);
-        let (users, may_hide) = match audience {
+        let who = match audience {
             Audience::Nobody => return,
-            Audience::Removed(user) => {
-                let rooms: Vec<RoomId> = rooms().await.iter().map(|room| room.id).collect();
-                self.deps.invalidator.facts_changed(vec![Fact::RoomsOfMember { rooms: rooms.clone(), user }]).await;
-                return self.deps.invalidator.revoke(vec![user], rooms, Some(id)).await;
+            Audience::Removed(user) => return invalidator.member_removed(id, user).await,
+            Audience::Member(user) => {
+                invalidator.recheck(scope, Some(user)).await;
+                Who::Users(vec![user])
             }
-            Audience::Member(user) => (vec![user], true),
             Audience::Members { may_hide } => {
+                if may_hide {
+                    invalidator.recheck(scope, None).await;
+                }
                 changed.insert("roles_changed".to_owned(), true.into());
-                (self.deps.notifier.connected_users(Some(id)).await, may_hide)
+                Who::Members
             }
         };
-        if may_hide {
-            self.revoke_hidden(id, &users, rooms().await).await;
-        }
         // Older clients know only this field, which makes them read the room list again.
         changed.insert("rooms".to_owned(), json!([]));
-        self.deps.notifier.push(&users, &Push::Community { community: id, removed: false, changed }, None);
-    }
-
-    /// Revokes every room that a user cannot see now, not only those that this change has hidden: with two concurrent
-    /// changes, each could otherwise leave a room to the other. A user whose facts cannot be read loses all rooms.
-    async fn revoke_hidden(&self, id: CommunityId, users: &[UserId], rooms: Vec<Arc<Room>>) {
-        let (threads, rooms): (Vec<_>, Vec<_>) = rooms.into_iter().partition(|room| room.parent.is_some());
-        let mut groups: BTreeMap<Vec<RoomId>, Vec<UserId>> = BTreeMap::new();
-        self.deps.directory.read_ahead(users).await;
-        for user in users {
-            let hidden = self.deps.directory.hidden_rooms(*user, id, &rooms).await;
-            groups
-                .entry(hidden.unwrap_or_else(|_| rooms.iter().map(|room| room.id).collect()))
-                .or_default()
-                .push(*user);
-            tokio::task::coop::consume_budget().await;
-        }
-        for (hidden, users) in groups {
-            let below =
-                threads.iter().filter(|thread| thread.parent.is_some_and(|parent| hidden.contains(&parent.room)));
-            let lost = below.map(|thread| thread.id).chain(hidden.iter().copied()).collect();
-            self.deps.invalidator.revoke(users, lost, None).await;
-        }
+        self.push_without_sync(id, who, changed).await;
     }
 }
 

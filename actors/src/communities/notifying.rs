@@ -1,4 +1,6 @@
 //! Notifies users' devices of communities and rooms that are new to them or have changed.
+//!
+//! Sessions with the intent `sync` learn of most changes from the facts, so users who have no other are left out.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +14,13 @@ use hubbub_storage::facts;
 use serde_json::{Map, Value};
 
 use super::Communities;
-use crate::{briefs::community_brief, peers::Fact};
+use crate::{
+    briefs::community_brief,
+    peers::{
+        Fact,
+        wire::{GetAudience, Who},
+    },
+};
 
 impl Communities {
     /// Pushes a community to the devices of a new member.
@@ -28,32 +36,33 @@ impl Communities {
     /// Pushes the rooms that these facts are about to the people who may see them.
     pub(crate) async fn push_rooms_of(&self, facts: &[Fact]) {
         let mut public: BTreeMap<CommunityId, Vec<Value>> = BTreeMap::new();
-        let mut private: BTreeMap<(CommunityId, RoomId), BTreeSet<UserId>> = BTreeMap::new();
+        let mut listed: BTreeMap<(CommunityId, RoomId), BTreeSet<UserId>> = BTreeMap::new();
+        let mut restricted: BTreeSet<(CommunityId, RoomId)> = BTreeSet::new();
         for fact in facts {
             let (Fact::Room { room, .. } | Fact::RoomMember { room, .. }) = fact else { continue };
             let Ok(Some(known)) = self.deps.directory.room(*room).await else { continue };
             let Some(community) = known.community.filter(|_| known.parent.is_none()) else { continue };
             match fact {
-                Fact::RoomMember { user, .. } => _ = private.entry((community, *room)).or_default().insert(*user),
+                Fact::RoomMember { user, .. } => _ = listed.entry((community, *room)).or_default().insert(*user),
                 _ if known.kind == RoomKind::Community => {}
                 // Roles decide who else sees the room.
-                _ if known.private || !known.overwrites.is_empty() => {
-                    for user in self.deps.notifier.connected_users(Some(community)).await {
-                        if self.deps.directory.access(user, *room).await.is_ok() {
-                            private.entry((community, *room)).or_default().insert(user);
-                        }
-                    }
-                }
+                _ if known.private || !known.overwrites.is_empty() => _ = restricted.insert((community, *room)),
                 _ => public.entry(community).or_default().push(room.to_string().into()),
             }
         }
         for (community, rooms) in public {
-            self.push_to_members(community, Map::from_iter([("rooms".to_owned(), rooms.into())])).await;
+            let changed = Map::from_iter([("rooms".to_owned(), rooms.into())]);
+            self.push_without_sync(community, Who::Members, changed).await;
         }
-        for ((community, room), users) in private {
-            let changed = Map::from_iter([("room".to_owned(), room.to_string().into())]);
-            let users: Vec<UserId> = users.into_iter().collect();
-            self.deps.notifier.push(&users, &Push::Community { community, removed: false, changed }, None);
+        let mut told: BTreeMap<(CommunityId, RoomId), BTreeSet<UserId>> = BTreeMap::new();
+        let listed = listed.into_iter().map(|(place, users)| (place, Who::Users(users.into_iter().collect())));
+        let wanted: Vec<_> =
+            listed.chain(restricted.into_iter().map(|place| (place, Who::Viewers(place.1)))).collect();
+        for (place, who) in wanted {
+            told.entry(place).or_default().extend(self.without_sync(place.0, who).await);
+        }
+        for ((community, room), users) in told {
+            self.push_changed(&Vec::from_iter(users), community, about_room(room, None));
         }
     }
 
@@ -66,27 +75,36 @@ impl Communities {
         mut changed: Map<String, Value>,
         was_known: bool,
     ) {
-        changed.insert("room".into(), room.to_string().into());
-        let gone = [("room", room.to_string().into()), ("private", true.into())];
-        let gone = gone.map(|(name, value): (&str, Value)| (name.to_owned(), value));
-        let gone = Push::Community { community, removed: false, changed: Map::from_iter(gone) };
-        let told = Push::Community { community, removed: false, changed };
-        let (mut see_it, mut lost_it) = (Vec::new(), Vec::new());
-        for user in self.deps.notifier.connected_users(Some(community)).await {
-            match self.deps.directory.access(user, room).await {
-                Ok(_) => see_it.push(user),
-                Err(_) if was_known => lost_it.push(user),
-                Err(_) => {}
-            }
+        changed.extend(about_room(room, None));
+        self.push_without_sync(community, Who::Viewers(room), changed).await;
+        if was_known {
+            self.push_without_sync(community, Who::Outsiders(room), about_room(room, Some("private"))).await;
         }
-        self.deps.notifier.push(&see_it, &told, None);
-        self.deps.notifier.push(&lost_it, &gone, None);
     }
 
-    /// Pushes a change to the devices of all members who are connected.
-    pub(super) async fn push_to_members(&self, id: CommunityId, changed: Map<String, Value>) {
-        let told = Push::Community { community: id, removed: false, changed };
-        let members = self.deps.notifier.connected_users(Some(id)).await;
-        self.deps.notifier.push(&members, &told, None);
+    /// Pushes a change that `sync` covers to the connected members who do without it.
+    pub(super) async fn push_without_sync(&self, community: CommunityId, who: Who, changed: Map<String, Value>) {
+        self.push_changed(&self.without_sync(community, who).await, community, changed);
     }
+
+    /// Those of `who` that have a session without the intent `sync`.
+    pub(super) async fn without_sync(&self, community: CommunityId, who: Who) -> Vec<UserId> {
+        self.deps.notifier.audience(GetAudience { community, who, without_sync: true }).await
+    }
+
+    /// Pushes any other change to the connected members that it concerns.
+    pub(super) async fn push_to_members(&self, community: CommunityId, who: Who, changed: Map<String, Value>) {
+        let users = self.deps.notifier.audience(GetAudience { community, who, without_sync: false }).await;
+        self.push_changed(&users, community, changed);
+    }
+
+    pub(super) fn push_changed(&self, users: &[UserId], community: CommunityId, changed: Map<String, Value>) {
+        self.deps.notifier.push(users, &Push::Community { community, removed: false, changed }, None);
+    }
+}
+
+/// The fields of a push that name a room, and what has become of it.
+pub(super) fn about_room(room: RoomId, flag: Option<&str>) -> Map<String, Value> {
+    let flag = flag.map(|flag| (flag.to_owned(), true.into()));
+    std::iter::once(("room".to_owned(), room.to_string().into())).chain(flag).collect()
 }

@@ -9,14 +9,21 @@
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
-    ids::{CommunityId, DeviceId, RoomId, UserId},
+    ids::{CommunityId, DeviceId, UserId},
     rest,
 };
 use hubbub_storage::facts;
 use serde_json::Map;
 
 use super::{Communities, joining::Admission, rest_community_with};
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+use crate::{
+    answer::OrUnavailable as _,
+    caller::Caller,
+    peers::{
+        Fact,
+        wire::{Scope, Who},
+    },
+};
 
 impl Communities {
     /// Transfers the caller's community to another member.
@@ -81,7 +88,6 @@ impl Communities {
         from: Option<UserId>,
     ) -> Result<(facts::Community, u64), Refusal> {
         self.check_can_own(to).await?;
-        let known = self.all_rooms(id).await?;
         let count = self.deps.env.store.member_count(id).await.or_unavailable()?;
         let (community, former) = self
             .change_community(by, id, |community| {
@@ -95,22 +101,11 @@ impl Communities {
             .await?;
         if former != to {
             self.deps.invalidator.facts_changed(vec![Fact::Community(id)]).await;
-            let rooms = self.all_rooms(id).await.unwrap_or(known);
-            self.revoke_former_owner(former, rooms).await;
-            self.push_to_members(id, Map::from_iter([("owner".to_owned(), to.to_string().into())])).await;
+            self.deps.invalidator.recheck(Scope::Community(id), Some(former)).await;
+            self.push_without_sync(id, Who::Members, Map::from_iter([("owner".to_owned(), to.to_string().into())]))
+                .await;
         }
         Ok((community, count))
-    }
-
-    /// Takes the former owner out of the rooms that only an owner may see without being a member.
-    async fn revoke_former_owner(&self, former: UserId, rooms: Vec<RoomId>) {
-        let mut lost = Vec::new();
-        for room in rooms {
-            if self.deps.directory.access(former, room).await.is_err() {
-                lost.push(room);
-            }
-        }
-        self.deps.invalidator.revoke(vec![former], lost, None).await;
     }
 }
 

@@ -32,7 +32,7 @@ impl Communities {
     /// Deletes what `user` has sent to any room of the community at `since` or later.
     pub(super) async fn purge(&self, action: &Action, user: UserId, since: Timestamp) -> Result<(), Refusal> {
         let store = &self.deps.env.store;
-        let rooms = self.all_rooms(action.community).await?;
+        let rooms = store.rooms_written_in(action.community, user, since).await.or_unavailable()?;
         for (room, head) in rooms.iter().copied().zip(store.heads(&rooms).await.or_unavailable()?) {
             self.purge_room(action.by, user, room, self.sent_since(room, head, user, since).await?).await?;
         }

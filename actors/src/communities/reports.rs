@@ -10,7 +10,6 @@ use hubbub_protocol::{
     ids::{CommunityId, EntryId, UserId},
     limits::REASON_CHARS_MAX,
     permissions::Permissions,
-    push::Push,
     rest::{self, ReportOutcome},
     text::line,
 };
@@ -18,7 +17,7 @@ use hubbub_storage::{ModerationEffect, facts::Report};
 use serde_json::{Map, json};
 
 use super::{Action, Communities};
-use crate::{answer::OrUnavailable as _, caller::Caller};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::wire::Who};
 
 /// The right to work on the queue.
 const RIGHT: Permissions = Permissions::MANAGE_MESSAGES;
@@ -78,15 +77,8 @@ impl Communities {
     async fn announce_reports(self, id: CommunityId) {
         tokio::time::sleep(ANNOUNCE_AFTER).await;
         self.deps.announcing_reports.lock().remove(&id);
-        let (users, mut moderators) = (self.deps.notifier.connected_users(Some(id)).await, Vec::new());
-        self.deps.directory.read_ahead(&users).await;
-        for user in users {
-            if self.deps.directory.rights(user, id).await.is_ok_and(|rights| rights.has(RIGHT)) {
-                moderators.push(user);
-            }
-        }
-        let changed = Map::from_iter([("reports".to_owned(), true.into())]);
-        self.deps.notifier.push(&moderators, &Push::Community { community: id, removed: false, changed }, None);
+        self.push_to_members(id, Who::Holders(RIGHT.0), Map::from_iter([("reports".to_owned(), true.into())]))
+            .await;
     }
 
     /// Checks that a user may work on the queue, and returns whose reports are hidden from them.

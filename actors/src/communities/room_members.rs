@@ -8,15 +8,21 @@ use hubbub_protocol::{
     ids::{RoomId, UserId},
     limits::GROUP_MEMBERS_MAX,
     permissions::Permissions,
-    push::Push,
     rest,
     room::RoomKind,
 };
 use hubbub_storage::{Effect, ErrorChain, ModerationEffect, facts};
-use serde_json::{Map, json};
+use serde_json::json;
 
-use super::{Communities, members::rest_member};
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+use super::{Communities, members::rest_member, notifying::about_room};
+use crate::{
+    answer::OrUnavailable as _,
+    caller::Caller,
+    peers::{
+        Fact,
+        wire::{Scope, Who},
+    },
+};
 
 impl Communities {
     /// Members of a room by user id after `after`, at most `limit`, whose names begin with `prefix`:
@@ -77,8 +83,7 @@ impl Communities {
         self.deps.rooms.record(room.id, by, EventBody::MemberJoined { user }, effects).await?;
         self.deps.invalidator.facts_changed(vec![Fact::RoomMember { room: room.id, user }]).await;
         if let Some(community) = room.community {
-            let changed = Map::from_iter([("room".to_owned(), room.id.to_string().into())]);
-            self.deps.notifier.push(&[user], &Push::Community { community, removed: false, changed }, None);
+            self.push_without_sync(community, Who::Users(vec![user]), about_room(room.id, None)).await;
         }
         Ok(())
     }
@@ -141,7 +146,6 @@ impl Communities {
         } else {
             EventBody::MemberRemoved { user, reason: None, by: caller.user }
         };
-        let known = self.with_threads(room).await?;
         if let Some(community) = facts.community {
             // Cached for the relay, which at the event removes the user unless a role still grants access.
             self.deps.directory.rights(user, community).await?;
@@ -149,10 +153,7 @@ impl Communities {
         let effects = vec![Effect::RemoveRoomMember { room, user }];
         self.deps.rooms.record(room, caller.user, body, effects).await?;
         self.deps.invalidator.facts_changed(vec![Fact::RoomMember { room, user }]).await;
-        if self.deps.directory.access(user, room).await.is_err() {
-            let rooms = self.with_threads(room).await.unwrap_or(known);
-            self.deps.invalidator.revoke(vec![user], rooms, None).await;
-        }
+        self.deps.invalidator.recheck(Scope::Room(room), Some(user)).await;
         if !own {
             self.audit_room_member(caller.user, &facts, user, "room.member_removed").await;
         }

@@ -15,7 +15,6 @@ use hubbub_protocol::{
     limits::TOPIC_CHARS_MAX,
     names,
     permissions::Permissions,
-    push::Push,
     rest,
     room::{Room, RoomKind, THREAD_NAME},
     text::optional_line,
@@ -26,12 +25,25 @@ use serde_json::{Map, Value, json};
 use super::{
     Communities,
     changing::{CommunityChange, check_name_is_free},
-    new_room, settings,
+    new_room,
+    notifying::about_room,
+    settings,
 };
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact, room::request::Record};
+use crate::{
+    answer::OrUnavailable as _,
+    caller::Caller,
+    peers::{
+        Fact,
+        wire::{GetAudience, Scope, Who},
+    },
+    rights::{MemberContext, with_lock},
+    room::request::Record,
+};
 
 /// Members read at once when a room turns private.
 const OWN_MEMBERS_PAGE: usize = 1_000;
+/// Threads whose facts change with one message between nodes: 200 KB.
+const THREADS_AT_ONCE: usize = 4_000;
 
 pub(super) fn rest_room_with(
     room: &facts::Room,
@@ -64,6 +76,15 @@ pub(super) fn rest_room_with(
     }
 }
 
+/// Those of a community's `rooms` that a user sees, without their heads. `own` are the user's private rooms, sorted.
+pub(super) fn visible_rooms(context: &MemberContext, rooms: &[Arc<facts::Room>], own: &[RoomId]) -> Vec<Room> {
+    let shown = |room: &Arc<facts::Room>| {
+        let rights = with_lock(room, context.in_room(room.kind, room, own.binary_search(&room.id).is_ok()));
+        rights.has(Permissions::VIEW).then(|| rest_room_with(room, Seq(0), room.archived, Some(rights)))
+    };
+    rooms.iter().filter(|room| room.kind != RoomKind::Community).filter_map(shown).collect()
+}
+
 impl Communities {
     /// A room as REST returns it to a caller with these rights.
     async fn rest_room(&self, room: &facts::Room, rights: Permissions) -> Result<Room, Refusal> {
@@ -93,16 +114,17 @@ impl Communities {
     /// # Errors
     /// `not_found`, `unavailable`.
     pub async fn rooms(&self, caller: Caller, id: CommunityId) -> Result<Vec<Room>, Refusal> {
-        self.rights(caller, id).await?;
-        let mut shown = Vec::new();
-        for room in self.deps.directory.rooms_of(id).await?.iter().filter(|room| room.kind != RoomKind::Community) {
-            match self.deps.directory.access(caller.user, room.id).await {
-                Ok(access) => shown.push(self.rest_room(room, access.permissions).await?),
-                Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
-                Err(_) => {}
-            }
-        }
-        Ok(shown)
+        let (directory, context) = (&self.deps.directory, self.context(caller.user, id).await?);
+        let (rooms, own) = (directory.rooms_of(id).await?, directory.own_room_ids(caller.user).await?);
+        self.with_heads(visible_rooms(&context, &rooms, &own)).await
+    }
+
+    /// Adds the heads to rooms, with one lookup for all.
+    pub(super) async fn with_heads(&self, mut rooms: Vec<Room>) -> Result<Vec<Room>, Refusal> {
+        let ids: Vec<RoomId> = rooms.iter().map(|room| room.id).collect();
+        let heads = self.deps.directory.heads(&ids).await?;
+        rooms.iter_mut().zip(heads).for_each(|(room, head)| room.head = head);
+        Ok(rooms)
     }
 
     /// Creates a room.
@@ -223,10 +245,8 @@ impl Communities {
         change: &rest::UpdateRoom,
         changed: Map<String, Value>,
     ) -> Result<facts::Room, Refusal> {
-        let (mut old_members, mut known) = (Vec::new(), Vec::new());
-        if change.private == Some(true) || change.archived.is_some() {
-            (old_members, known) = (self.own_members(room).await?, self.with_threads(room).await?);
-        }
+        let old_members = if change.private == Some(true) { self.own_members(room).await? } else { Vec::new() };
+        let known = if change.archived.is_some() { self.all_threads(room).await? } else { Vec::new() };
         let (before, after) = self
             .change_rooms(caller.user, community, |rooms, _| {
                 let before =
@@ -259,13 +279,13 @@ impl Communities {
                 .invalidator
                 .facts_changed(members.map(|user| Fact::RoomMember { room, user }).collect())
                 .await;
-            self.revoke_outsiders(room, known.clone()).await;
+            self.deps.invalidator.recheck(Scope::Room(room), None).await;
         }
         if before.private && !after.private {
             self.deps.notifier.room_opened(community, room).await;
         }
         if after.archived != before.archived {
-            self.archive_threads(room, known).await;
+            self.archive_threads(&after, known).await;
         }
         let told = EventBody::RoomUpdated { changed: changed.clone() };
         if let Err(refusal) = self.deps.rooms.record(room, caller.user, told, Vec::new()).await {
@@ -277,11 +297,14 @@ impl Communities {
 
     /// Tells a room's threads that it was archived or restored. Falls back to the threads in `known` if the store
     /// cannot be read.
-    async fn archive_threads(&self, room: RoomId, known: Vec<RoomId>) {
-        for thread in self.with_threads(room).await.unwrap_or(known) {
-            if let Some(facts) = self.deps.directory.room(thread).await.ok().flatten().filter(|_| thread != room) {
-                self.deps.rooms.settings_changed(&facts).await;
-            }
+    async fn archive_threads(&self, room: &facts::Room, known: Vec<facts::Room>) {
+        let rules = |thread: &facts::Room| Fact::Rules {
+            room: thread.id,
+            archived: room.archived || thread.archived,
+            slow_mode_s: thread.slow_mode_s,
+        };
+        for threads in self.all_threads(room.id).await.unwrap_or(known).chunks(THREADS_AT_ONCE) {
+            self.deps.invalidator.facts_changed(threads.iter().map(rules).collect()).await;
         }
     }
 
@@ -299,26 +322,8 @@ impl Communities {
         }
     }
 
-    /// Removes connected users who may no longer see a room from it and its threads. Falls back to the room and
-    /// threads in `known` if the store cannot be read.
-    async fn revoke_outsiders(&self, room: RoomId, known: Vec<RoomId>) {
-        let mut outsiders = Vec::new();
-        for user in self.deps.notifier.connected_users(None).await {
-            if self.deps.directory.access(user, room).await.is_err() {
-                outsiders.push(user);
-            }
-        }
-        let rooms = self.with_threads(room).await.unwrap_or(known);
-        self.deps.invalidator.revoke(outsiders, rooms, None).await;
-    }
-
-    /// A room and its threads.
-    pub(super) async fn with_threads(&self, room: RoomId) -> Result<Vec<RoomId>, Refusal> {
-        let Some(facts) = self.deps.directory.room(room).await? else { return Ok(vec![room]) };
-        let Some(community) = facts.community else { return Ok(vec![room]) };
-        let all = self.deps.env.store.rooms_of(community, true).await.or_unavailable()?;
-        let threads = all.iter().filter(|thread| thread.parent.is_some_and(|parent| parent.room == room));
-        Ok(threads.map(|thread| thread.id).chain([room]).collect())
+    async fn all_threads(&self, room: RoomId) -> Result<Vec<facts::Room>, Refusal> {
+        self.deps.env.store.threads_of(room, None, usize::MAX).await.or_unavailable()
     }
 
     /// Deletes a room. Its log stays in the store but becomes inaccessible.
@@ -333,13 +338,11 @@ impl Communities {
         if !rights.has(Permissions::MANAGE_ROOM) {
             return Err(Refusal::forbidden("delete rooms"));
         }
-        let rooms = self.with_threads(room).await?;
-        let mut saw_it = Vec::new();
-        for user in self.deps.notifier.connected_users(Some(community)).await {
-            if self.deps.directory.access(user, room).await.is_ok() {
-                saw_it.push(user);
-            }
-        }
+        let threads = self.all_threads(room).await?;
+        let rooms: Vec<RoomId> = threads.iter().map(|thread| thread.id).chain([room]).collect();
+        // `sync` lists no threads, so everybody needs the push about one.
+        let viewers = GetAudience { community, who: Who::Viewers(room), without_sync: facts.parent.is_none() };
+        let saw_it = self.deps.notifier.audience(viewers).await;
         // The community's log must not retain a message's text after the message is edited or deleted.
         let message = match facts.parent {
             Some(parent) => self.deps.env.store.message(parent.room, parent.seq).await.or_unavailable()?,
@@ -356,11 +359,8 @@ impl Communities {
         self.deps.rooms.record_as_of(community.log(), record, effects).await?;
         let gone = rooms.iter().map(|room| Fact::Room { room: *room, community: Some(community) });
         self.deps.invalidator.facts_changed(gone.collect()).await;
-        self.deps.invalidator.revoke(self.deps.notifier.connected_users(None).await, rooms, None).await;
-        let told = [("room", room.to_string().into()), ("deleted", true.into())];
-        let told = told.map(|(name, value): (&str, Value)| (name.to_owned(), value));
-        let told = Push::Community { community, removed: false, changed: Map::from_iter(told) };
-        self.deps.notifier.push(&saw_it, &told, None);
+        self.deps.invalidator.room_deleted(room, threads.iter().map(|thread| thread.id).collect()).await;
+        self.push_changed(&saw_it, community, about_room(room, Some("deleted")));
         Ok(())
     }
 }

@@ -10,7 +10,10 @@ use hubbub_protocol::{
 };
 
 use super::{Action, Communities, governing::Audience, joining::Admission};
-use crate::{caller::Caller, peers::Fact};
+use crate::{
+    caller::Caller,
+    peers::{Fact, wire::Scope},
+};
 
 impl Communities {
     /// Gives or takes the role with this name on behalf of a sign-in provider. Giving also admits the user, and does only
@@ -69,7 +72,7 @@ impl Communities {
         let communities: BTreeSet<CommunityId> =
             self.requiring_roles(user).await?.into_iter().map(|(id, _)| id).collect();
         for id in communities {
-            self.enforce(id, Audience::Member(user), &[]).await;
+            self.enforce(id, Scope::Community(id), Audience::Member(user)).await;
         }
         Ok(())
     }

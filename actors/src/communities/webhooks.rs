@@ -56,11 +56,15 @@ fn check_filter(filter: &rest::WebhookFilter) -> Result<(), Refusal> {
     filter.words.iter().try_for_each(|word| names::checked("filter.words", word.clone()).map(drop))
 }
 
+fn wrong_kind() -> Refusal {
+    Refusal::field("room", "a webhook writes in a text room or an announcement room")
+}
+
 /// What lets a new incoming webhook write in `room`, where its creator has `rights`.
 fn admission(state: &State, one: &Integration, room: RoomId, rights: Permissions) -> Result<Vec<Effect>, Refusal> {
     let room = state.rooms.iter().find(|known| known.id == room).ok_or_else(|| Refusal::not_found("room"))?;
     if !matches!(room.kind, RoomKind::Text | RoomKind::Announcement) {
-        return Err(Refusal::field("room", "a webhook writes in a text room or an announcement room"));
+        return Err(wrong_kind());
     }
     if !rights.has(Permissions::SEND) {
         return Err(Refusal::forbidden("send here, and so neither may your webhook"));
@@ -123,8 +127,11 @@ impl Communities {
         check_filter(&filter)?;
         let (one, secret) = match (room, url) {
             (Some(room), None) => {
-                let (rights, secret) =
-                    (self.deps.directory.access(action.by, room).await?.permissions, secrets::token());
+                let access = self.deps.directory.access(action.by, room).await?;
+                if access.room.parent.is_some() {
+                    return Err(wrong_kind());
+                }
+                let (rights, secret) = (access.permissions, secrets::token());
                 let kind = IntegrationKind::Incoming { room, secret_hash: secrets::hash(&secret) };
                 (
                     self.create_integration(action, name, kind, &|state, one| admission(state, one, room, rights))

@@ -39,9 +39,7 @@ fn check(state: &State, welcome: &Welcome) -> Result<(), Refusal> {
     if welcome.rooms.len() > ROOMS_MAX {
         return Err(Refusal::field("rooms", format!("at most {ROOMS_MAX} rooms can be suggested")));
     }
-    let is_listed = |id: &RoomId| {
-        state.rooms.iter().any(|room| room.id == *id && room.parent.is_none() && room.kind != RoomKind::Community)
-    };
+    let is_listed = |id: &RoomId| state.rooms.iter().any(|room| room.id == *id && room.kind != RoomKind::Community);
     if welcome.rooms.iter().all(is_listed) { Ok(()) } else { Err(Refusal::not_found("room")) }
 }
 

@@ -13,14 +13,16 @@ use super::{
     Invalidator, Notifier, Peers,
     room_links::RoomLinks,
     wire::{
-        Ack, ConnectedUsers, Deliver, FactsChanged, GetConnectedUsers, GetHotRooms, GetMovedMarkers, GetNodeStatus,
-        Head, HotRoomsReport, Mentioned, MentionsChanged, Missed, MovedMarkers, NodeStatus, OldTakeOver,
-        OldTakeOverReply, People, PeopleElsewhere, PushToUsers, Revoke, RoomOpened, RoomReplies, RoomRequests,
-        SignOut, Spread, Subscribe, Subscribed, TakeOver, TakeOverReply, Typing, Unsubscribe, UserReports, ViaHome,
+        Ack, BeganToRead, Commits, ConnectedUsers, Deliver, FactsChanged, GetAudience, GetCommits,
+        GetConnectedUsers, GetHotRooms, GetMovedMarkers, GetNodeStatus, Head, HotRoomsReport, Mentioned,
+        MentionsChanged, Missed, MovedMarkers, NodeStatus, OldTakeOver, OldTakeOverReply, People, PeopleElsewhere,
+        PushToUsers, Recheck, Revoke, RoomOpened, RoomReplies, RoomRequests, SignOut, Spread, Subscribe,
+        Subscribed, TakeOver, TakeOverReply, Typing, Unsubscribe, UserReports, ViaHome,
     },
 };
 use crate::{
     env::Callbacks,
+    heads::Heads,
     hot::HotRooms,
     room::{RoomReply, Rooms},
     session::{SessionRegistry, opening::TakeOverOutcome},
@@ -36,6 +38,8 @@ pub struct Dependencies {
     pub(crate) rooms: Rooms,
     /// What happens in rooms.
     pub(crate) links: Arc<RoomLinks>,
+    /// How far rooms have got.
+    pub(crate) heads: Arc<Heads>,
     /// What is for users.
     pub(crate) notifier: Arc<Notifier>,
     /// Changed facts and lost rights.
@@ -115,6 +119,22 @@ impl HubInbox {
                     inbox.packed(&Ack {})
                 })
             }
+            Recheck::KIND => {
+                let (invalidator, recheck) = (self.deps.invalidator.clone(), envelope.open::<Recheck>()?);
+                // In its own task, so that it is finished even if the sender stops waiting.
+                let rechecked = tokio::spawn(async move { invalidator.recheck_here(&recheck).await });
+                Box::pin(async move {
+                    let _ = rechecked.await;
+                    inbox.packed(&Ack {})
+                })
+            }
+            GetAudience::KIND => {
+                let wanted: GetAudience = envelope.open()?;
+                Box::pin(async move {
+                    let users = inbox.deps.notifier.audience_here(&wanted).await;
+                    inbox.packed(&ConnectedUsers { users: users.into_iter().map(|user| user.raw()).collect() })
+                })
+            }
             GetConnectedUsers::KIND => {
                 let GetConnectedUsers { community } = envelope.open()?;
                 Box::pin(async move {
@@ -141,6 +161,10 @@ impl HubInbox {
                 let GetHotRooms { by } = envelope.open()?;
                 ready(self.packed(&HotRoomsReport { report: self.deps.hot.report(by, Instant::now()) }))
             }
+            BeganToRead::KIND => {
+                self.deps.notifier.first_markers.take(&envelope.open()?);
+                ready(self.packed(&Ack {}))
+            }
             GetMovedMarkers::KIND => {
                 let GetMovedMarkers { user } = envelope.open()?;
                 ready(self.packed(&MovedMarkers { user, markers: self.deps.notifier.markers.recently_moved(user) }))
@@ -156,6 +180,7 @@ impl HubInbox {
                 self.take_message(from, envelope)?;
                 ready(self.packed(&Ack {}))
             }
+            GetCommits::KIND => ready(self.packed(&self.deps.heads.answer(from, &envelope.open()?))),
             GetNodeStatus::KIND => ready(self.packed(&NodeStatus { json: self.deps.callbacks.node_status() })),
             UserReports::KIND => {
                 let (deps, reports) = (&self.deps, envelope.open()?);
@@ -170,6 +195,7 @@ impl HubInbox {
         match envelope.kind {
             Deliver::KIND => deps.links.take_events(envelope.open()?),
             Spread::KIND => deps.links.take_and_forward(envelope.open()?)?,
+            Commits::KIND => deps.heads.take(from, &envelope.open()?),
             Missed::KIND => deps.links.take_missed(envelope.open()?),
             Head::KIND => deps.links.take_head(&envelope.open()?),
             People::KIND => deps.links.take_people(from, &envelope.open()?),
@@ -254,6 +280,7 @@ impl PeerInbox for HubInbox {
                 deps.users.node_found(node);
             }
         }
+        deps.heads.link_changed(node);
         deps.invalidator.link_changed();
     }
 }

@@ -7,6 +7,9 @@
 //! A process that was stopped for a moment finds its links whole, and may have been taken for dead meanwhile. It does the same
 //! as soon as it goes on.
 
+mod older_nodes;
+mod revoking;
+
 use std::{
     collections::{BTreeSet, HashMap},
     sync::Arc,
@@ -15,7 +18,7 @@ use std::{
 
 use hubbub_protocol::{
     error::ErrorCode,
-    ids::{CommunityId, NodeId, RoomId, Seq, UserId},
+    ids::{NodeId, RoomId, Seq, UserId},
 };
 use ractor::ActorRef;
 use tokio::{
@@ -26,7 +29,7 @@ use tokio::{
 use super::{
     Peers,
     reachability::Reachability,
-    wire::{Ack, Fact, FactsChanged, Revoke},
+    wire::{Ack, Fact, FactsChanged},
 };
 use crate::{
     appender::Appenders,
@@ -37,7 +40,8 @@ use crate::{
     room::{RoomMessage, core::Rules},
     session::{SessionMessage, SessionRegistry},
     slots::Slots,
-    user::{UserMessage, UserRegistry},
+    sync::Syncer,
+    user::UserRegistry,
 };
 
 /// How long a node that is cut off from another believes what it has read: with the 4 s after which a silent link is
@@ -65,6 +69,7 @@ pub struct Invalidator {
     pub(crate) sessions: Arc<SessionRegistry>,
     pub(crate) users: Arc<UserRegistry>,
     pub(crate) callbacks: Arc<Callbacks>,
+    pub(crate) syncer: Arc<Syncer>,
     pub(crate) checks: Checks,
 }
 
@@ -107,54 +112,12 @@ impl Invalidator {
                 Fact::RoomsOfMember { rooms, user } => directory.forget_rooms_of_member(rooms, *user),
             }
         }
+        self.syncer.facts_changed(facts);
     }
 
-    /// Makes sure that nothing more of `rooms` reaches `users`, on any node: to be called after the facts say so.
-    pub async fn revoke(&self, users: Vec<UserId>, rooms: Vec<RoomId>, community: Option<CommunityId>) {
-        if users.is_empty() {
-            return;
-        }
-        let revoke = Revoke { users, rooms, community };
-        let (_, _) = tokio::join!(self.revoke_here(&revoke), self.peers.request_all::<Ack>(&revoke));
-    }
-
-    /// Returns once every relay and session here has done so and every append accepted before is settled, so that what
-    /// is committed from now on is judged by the new facts.
-    pub(super) async fn revoke_here(&self, Revoke { users, rooms, community }: &Revoke) {
-        self.appenders.barrier().await;
-        for room in rooms {
-            let mut waits = Vec::with_capacity(users.len());
-            self.slots.with_relay(*room, |relay| {
-                for user in users {
-                    let (done, wait) = oneshot::channel();
-                    if relay.cast(RelayMessage::Revoke { user: *user, done }).is_ok() {
-                        waits.push(wait);
-                    }
-                }
-            });
-            for wait in waits {
-                // A relay that dies meanwhile hands its followers on, and they are judged anew then.
-                let _ = wait.await;
-            }
-        }
-        let mut waits = Vec::new();
-        for user in users {
-            self.sessions.send_to_user(*user, || {
-                let (done, wait) = oneshot::channel();
-                waits.push(wait);
-                SessionMessage::Revoked { rooms: rooms.clone(), community: *community, done: Some(done) }
-            });
-            if community.is_some() {
-                // Whoever is not here is watched by nobody here.
-                let (done, wait) = oneshot::channel();
-                let _ = self.users.send(*user, UserMessage::RecheckWatchers { done });
-                waits.push(wait);
-            }
-        }
-        for wait in waits {
-            // A session that ends meanwhile is told nothing more.
-            let _ = wait.await;
-        }
+    fn forget_everything(&self) {
+        self.directory.forget_everything();
+        self.syncer.everything_changed();
     }
 
     /// Checks the followers of a relay by facts read now, and takes those out that have lost the right; `then` tells
@@ -191,7 +154,7 @@ impl Invalidator {
     /// There is a new link to a node: what it told of while there was none was missed.
     pub(super) fn node_found(&self, node: NodeId) {
         if self.reachability.node_found(node) {
-            self.directory.forget_everything();
+            self.forget_everything();
         }
     }
 
@@ -209,7 +172,7 @@ impl Invalidator {
             if !self.reachability.next_round_distrusts() {
                 continue;
             }
-            self.directory.forget_everything();
+            self.forget_everything();
             let relays = self.slots.relays();
             // Read before anybody is checked: whoever was removed before the head was stored is revoked ahead of it.
             let heads = self.heads_of_the_unreachable(&relays).await;

@@ -2,6 +2,7 @@
 //!
 //! Here at once, and elsewhere by way of their homes ([`super::homes`]).
 //!
+//! * [`audience`] which connected users a push about a community is for.
 //! * [`events`] who is notified of an event that is on disk.
 //! * [`markers`] how far users have read, told between nodes.
 //! * [`threads`] mentions in threads that their users do not follow.
@@ -10,6 +11,7 @@
 //!
 //! A full stream or a link that breaks loses what was under way; nobody depends on it.
 
+mod audience;
 mod events;
 mod markers;
 mod threads;
@@ -19,15 +21,16 @@ use std::{collections::BTreeMap, sync::Arc};
 use bytes::Bytes;
 use hubbub_protocol::{
     frame::Frame,
-    ids::{CommunityId, NodeId, RoomId, Seq, SessionId, UserId},
+    ids::{NodeId, RoomId, Seq, SessionId, UserId},
     peer::{Class, PeerMessage, Stream},
     push::Push,
 };
 
 use super::{
     Peers,
+    first_markers::FirstMarkers,
     homes::{Homes, is_read},
-    wire::{ConnectedUsers, GetConnectedUsers, Mentioned, MentionsChanged, PushToUsers, UserUpdate, ViaHome},
+    wire::{Mentioned, MentionsChanged, PushToUsers, UserUpdate, ViaHome},
 };
 use crate::{
     changed_shards::ChangedShards,
@@ -55,6 +58,7 @@ pub struct Notifier {
     pub(crate) users: Arc<UserRegistry>,
     pub(crate) sessions: Arc<SessionRegistry>,
     pub(crate) markers: Arc<Markers>,
+    pub(crate) first_markers: FirstMarkers,
     pub(crate) directory: Arc<Directory>,
     pub(crate) slots: Arc<Slots>,
     pub(crate) changed_shards: ChangedShards,
@@ -197,30 +201,5 @@ impl Notifier {
             UserUpdate::Mention { room, seq } => self.take_mention(users, *room, *seq),
         }
         self.send_as_home(users, update, Some(from));
-    }
-
-    /// Users with a session on any node; with a community, its members among them.
-    pub(crate) async fn connected_users(&self, community: Option<CommunityId>) -> Vec<UserId> {
-        let question = GetConnectedUsers { community };
-        let (mut users, others) =
-            tokio::join!(self.users_here(community), self.peers.request_all::<ConnectedUsers>(&question));
-        users.extend(others.into_iter().flat_map(|(_, there)| there.users).map(UserId::from_raw));
-        users.sort_unstable();
-        users.dedup();
-        users
-    }
-
-    /// Users with a session here; with a community, its members among them, as far as the store can be asked.
-    pub(super) async fn users_here(&self, community: Option<CommunityId>) -> Vec<UserId> {
-        let users = self.sessions.users();
-        let Some(community) = community else { return users };
-        self.directory.read_ahead(&users).await;
-        let mut members = Vec::new();
-        for user in users {
-            if let Ok(Some(_)) = self.directory.member(community, user).await {
-                members.push(user);
-            }
-        }
-        members
     }
 }

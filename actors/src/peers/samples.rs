@@ -15,6 +15,7 @@ use hubbub_protocol::{
 use super::wire::*;
 use crate::{
     caller::Caller,
+    heads::table::Commit,
     hot::{Cost, Counted, HotReport, Measure},
     room::{
         json::Json,
@@ -44,6 +45,7 @@ pub fn envelopes() -> Vec<Envelope> {
         unsure: 5,
     }];
     let report = HotReport { period: Duration::from_millis(1_500), total: Cost::default(), rooms };
+    let commit = Commit { room, after: Seq(8), head: seq, newest: (seq, user, Seq(0)), deletes: false };
     let replies = vec![
         RoomReply::Sent { seq, ts: Timestamp(3), repeat: true },
         RoomReply::Changed(Some(seq)),
@@ -104,6 +106,11 @@ pub fn envelopes() -> Vec<Envelope> {
         packed(&GetMovedMarkers { user }),
         packed(&MovedMarkers { user, markers: vec![(room, seq)] }),
         packed(&RoomOpened { room, seq }),
+        packed(&GetCommits { position: Some((1, 2)) }),
+        packed(&Commits { journal: 1, from: 2, commits: vec![commit] }),
+        packed(&Recheck { scope: Scope::Room(room), user: Some(user), has_left: false }),
+        packed(&GetAudience { community: CommunityId::from_raw(2), who: Who::Viewers(room), without_sync: true }),
+        packed(&BeganToRead { users: vec![user], markers: vec![(room, seq)] }),
     ]
 }
 
@@ -182,6 +189,13 @@ mod tests {
         });
         let golden = include_str!("golden/messages.txt");
         assert_eq!(lines.collect::<Vec<_>>(), golden.lines().collect::<Vec<_>>());
+    }
+
+    /// A number that was ever sent stands for the same for ever.
+    #[test]
+    fn numbers_are_given_once() {
+        let numbers: Vec<u16> = KINDS.iter().map(|(number, _)| *number).collect();
+        assert_eq!(numbers, (100..140).collect::<Vec<_>>(), "{KINDS:?}");
     }
 
     #[test]

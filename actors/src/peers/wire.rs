@@ -1,5 +1,5 @@
 //! What the actors of one node send to those of another, and the numbers of it. A number is for ever; enums and
-//! structs grow only with a new number, and the test below fails when somebody forgets.
+//! structs grow only with a new number, and a test in `samples.rs` fails when somebody forgets.
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -11,6 +11,7 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    heads::table::Commit,
     hot::{HotReport, Measure},
     room::{
         mentions::MentionChange,
@@ -255,7 +256,7 @@ messages! {
         /// Who.
         user: UserId,
     }
-    /// Read markers that have moved; the store may not have them yet. To every node when somebody begins to read.
+    /// Read markers that have moved; the store may not have them yet. Earlier releases send it for [`BeganToRead`].
     133 MovedMarkers {
         /// Whose.
         user: UserId,
@@ -269,6 +270,69 @@ messages! {
         /// The newest event.
         seq: Seq,
     }
+    /// To an owner of shards: send its commits, now and from now on. Answered by [`Commits`].
+    135 GetCommits {
+        /// The journal that the sender has heard so far, and the number of the next commit that it needs.
+        position: Option<(u64, u64)>,
+    }
+    /// How far the sender's rooms have got.
+    136 Commits {
+        /// Numbers count within one journal, which lasts as long as the sender's process.
+        journal: u64,
+        /// The number of the first commit.
+        from: u64,
+        /// In order.
+        commits: Vec<Commit>,
+    }
+    /// To every node: rights may have been lost; end the subscriptions that have none. Answered by [`Ack`] once that is so.
+    137 Recheck {
+        /// Where.
+        scope: Scope,
+        /// Whose, unless it may be anybody's.
+        user: Option<UserId>,
+        /// Whether the user was removed from the community, and is to be told of it.
+        has_left: bool,
+    }
+    /// To every node: which of these members have a session there? Answered by [`ConnectedUsers`].
+    138 GetAudience {
+        /// The community.
+        community: CommunityId,
+        /// Which of its members.
+        who: Who,
+        /// Whether only sessions without the intent `sync` count.
+        without_sync: bool,
+    }
+    /// To every node: these users have joined, and begin to read at these markers, which are stored. Answered by [`Ack`].
+    139 BeganToRead {
+        /// Who.
+        users: Vec<UserId>,
+        /// By room; the same for each of them.
+        markers: Vec<(RoomId, Seq)>,
+    }
+}
+
+/// The rooms in which rights may have been lost, each with its threads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Scope {
+    /// All of a community's, and its log.
+    Community(CommunityId),
+    /// One room or conversation.
+    Room(RoomId),
+}
+
+/// Some members of a community.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Who {
+    /// All.
+    Members,
+    /// These, by id.
+    Users(Vec<UserId>),
+    /// Those who see a room.
+    Viewers(RoomId),
+    /// Those who do not.
+    Outsiders(RoomId),
+    /// Those who have these permission bits in the community.
+    Holders(u64),
 }
 
 /// A fact that has changed in the store. New variants go to the end.
@@ -321,16 +385,4 @@ pub struct Delivered {
     pub calls_everyone: Option<UserId>,
     /// The push, as JSON.
     pub push: Bytes,
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// A number that was ever sent stands for the same for ever.
-    #[test]
-    fn numbers_are_given_once() {
-        let numbers: Vec<u16> = KINDS.iter().map(|(number, _)| *number).collect();
-        assert_eq!(numbers, (100..135).collect::<Vec<_>>(), "{KINDS:?}");
-    }
 }

@@ -1,13 +1,17 @@
 //! Rooms, followers, facts and sessions on several nodes: what is promised on one node holds on all of them.
 
+mod badges;
 mod cluster;
 mod dice;
 mod hot;
+mod joins;
 mod moves;
 mod notifications;
+mod opening;
 mod order;
 mod people;
 mod reading;
+mod rechecks;
 mod revocations;
 mod rooms;
 mod simulation;

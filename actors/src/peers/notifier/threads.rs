@@ -7,13 +7,12 @@ use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
     push::Push,
 };
-use hubbub_storage::ErrorChain;
 
 use super::Notifier;
 use crate::room::mentions::MentionChange;
 
 impl Notifier {
-    /// Sends an `unread` push to the devices here when a thread mentions everyone. Every node hears of such a change.
+    /// Sends an `unread` push to the devices here that do not sync, when a thread mentions everyone. Every node hears of such a change.
     pub(super) fn announce_in_thread(self: &Arc<Self>, change: &MentionChange) {
         let is_new = |mention: &&(Option<UserId>, Seq)| mention.0.is_none() && !change.before.contains(mention);
         let Some((_, seq)) = change.after.iter().find(is_new).copied() else { return };
@@ -24,28 +23,19 @@ impl Notifier {
     async fn announce(&self, room: RoomId, head: Seq, author: UserId) {
         let thread = self.directory.room(room).await.ok().flatten().filter(|room| room.parent.is_some());
         let Some(thread) = thread else { return };
+        let told = self.sessions.users_without_sync();
         for user in self.users_here(thread.community).await {
-            if user == author || self.directory.access(user, room).await.is_err() {
+            tokio::task::coop::consume_budget().await;
+            // Also for those who do not see the thread now, but may later.
+            self.markers.note_room(user, room);
+            let is_told = user != author && told.binary_search(&user).is_ok();
+            if !is_told || self.directory.access(user, room).await.is_err() {
                 continue;
             }
-            self.markers.note_room(user, room);
             let (_, mentions) = self.markers.of(user, room);
             if mentions > 0 {
                 self.push_here(&[user], &Arc::new(Frame::of(&Push::Unread { room, head, mentions })), None);
             }
         }
-    }
-
-    /// The markers from which on somebody who has just got access to `rooms` is mentioned in their threads.
-    pub(super) async fn first_markers_in_threads(&self, user: UserId, rooms: &[RoomId]) -> Vec<(RoomId, Seq)> {
-        let threads = self.env.store.mentioned_threads(&[user]).await.unwrap_or_else(|error| {
-            tracing::warn!(error = %ErrorChain(&error), "old mentions in threads count for a new member");
-            Vec::new()
-        });
-        threads
-            .iter()
-            .filter(|found| rooms.contains(&found.parent))
-            .map(|found| (found.thread, found.seq))
-            .collect()
     }
 }

@@ -1,5 +1,6 @@
 //! Several nodes over one store, in one process, with links that can be cut and a map that the test draws.
 
+mod bus;
 mod seen;
 
 use std::{
@@ -11,15 +12,14 @@ use std::{
 use hubbub_actors::{HubConfig, peers::HubInbox};
 use hubbub_protocol::{
     ids::{Epoch, NodeId, RoomId},
-    peer::{BoxFuture, Envelope, LinkState, PeerBus, PeerInbox, RequestError, SendError, Stream},
+    peer::{LinkState, PeerInbox},
     ports::{Ownership, ShardHost},
     shard::{ShardBits, ShardId},
 };
 use hubbub_storage::MemStore;
 use parking_lot::{Mutex, RwLock};
-use tokio::time::Instant;
 
-use self::seen::Seen;
+use self::{bus::Bus, seen::Seen};
 use super::dice::Dice;
 use crate::support::{TickingClock, World};
 
@@ -45,6 +45,8 @@ struct Shared {
     full: RwLock<HashSet<NodeId>>,
     /// Nodes that are dead and whose links stand: what is sent to them is lost.
     dumb: RwLock<HashSet<NodeId>>,
+    /// Nodes of the previous release, which reject newer kinds of requests.
+    older: RwLock<HashSet<NodeId>>,
     /// The map as nodes that are isolated last saw it.
     frozen: RwLock<HashMap<NodeId, HashMap<ShardId, Ownership>>>,
     /// How long the next thing that is sent is on its way; at once without it.
@@ -99,103 +101,6 @@ impl Shared {
     }
 }
 
-/// What is on its way, and when it arrives.
-type Queue = tokio::sync::mpsc::UnboundedSender<(Instant, Envelope)>;
-
-#[derive(Debug)]
-struct Bus {
-    me: NodeId,
-    shared: Arc<Shared>,
-    queues: Mutex<HashMap<(NodeId, Stream), Queue>>,
-}
-
-impl Bus {
-    fn inbox(&self, to: NodeId) -> Result<HubInbox, SendError> {
-        let reached = self.shared.reaches(self.me, to);
-        let inbox = self.shared.inboxes.read().get(&to).filter(|_| reached).cloned();
-        inbox.ok_or(SendError::Unreachable { node: to })
-    }
-}
-
-impl PeerBus for Bus {
-    fn this_node(&self) -> NodeId {
-        self.me
-    }
-
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "the tests send few messages, and say themselves when a stream is full"
-    )]
-    fn send(&self, to: NodeId, stream: Stream, envelope: Envelope) -> Result<(), SendError> {
-        let inbox = self.inbox(to)?;
-        if self.shared.full.read().contains(&to) {
-            return Err(SendError::Busy { node: to, retry_after: Duration::from_millis(1) });
-        }
-        let from = self.me;
-        self.shared.sent.lock().push((from, to, envelope.kind));
-        let mut queues = self.queues.lock();
-        let queue = queues.entry((to, stream)).or_insert_with(|| {
-            let (queue, mut waiting) = tokio::sync::mpsc::unbounded_channel::<(Instant, Envelope)>();
-            let shared = self.shared.clone();
-            tokio::spawn(async move {
-                while let Some((arrives, envelope)) = waiting.recv().await {
-                    tokio::time::sleep_until(arrives).await;
-                    // What was on its way is lost with its link.
-                    let heard = !shared.dumb.read().contains(&to);
-                    if heard && (shared.lag.get().is_none() || shared.reaches(from, to)) {
-                        inbox.handle_message(from, stream, envelope).await;
-                    }
-                }
-            });
-            queue
-        });
-        let _ = queue.send((Instant::now() + self.shared.lag(from, to), envelope));
-        Ok(())
-    }
-
-    fn request(
-        &self,
-        to: NodeId,
-        stream: Stream,
-        envelope: Envelope,
-        timeout: Duration,
-    ) -> BoxFuture<Result<Envelope, RequestError>> {
-        let inbox = match self.inbox(to) {
-            Ok(inbox) => inbox,
-            Err(error) => return Box::pin(std::future::ready(Err(error.into()))),
-        };
-        let (shared, me) = (self.shared.clone(), self.me);
-        shared.sent.lock().push((me, to, envelope.kind));
-        let (there, back) = (shared.lag(me, to), shared.lag(to, me) + *shared.slow.read());
-        let travels = shared.clone();
-        let answer = async move {
-            tokio::time::sleep(there).await;
-            if !travels.reaches(me, to) {
-                return Err(RequestError::Lost { node: to });
-            }
-            let answer = inbox.handle_request(me, stream, envelope).await;
-            tokio::time::sleep(back).await;
-            Ok(answer?)
-        };
-        Box::pin(async move {
-            let answer = tokio::spawn(tokio::time::timeout(timeout, answer)).await;
-            if !shared.reaches(to, me) {
-                return Err(RequestError::Lost { node: to });
-            }
-            match answer {
-                Ok(Ok(answer)) => answer,
-                Ok(Err(_)) => Err(RequestError::TimedOut { node: to, waited: timeout }),
-                Err(_) => Err(RequestError::Lost { node: to }),
-            }
-        })
-    }
-
-    fn send_datagram(&self, to: NodeId, envelope: Envelope) -> Result<(), SendError> {
-        self.inbox(to)?.handle_datagram(self.me, envelope);
-        Ok(())
-    }
-}
-
 /// The nodes, numbered from 1.
 pub(crate) struct Nodes {
     shared: Arc<Shared>,
@@ -217,7 +122,7 @@ impl Nodes {
         let mut worlds = Vec::new();
         for number in 1..=count {
             let me = NodeId(number.into());
-            let bus = Bus { me, shared: shared.clone(), queues: Mutex::default() };
+            let bus = Bus::new(me, shared.clone());
             let seen = Arc::new(Seen { me, shared: shared.clone() });
             let bus = Arc::new(bus);
             let world = World::beside(store.clone(), clock.clone(), number, seen, bus, config.clone()).await;
@@ -382,6 +287,11 @@ impl Nodes {
     /// The node is dead, and nobody knows.
     pub(crate) fn swallow(&self, number: u64) {
         self.shared.dumb.write().insert(NodeId(number));
+    }
+
+    /// From now on the node rejects the requests that the previous release does not know.
+    pub(crate) fn downgrade(&self, number: u64) {
+        self.shared.older.write().insert(NodeId(number));
     }
 
     /// Whether every stream to a node is full.

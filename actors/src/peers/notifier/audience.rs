@@ -1,0 +1,71 @@
+//! Finds the connected users that a push about a community is for. Each node judges its own, whose facts it has cached.
+
+use hubbub_protocol::{
+    ids::{CommunityId, UserId},
+    permissions::Permissions,
+};
+
+use super::Notifier;
+use crate::peers::wire::{ConnectedUsers, GetAudience, Who};
+
+impl Notifier {
+    /// The members with a session on any node.
+    pub(crate) async fn connected_members(&self, community: CommunityId) -> Vec<UserId> {
+        self.audience(GetAudience { community, who: Who::Members, without_sync: false }).await
+    }
+
+    /// The users on all nodes that `wanted` describes, each once.
+    pub(crate) async fn audience(&self, wanted: GetAudience) -> Vec<UserId> {
+        let (mut users, (answers, older)) =
+            tokio::join!(self.audience_here(&wanted), self.peers.request_all_or_older::<ConnectedUsers>(&wanted));
+        users.extend(answers.into_iter().flat_map(|(_, there)| there.users).map(UserId::from_raw));
+        // Nodes of an earlier release can only list their members, none of whom has the intent `sync`.
+        let unjudged = self.peers.connected_users(&older, Some(wanted.community)).await;
+        users.extend(self.among(unjudged, &wanted).await);
+        users.sort_unstable();
+        users.dedup();
+        users
+    }
+
+    /// The same on this node.
+    pub(crate) async fn audience_here(&self, wanted: &GetAudience) -> Vec<UserId> {
+        let users = if wanted.without_sync { self.sessions.users_without_sync() } else { self.sessions.users() };
+        self.among(users, wanted).await
+    }
+
+    /// Users with a session here; with a community, its members among them.
+    pub(crate) async fn users_here(&self, community: Option<CommunityId>) -> Vec<UserId> {
+        let Some(community) = community else { return self.sessions.users() };
+        self.audience_here(&GetAudience { community, who: Who::Members, without_sync: false }).await
+    }
+
+    /// Those of `users` that `wanted` describes, as far as the store can be asked.
+    async fn among(&self, mut users: Vec<UserId>, wanted: &GetAudience) -> Vec<UserId> {
+        if let Who::Users(named) = &wanted.who {
+            users.retain(|user| named.binary_search(user).is_ok());
+        }
+        self.directory.read_ahead(&users).await;
+        let mut found = Vec::new();
+        for user in users {
+            if self.is_among(user, wanted).await {
+                found.push(user);
+            }
+            tokio::task::coop::consume_budget().await;
+        }
+        found
+    }
+
+    async fn is_among(&self, user: UserId, GetAudience { community, who, .. }: &GetAudience) -> bool {
+        let directory = &self.directory;
+        let is_member = matches!(directory.member(*community, user).await, Ok(Some(_)));
+        is_member
+            && match who {
+                Who::Members | Who::Users(_) => true,
+                Who::Viewers(room) => directory.access(user, *room).await.is_ok(),
+                Who::Outsiders(room) => directory.access(user, *room).await.is_err(),
+                Who::Holders(bits) => {
+                    directory.rights(user, *community).await.is_ok_and(|rights| rights.has(Permissions(*bits)))
+                }
+            }
+    }
+}
