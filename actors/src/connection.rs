@@ -5,7 +5,13 @@
 //! [`OUTBOX_BYTES_MAX`](hubbub_protocol::limits::OUTBOX_BYTES_MAX), and beyond that events turn into
 //! a `gap`, and ephemeral frames are dropped.
 
-use std::{fmt::Debug, sync::Arc};
+use std::{
+    fmt::Debug,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
 
 use futures_util::{FutureExt, future::BoxFuture};
 use hubbub_protocol::{
@@ -17,6 +23,21 @@ use hubbub_protocol::{
 /// Replayed events that may wait for one connection: four rooms that are as far behind as they may
 /// be, about 1.6 MB.
 pub const REPLAY_QUEUE_MAX: usize = 4_096;
+
+/// Whether a client has said that nobody looks at it. Clones share it.
+#[derive(Debug, Clone, Default)]
+pub struct Visibility(Arc<AtomicBool>);
+
+impl Visibility {
+    pub(crate) fn is_hidden(&self) -> bool {
+        self.0.load(Ordering::Relaxed)
+    }
+
+    /// Says whether that is a change.
+    pub(crate) fn set_hidden(&self, is_hidden: bool) -> bool {
+        self.0.swap(is_hidden, Ordering::Relaxed) != is_hidden
+    }
+}
 
 /// One client's connection.
 pub trait Connection: Send + Sync + Debug {
@@ -48,6 +69,12 @@ pub trait Connection: Send + Sync + Debug {
 
     /// Pushes something that nobody misses when it is dropped.
     fn ephemeral(&self, frame: &Arc<Frame>);
+
+    /// Pushes what [`Connection::ephemeral`] would, and says whether it was taken, so that the caller can try again.
+    fn offer(&self, frame: &Arc<Frame>) -> bool {
+        self.ephemeral(frame);
+        true
+    }
 
     /// Waits until so little lies unread at the client that one more long answer may be made for it;
     /// `false` when the connection is over.

@@ -122,6 +122,8 @@ impl Hub {
             let more = [
                 tokio::spawn(communities.clone().enforce_automod(violated)),
                 tokio::spawn(parts.invalidator.clone().run()),
+                tokio::spawn(parts.directory.heads.clone().run()),
+                tokio::spawn(parts.syncer.clone().run()),
                 tokio::spawn(put_hints(parts.clone())),
                 tokio::spawn(parts.member_lists.clone().run()),
             ];

@@ -12,6 +12,7 @@
 
 mod everyone;
 mod loading;
+mod reader;
 mod recent;
 mod unread;
 mod withdrawn;
@@ -28,76 +29,31 @@ use hubbub_storage::{BatchLoadError, BatchLoader, Effect, NewestMessage, Store, 
 use parking_lot::Mutex;
 
 use self::{
-    everyone::EveryoneMentions,
-    loading::{ReaderKey, Stored},
-    recent::Recent,
-    unread::Unread,
+    everyone::EveryoneMentions, loading::Stored, reader::Reader, recent::Recent, unread::Unread,
     withdrawn::Withdrawn,
 };
-use crate::room::mentions::MentionChange;
+use crate::{badge_changes::BadgeChanges, room::mentions::MentionChange};
 
 /// Most markers written in one transaction.
 const FLUSH_MAX: usize = 2_000;
 
-#[derive(Debug, Default)]
-struct Marker {
-    read: Seq,
-    /// Mentions after it, but for those of everyone.
-    unread: Option<Box<Unread>>,
-}
-
-impl Marker {
-    /// Moves forward; says whether it did.
-    fn read(&mut self, seq: Seq) -> bool {
-        if seq <= self.read {
-            return false;
-        }
-        self.read = seq;
-        if let Some(unread) = &mut self.unread {
-            unread.read(seq);
-        }
-        true
-    }
-
-    /// Counts a mention that is unread.
-    fn mention(&mut self, seq: Seq) {
-        if seq > self.read {
-            self.unread.get_or_insert_default().add(seq);
-        }
-    }
-
-    /// Takes one back.
-    fn remove_mention(&mut self, seq: Seq) {
-        if let Some(unread) = self.unread.as_mut().filter(|_| seq > self.read) {
-            unread.remove(seq);
-        }
-    }
-}
-
-#[derive(Debug, Default)]
-struct Reader {
-    sessions: usize,
-    /// Whether the store has been read, and no link was broken since.
-    is_current: bool,
-    rooms: HashMap<RoomId, Marker>,
-}
-
 /// Read markers of the users who are here.
 #[derive(Debug)]
 pub struct Markers {
-    stored: BatchLoader<ReaderKey, Arc<Stored>>,
+    stored: BatchLoader<UserId, Arc<Stored>>,
     readers: Mutex<HashMap<UserId, Reader>>,
     dirty: Mutex<BTreeMap<(UserId, RoomId), Seq>>,
     recent: Mutex<Recent>,
     everyone: Mutex<EveryoneMentions>,
     /// Locked after `readers` and before `everyone`.
     withdrawn: Mutex<Withdrawn>,
+    changes: Arc<BadgeChanges>,
 }
 
 impl Markers {
     /// Nobody is here yet.
     #[must_use]
-    pub fn new(store: Arc<dyn Store>) -> Self {
+    pub fn new(store: Arc<dyn Store>, changes: Arc<BadgeChanges>) -> Self {
         Self {
             stored: BatchLoader::new(move |keys| loading::read(store.clone(), keys).boxed()),
             readers: Mutex::default(),
@@ -105,6 +61,7 @@ impl Markers {
             recent: Mutex::default(),
             everyone: Mutex::default(),
             withdrawn: Mutex::default(),
+            changes,
         }
     }
 
@@ -114,39 +71,49 @@ impl Markers {
         self.readers.lock().entry(user).or_default().sessions += 1;
     }
 
-    /// Reads the markers and mentions of a user who is held. `heads` are the rooms that the user may see, with newest seqs
-    /// that were read before this call; threads with mentions are found here.
+    /// Reads the markers and mentions of a user who is held. The store knows better than memory about every mention that
+    /// was counted before this call, so a load also mends what a broken link has lost.
     ///
     /// # Errors
     /// When they cannot be read.
-    pub async fn load(&self, user: UserId, heads: &[(RoomId, Seq)]) -> Result<(), BatchLoadError> {
-        let key = ReaderKey { user, rooms: heads.iter().map(|(room, _)| *room).collect() };
-        let stored = self.stored.get(key).await?.unwrap_or_default();
+    pub async fn load(&self, user: UserId) -> Result<(), BatchLoadError> {
+        let counted = self.readers.lock().get(&user).map(Reader::mentions).unwrap_or_default();
+        let began = self.everyone.lock().now();
+        let stored = self.stored.get(user).await?.unwrap_or_default();
         let mut readers = self.readers.lock();
         let Some(reader) = readers.get_mut(&user) else { return Ok(()) };
-        reader.is_current = true;
+        // Nobody has been told anything before the first load.
+        let before = (reader.loaded_at > 0).then(|| self.all_of(reader, user));
+        (reader.is_current, reader.loaded_at) = (true, reader.loaded_at.max(began));
         let dirty = self.dirty.lock();
         let all = (user, RoomId::from_raw(0))..=(user, RoomId::from_raw(u64::MAX));
         let mut moved: Vec<(RoomId, Seq)> = dirty.range(all).map(|((_, room), seq)| (*room, *seq)).collect();
         drop(dirty);
         moved.extend(self.recently_moved(user));
-        for (room, seq) in stored.read.iter().chain(&moved) {
-            reader.rooms.entry(*room).or_default().read(*seq);
-        }
-        // Up to the heads the store knows better.
-        for (room, head) in heads {
-            if let Some(unread) = reader.rooms.get_mut(room).and_then(|marker| marker.unread.as_mut()) {
-                unread.forget_up_to(*head);
-            }
-        }
+        moved.extend(&stored.read);
+        reader.read_all(moved);
+        counted.iter().for_each(|(room, unread)| reader.forget_mentions(*room, unread));
         let withdrawn = self.withdrawn.lock();
         for (room, seqs) in &stored.mentions {
-            let marker = reader.rooms.entry(*room).or_default();
-            seqs.iter().filter(|seq| !withdrawn.has(Some(user), *room, **seq)).for_each(|seq| marker.mention(*seq));
+            let standing = seqs.iter().filter(|seq| !withdrawn.has(Some(user), *room, **seq));
+            standing.for_each(|seq| reader.mention(*room, *seq));
         }
         drop(withdrawn);
+        if let Some(before) = before {
+            let changed = self.all_of(reader, user).into_iter().filter(|now| before.binary_search(now).is_err());
+            for (room, _) in changed {
+                self.changes.read(user, room);
+                self.changes.mentions(Some(user), room, Seq(0));
+            }
+        }
         drop(readers);
         Ok(())
+    }
+
+    /// The marker and mentions of each room that a reader has, sorted.
+    fn all_of(&self, reader: &Reader, user: UserId) -> Vec<(RoomId, (Seq, u64))> {
+        let everyone = self.everyone.lock();
+        reader.rooms().map(|room| (room, marker_of(reader, &everyone, user, room))).collect()
     }
 
     /// Whether a user's markers are in memory and no change can have been missed.
@@ -161,17 +128,14 @@ impl Markers {
 
     /// The rooms in which a user who is here has unread mentions, among those that were loaded or [noted](Self::note_room).
     pub(crate) fn rooms_with_mentions(&self, user: UserId) -> Vec<RoomId> {
-        let rooms: Option<Vec<RoomId>> =
-            self.readers.lock().get(&user).map(|reader| reader.rooms.keys().copied().collect());
-        let rooms = rooms.unwrap_or_default();
-        let markers = self.of_all(user, rooms.iter().copied());
-        rooms.into_iter().zip(markers).filter(|(_, (_, mentions))| *mentions > 0).map(|(room, _)| room).collect()
+        let all = self.readers.lock().get(&user).map(|reader| self.all_of(reader, user)).unwrap_or_default();
+        all.into_iter().filter(|(_, (_, mentions))| *mentions > 0).map(|(room, _)| room).collect()
     }
 
-    /// Notes a room that a user who is here may never have opened.
+    /// Notes a room in which everyone is mentioned, and that a user who is here may never have opened.
     pub(crate) fn note_room(&self, user: UserId, room: RoomId) {
         if let Some(reader) = self.readers.lock().get_mut(&user) {
-            reader.rooms.entry(room).or_default();
+            reader.read(room, Seq(0));
         }
     }
 
@@ -194,7 +158,8 @@ impl Markers {
     /// The read marker and unread mentions of a user who is here.
     #[must_use]
     pub fn of(&self, user: UserId, room: RoomId) -> (Seq, u64) {
-        self.of_all(user, std::iter::once(room)).first().copied().unwrap_or_default()
+        let readers = self.readers.lock();
+        readers.get(&user).map(|reader| marker_of(reader, &self.everyone.lock(), user, room)).unwrap_or_default()
     }
 
     /// The same of many rooms, in the order asked.
@@ -203,14 +168,7 @@ impl Markers {
         let readers = self.readers.lock();
         let Some(reader) = readers.get(&user) else { return rooms.map(|_| (Seq(0), 0)).collect() };
         let everyone = self.everyone.lock();
-        let nothing = Unread::default();
-        let of = |room| {
-            let marker = reader.rooms.get(&room);
-            let read = marker.map_or(Seq(0), |marker| marker.read);
-            let unread = marker.and_then(|marker| marker.unread.as_deref()).unwrap_or(&nothing);
-            (read, unread.count(everyone.of(room, user, read)))
-        };
-        rooms.map(of).collect()
+        rooms.map(|room| marker_of(reader, &everyone, user, room)).collect()
     }
 
     /// Moves a marker forward; says whether it moved.
@@ -227,10 +185,10 @@ impl Markers {
     /// Takes note of a marker that has moved on another node, which writes it; says whether that is new.
     pub(crate) fn moved_elsewhere(&self, user: UserId, room: RoomId, seq: Seq) -> bool {
         let mut readers = self.readers.lock();
-        if let Some(reader) = readers.get_mut(&user)
-            && !reader.rooms.entry(room).or_default().read(seq)
-        {
-            return false;
+        match readers.get_mut(&user).map(|reader| reader.read(room, seq)) {
+            Some(false) => return false,
+            Some(true) => self.changes.read(user, room),
+            None => {}
         }
         drop(readers);
         self.recent.lock().note(user, room, seq);
@@ -239,12 +197,10 @@ impl Markers {
 
     /// Whoever is here and has never read in a room begins at `seq`, as the store has it already.
     pub(crate) fn start(&self, room: RoomId, seq: Seq) {
-        for reader in self.readers.lock().values_mut() {
-            let marker = reader.rooms.entry(room).or_default();
-            if marker.read == Seq(0) {
-                marker.read(seq);
-            }
+        for reader in self.readers.lock().values_mut().filter(|reader| reader.marker(room) == Seq(0)) {
+            reader.read(room, seq);
         }
+        self.changes.mentions(None, room, seq);
     }
 
     /// Markers of a user's that moved a moment ago, as far as this node knows.
@@ -264,7 +220,8 @@ impl Markers {
         if let Some(reader) = self.readers.lock().get_mut(&user)
             && !self.withdrawn.lock().has(Some(user), room, seq)
         {
-            reader.rooms.entry(room).or_default().mention(seq);
+            reader.mention(room, seq);
+            self.changes.mentions(Some(user), room, seq);
         }
     }
 
@@ -273,6 +230,7 @@ impl Markers {
         let withdrawn = self.withdrawn.lock();
         if !withdrawn.has(None, room, seq) {
             self.everyone.lock().add(room, seq, by);
+            self.changes.mentions(None, room, seq);
         }
         drop(withdrawn);
     }
@@ -283,9 +241,7 @@ impl Markers {
         self.withdrawn.lock().note(mention_change);
         let change = |user: UserId, reader: &mut Reader| {
             let [before, after] = mention_change.of_user(user);
-            if let Some(marker) = reader.rooms.get_mut(&room) {
-                before.iter().filter(|seq| !after.contains(seq)).for_each(|seq| marker.remove_mention(*seq));
-            }
+            before.iter().filter(|seq| !after.contains(seq)).for_each(|seq| reader.remove_mention(room, *seq));
         };
         if mention_change.before.iter().any(|(whom, _)| whom.is_none()) {
             readers.iter_mut().for_each(|(user, reader)| change(*user, reader));
@@ -298,7 +254,7 @@ impl Markers {
         }
         for (whom, seq) in mention_change.after.iter().filter(|mention| !mention_change.before.contains(mention)) {
             if let Some(reader) = whom.and_then(|user| readers.get_mut(&user)) {
-                reader.rooms.entry(room).or_default().mention(*seq);
+                reader.mention(room, *seq);
             }
         }
         drop(readers);
@@ -312,6 +268,10 @@ impl Markers {
         }
         if let Some(seq) = after {
             everyone.add(room, seq, mention_change.by);
+        }
+        drop(everyone);
+        for (whom, seq) in mention_change.before.iter().chain(&mention_change.after) {
+            self.changes.mentions(*whom, room, *seq);
         }
     }
 
@@ -341,6 +301,11 @@ impl Markers {
             }
         }
     }
+}
+
+fn marker_of(reader: &Reader, everyone: &EveryoneMentions, user: UserId, room: RoomId) -> (Seq, u64) {
+    let read = reader.marker(room);
+    (read, reader.unread(room).unwrap_or(&Unread::default()).count(everyone.of(room, user, read, reader.loaded_at)))
 }
 
 const fn put_marker(((user, room), seq): &((UserId, RoomId), Seq)) -> Effect {

@@ -62,6 +62,9 @@ const RING_MAX: usize = 256;
 const UNREAD_EVERY: Duration = Duration::from_secs(5);
 /// Shortest time between two `typing` pushes of a room.
 const TYPING_PUSH_EVERY: Duration = Duration::from_millis(500);
+/// That time grows by itself for every so many followers, up to the longest one.
+const TYPING_FOLLOWERS_STEP: usize = 25;
+const TYPING_PUSH_EVERY_MAX: Duration = Duration::from_secs(3);
 /// How long somebody counts as typing after saying so.
 const TYPING_FOR_MS: u64 = 6_000;
 /// Followers beyond which nobody is told who types.
@@ -265,6 +268,7 @@ impl Actor for RelayActor {
             RelayMessage::Healed(read) => state.healed(read).await,
             RelayMessage::Replayed { after, read } => state.replayed(after, read),
             RelayMessage::HeadRead { session, read } => state.head_read(session, read).await,
+            RelayMessage::ListFollowers { only, reply } => drop(reply.send(state.list_followers(only))),
             RelayMessage::Revoke { user, done } => state.revoke(user, done),
             RelayMessage::PeopleElsewhere { people, reported } => state.elsewhere(people, reported),
             RelayMessage::Subscribing => state.counted_meanwhile = false,

@@ -70,6 +70,29 @@ impl MemberContext {
         of_roles(&self.policy.roles, self.role_ids(), |role| role.id.raw())
     }
 
+    /// All roles of the community by id, which puts that of everyone first.
+    #[must_use]
+    pub fn all_roles(&self) -> Vec<Role> {
+        let mut roles: Vec<Role> = self.policy.roles.iter().cloned().chain([self.role_of_everyone()]).collect();
+        roles.sort_by_key(|role| role.id);
+        roles
+    }
+
+    /// The role that all members have.
+    #[must_use]
+    pub fn role_of_everyone(&self) -> Role {
+        Role {
+            id: self.community.id.everyone(),
+            name: Self::EVERYONE.to_owned(),
+            permissions: self.community.member_permissions,
+            colour: None,
+            position: 0,
+            listed_separately: false,
+            mentionable: false,
+            needs_second_factor: false,
+        }
+    }
+
     /// Whether a role grants the member nothing, for lack of a second factor. Its denials still apply.
     #[must_use]
     pub fn is_suspended(&self, role: &Role) -> bool {

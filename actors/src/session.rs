@@ -23,6 +23,7 @@ pub mod sessions;
 pub mod snapshot;
 pub mod snapshots;
 pub mod state;
+mod syncing;
 mod threads;
 mod watching;
 
@@ -38,6 +39,7 @@ use crate::{
     relay::Relays,
     room::Rooms,
     supervision::Supervisors,
+    sync::Syncer,
     user::Users,
 };
 
@@ -64,6 +66,8 @@ pub struct Dependencies {
     pub(crate) directory: Arc<Directory>,
     /// How far their users have read.
     pub(crate) markers: Arc<Markers>,
+    /// Their room lists and badges.
+    pub(crate) syncer: Arc<Syncer>,
     /// Lists of members that they watch.
     pub(crate) member_lists: Arc<MemberLists>,
     /// The presence of their users, and of whom they watch.

@@ -12,6 +12,7 @@ pub mod file_name;
 pub mod frame;
 pub mod ids;
 pub mod limits;
+pub mod lists;
 pub mod markdown;
 pub mod message;
 pub mod names;

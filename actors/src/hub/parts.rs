@@ -9,19 +9,21 @@ use tokio::sync::mpsc;
 use crate::{
     appender::Appenders,
     automod::Violation,
+    badge_changes::BadgeChanges,
     budget::Budget,
     changed_shards::ChangedShards,
     communities::{self, Communities},
     directory::Directory,
     env::{Callbacks, Env, HubConfig, Ports},
+    heads::Heads,
     hot::HotRooms,
     local_shards::LocalShards,
     markers::Markers,
     member_lists::MemberLists,
     notifications::{self, Notifications},
     peers::{
-        HubInbox, Invalidator, Notifier, Peers, Reachability, forward, homes::Homes, inbox, invalidator::Checks,
-        room_links::RoomLinks,
+        HubInbox, Invalidator, Notifier, Peers, Reachability, first_markers::FirstMarkers, forward, homes::Homes,
+        inbox, invalidator::Checks, room_links::RoomLinks,
     },
     personal::Personal,
     relay::{self, Relays},
@@ -30,6 +32,7 @@ use crate::{
     shard,
     slots::Slots,
     supervision::Supervisors,
+    sync::Syncer,
     tails::Tails,
     user::{self, UserRegistry, Users},
     user_locks::UserLocks,
@@ -64,6 +67,8 @@ pub(super) struct Parts {
     pub(super) user_locks: Arc<UserLocks>,
     /// Read markers of the users on this node.
     pub(super) markers: Arc<Markers>,
+    /// Room lists and badges of the sessions on this node.
+    pub(super) syncer: Arc<Syncer>,
     /// Viewers of member lists on this node.
     pub(super) member_lists: Arc<MemberLists>,
     /// The other nodes.
@@ -95,8 +100,11 @@ pub(super) fn start(
     let slots = Arc::<Slots>::default();
     let (sessions, registry) = (Arc::<SessionRegistry>::default(), Arc::<UserRegistry>::default());
     let appenders = Arc::new(Appenders::start(&env));
-    let directory = Arc::new(Directory::new(store.clone(), placement.clone(), env.ports.clock.clone()));
-    let markers = Arc::new(Markers::new(store.clone()));
+    let changes = Arc::<BadgeChanges>::default();
+    let heads = Arc::new(Heads::new(&env, peers.clone(), changes.clone()));
+    let directory = Arc::new(Directory::new(store.clone(), heads, env.ports.clock.clone()));
+    let markers = Arc::new(Markers::new(store.clone(), changes.clone()));
+    let syncer = Arc::new(Syncer::new(env.clone(), directory.clone(), markers.clone(), changes));
     let member_lists = Arc::new(MemberLists::new(env.clone(), directory.clone()));
     let homes = Arc::new(Homes::new(env.clone(), peers.clone()));
     let users = Users::new(Arc::new(user::Dependencies {
@@ -110,6 +118,7 @@ pub(super) fn start(
         directory: directory.clone(),
     }));
     let notifier = Arc::new(Notifier {
+        first_markers: FirstMarkers::new(store.clone(), peers.clone(), directory.clone(), markers.clone()),
         changed_shards: ChangedShards::new(placement.shard_bits()),
         env: env.clone(),
         peers: peers.clone(),
@@ -132,6 +141,7 @@ pub(super) fn start(
         sessions: sessions.clone(),
         users: registry,
         callbacks: callbacks.clone(),
+        syncer: syncer.clone(),
         checks: Checks::default(),
     });
     let (shards, hot) =
@@ -177,6 +187,7 @@ pub(super) fn start(
         directory,
         user_locks: Arc::default(),
         markers,
+        syncer,
         member_lists,
         peers,
         rooms,
@@ -195,6 +206,7 @@ pub(super) fn sessions(parts: &Arc<Parts>) -> Sessions {
         supervisors: parts.supervisors.clone(),
         registry: parts.sessions.clone(),
         snapshots: parts.snapshots.clone(),
+        syncer: parts.syncer.clone(),
         invalidator: parts.invalidator.clone(),
         directory: parts.directory.clone(),
         markers: parts.markers.clone(),
@@ -210,6 +222,7 @@ pub(super) fn sessions(parts: &Arc<Parts>) -> Sessions {
 
 pub(super) fn communities(parts: &Arc<Parts>) -> Communities {
     Communities::new(Arc::new(communities::Dependencies {
+        joins: communities::JoinSteps::new(&parts.env, parts.invalidator.clone()),
         env: parts.env.clone(),
         directory: parts.directory.clone(),
         user_locks: parts.user_locks.clone(),
@@ -230,6 +243,8 @@ pub(super) fn notifications(parts: &Parts) -> Notifications {
         notifier: parts.notifier.clone(),
         member_lists: parts.member_lists.clone(),
         rooms: parts.rooms.clone(),
+        backlog: notifications::Backlog::default(),
+        keywords: tokio::sync::Mutex::default(),
     })
 }
 
@@ -268,6 +283,7 @@ pub(super) fn inbox(parts: &Parts) -> HubInbox {
         peers: parts.peers.clone(),
         rooms: parts.rooms.clone(),
         links: parts.links.clone(),
+        heads: parts.directory.heads.clone(),
         notifier: parts.notifier.clone(),
         invalidator: parts.invalidator.clone(),
         sessions: parts.sessions.clone(),

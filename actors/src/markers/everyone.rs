@@ -11,18 +11,28 @@ const ROOMS_MAX: usize = 50_000;
 
 /// See the module.
 #[derive(Debug, Default)]
-pub(super) struct EveryoneMentions(HashMap<RoomId, Vec<(Seq, UserId)>>);
+pub(super) struct EveryoneMentions {
+    /// Each with its author, and the moment at which it was added.
+    rooms: HashMap<RoomId, Vec<(Seq, UserId, u64)>>,
+    added: u64,
+}
 
 impl EveryoneMentions {
+    /// A moment, above 0, that is not before any mention so far, and before every later one.
+    pub(super) const fn now(&self) -> u64 {
+        self.added + 1
+    }
+
     /// Event `seq` of `room` mentions everyone, in a message of `by`.
     pub(super) fn add(&mut self, room: RoomId, seq: Seq, by: UserId) {
-        if self.0.len() >= ROOMS_MAX && !self.0.contains_key(&room) {
-            let some = self.0.keys().next().copied();
-            some.and_then(|some| self.0.remove(&some));
+        if self.rooms.len() >= ROOMS_MAX && !self.rooms.contains_key(&room) {
+            let some = self.rooms.keys().next().copied();
+            some.and_then(|some| self.rooms.remove(&some));
         }
-        let mentions = self.0.entry(room).or_default();
-        if let Err(at) = mentions.binary_search_by_key(&seq, |(known, _)| *known) {
-            mentions.insert(at, (seq, by));
+        let mentions = self.rooms.entry(room).or_default();
+        if let Err(at) = mentions.binary_search_by_key(&seq, |(known, ..)| *known) {
+            self.added += 1;
+            mentions.insert(at, (seq, by, self.added + 1));
         }
         if mentions.len() > OF_ROOM_MAX {
             mentions.remove(0);
@@ -31,18 +41,18 @@ impl EveryoneMentions {
 
     /// It does not any more.
     pub(super) fn remove(&mut self, room: RoomId, seq: Seq) {
-        if let Some(mentions) = self.0.get_mut(&room) {
-            mentions.retain(|(known, _)| *known != seq);
+        if let Some(mentions) = self.rooms.get_mut(&room) {
+            mentions.retain(|(known, ..)| *known != seq);
             if mentions.is_empty() {
-                self.0.remove(&room);
+                self.rooms.remove(&room);
             }
         }
     }
 
-    /// Those after `read` that were not written by `user`.
-    pub(super) fn of(&self, room: RoomId, user: UserId, read: Seq) -> impl Iterator<Item = Seq> {
-        let mentions = self.0.get(&room).map_or(&[][..], Vec::as_slice);
-        mentions.iter().filter(move |(seq, by)| *seq > read && *by != user).map(|(seq, _)| *seq)
+    /// Those after `read` that were not written by `user`, and were added after the moment `since`.
+    pub(super) fn of(&self, room: RoomId, user: UserId, read: Seq, since: u64) -> impl Iterator<Item = Seq> {
+        let mentions = self.rooms.get(&room).map_or(&[][..], Vec::as_slice);
+        mentions.iter().filter(move |(seq, by, at)| *seq > read && *by != user && *at > since).map(|(seq, ..)| *seq)
     }
 }
 
@@ -57,11 +67,12 @@ mod tests {
         for seq in [4, 9, 4] {
             mentions.add(room, Seq(seq), ada);
         }
-        let count = |mentions: &EveryoneMentions, user, read| mentions.of(room, user, Seq(read)).count();
+        let count = |mentions: &EveryoneMentions, user, read| mentions.of(room, user, Seq(read), 1).count();
+        assert_eq!(mentions.of(room, bob, Seq(0), mentions.now()).count(), 0);
         assert_eq!([count(&mentions, bob, 0), count(&mentions, bob, 4), count(&mentions, ada, 0)], [2, 1, 0]);
         mentions.remove(room, Seq(9));
         assert_eq!(count(&mentions, bob, 0), 1);
         mentions.remove(room, Seq(4));
-        assert!(mentions.0.is_empty());
+        assert!(mentions.rooms.is_empty());
     }
 }

@@ -1,49 +1,31 @@
 //! Reads the markers and unread mentions of all users who arrive at the same time.
 
-use std::{collections::HashMap, sync::Arc};
+use std::sync::Arc;
 
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
-use hubbub_storage::{Store, StoreError};
+use hubbub_storage::{Store, StoreError, read_state::ReadState};
 
 /// Threads of one user whose mentions are counted, the newest: more than are listed, as some may be hidden from the user.
 const THREADS_MAX: usize = 500;
-
-/// A user whose markers are to be read, and the rooms whose mentions are to be counted.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub(super) struct ReaderKey {
-    pub(super) user: UserId,
-    pub(super) rooms: Arc<[RoomId]>,
-}
 
 /// What the store keeps of a user.
 #[derive(Debug, Default)]
 pub(super) struct Stored {
     pub(super) read: Vec<(RoomId, Seq)>,
-    /// The events that mention the user after the stored marker, in order.
+    /// The events that mention the user after the stored marker, in order; also in rooms that the user may see later.
     pub(super) mentions: Vec<(RoomId, Vec<Seq>)>,
 }
 
 pub(super) async fn read(
     store: Arc<dyn Store>,
-    keys: Vec<ReaderKey>,
-) -> Result<Vec<(ReaderKey, Arc<Stored>)>, StoreError> {
-    let users: Vec<UserId> = keys.iter().map(|key| key.user).collect();
-    let pairs = keys.iter().flat_map(|key| key.rooms.iter().map(|room| (key.user, *room)));
-    let mut pairs: Vec<(UserId, RoomId)> = pairs.collect();
-    for of_user in store.mentioned_threads(&users).await?.chunk_by(|one, other| one.user == other.user) {
-        pairs.extend(of_user.iter().rev().take(THREADS_MAX).map(|found| (found.user, found.thread)));
-    }
-    // Markers last: one that is stored in between then clears the mentions before it.
-    let mentions = store.unread_mentions(&pairs).await?;
-    let mut stored: HashMap<UserId, Stored> = HashMap::new();
-    for ((user, room), seq) in store.markers_of(&users).await? {
-        stored.entry(user).or_default().read.push((room, seq));
-    }
-    for ((user, room), seqs) in mentions {
-        stored.entry(user).or_default().mentions.push((room, seqs));
-    }
-    let stored: HashMap<UserId, Arc<Stored>> =
-        stored.into_iter().map(|(user, stored)| (user, Arc::new(stored))).collect();
-    let of = |key: ReaderKey| stored.get(&key.user).map(|stored| (key, stored.clone()));
-    Ok(keys.into_iter().filter_map(of).collect())
+    users: Vec<UserId>,
+) -> Result<Vec<(UserId, Arc<Stored>)>, StoreError> {
+    let states = store.read_states(&users).await?;
+    Ok(states.into_iter().map(|(user, state)| (user, Arc::new(stored(state)))).collect())
+}
+
+fn stored(ReadState { markers, mentioned }: ReadState) -> Stored {
+    let (threads, rooms): (Vec<_>, Vec<_>) = mentioned.into_iter().partition(|found| found.parent.is_some());
+    let counted = rooms.into_iter().chain(threads.into_iter().rev().take(THREADS_MAX));
+    Stored { read: markers, mentions: counted.map(|found| (found.room, found.seqs)).collect() }
 }

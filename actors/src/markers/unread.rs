@@ -23,6 +23,10 @@ impl Unread {
         self.counted + self.known.len() as u64 + of_everyone.count() as u64
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.counted == 0 && self.known.is_empty()
+    }
+
     pub(super) fn add(&mut self, seq: Seq) {
         if seq <= self.counted_to {
             return;
@@ -45,10 +49,10 @@ impl Unread {
         }
     }
 
-    /// Forgets all up to `seq`, and the older ones of which only the number is known, to count them anew.
-    pub(super) fn forget_up_to(&mut self, seq: Seq) {
+    /// Forgets those of `earlier`, and the older ones of which only the number is known, to count them anew.
+    pub(super) fn forget(&mut self, earlier: &Self) {
         (self.counted, self.counted_to) = (0, Seq(0));
-        self.known.retain(|mention| *mention > seq);
+        self.known.retain(|mention| earlier.known.binary_search(mention).is_err());
     }
 
     /// All up to `seq` are read.

@@ -1,10 +1,13 @@
 //! Tells followers who is typing.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use hubbub_protocol::{frame::Frame, ids::UserId, limits::TYPING_EVERY_MS, op::Intents, push::Push};
 
-use super::{RelayMessage, RelayState, TYPING_FOLLOWERS_MAX, TYPING_FOR_MS, TYPING_PUSH_EVERY};
+use super::{
+    Follower, RelayMessage, RelayState, TYPING_FOLLOWERS_MAX, TYPING_FOLLOWERS_STEP, TYPING_FOR_MS,
+    TYPING_PUSH_EVERY, TYPING_PUSH_EVERY_MAX,
+};
 
 impl RelayState {
     pub(super) fn typing(&mut self, user: UserId) {
@@ -17,13 +20,21 @@ impl RelayState {
         self.typing_changed = true;
         if !std::mem::replace(&mut self.typing_timer, true) {
             self.push_typing(None);
-            self.me.send_after(TYPING_PUSH_EVERY, || RelayMessage::FlushTyping);
+            self.me.send_after(self.typing_pause(), || RelayMessage::FlushTyping);
         }
+    }
+
+    /// The more people look at a room, the less often they are told who types.
+    fn typing_pause(&self) -> Duration {
+        let steps = u32::try_from(self.live.len() / TYPING_FOLLOWERS_STEP).unwrap_or(u32::MAX);
+        TYPING_PUSH_EVERY.saturating_mul(steps.saturating_add(1)).min(TYPING_PUSH_EVERY_MAX)
     }
 
     pub(super) fn flush_typing(&mut self) {
         if std::mem::take(&mut self.typing_timer) && self.typing_changed {
             self.push_typing(None);
+            self.typing_timer = true;
+            self.me.send_after(self.typing_pause(), || RelayMessage::FlushTyping);
         }
     }
 
@@ -37,14 +48,20 @@ impl RelayState {
     /// Tells who types; `ended` is who does no more. In a conversation each is told of those alone with whom they share a
     /// community: whoever was removed from it learns nothing of who is there.
     fn push_typing(&mut self, ended: Option<UserId>) {
-        self.typing_changed = false;
+        // Those who sync get no push after a message, so what waits for the timer is still news to them.
+        self.typing_changed &= ended.is_some();
         let now = self.deps.env.now();
         self.typing.retain(|_, at| at.age_at(now) < TYPING_FOR_MS);
         let mut users: Vec<UserId> = self.typing.keys().copied().collect();
         users.sort_unstable_by_key(|user| std::cmp::Reverse(self.typing.get(user).copied()));
         let frame = self.typing_frame(users.clone());
         let (mut known, mut unknown) = (Vec::new(), false);
-        for follower in self.live.iter().filter(|follower| follower.intents.has(Intents::TYPING)) {
+        let wants = |follower: &&Follower| {
+            // A client that syncs concludes from the message that its author has stopped.
+            let knows = ended.is_some() && follower.intents.has(Intents::SYNC);
+            follower.intents.has(Intents::TYPING) && !follower.visibility.is_hidden() && !knows
+        };
+        for follower in self.live.iter().filter(wants) {
             if follower.access.room.community.is_some() {
                 follower.connection.ephemeral(&frame);
                 continue;

@@ -1,6 +1,9 @@
 //! Who follows a room: coming, catching up with the past, and going.
 
-use std::collections::VecDeque;
+use std::{
+    collections::{BTreeSet, VecDeque},
+    sync::Arc,
+};
 
 use hubbub_protocol::{
     ids::{Seq, SessionId, UserId},
@@ -8,7 +11,7 @@ use hubbub_protocol::{
     op::Mode,
     permissions::Permissions,
 };
-use hubbub_storage::{ErrorChain, StoreError, StoredEvent};
+use hubbub_storage::{ErrorChain, StoreError, StoredEvent, facts::Room};
 use ractor::ActorRef;
 use tokio::sync::oneshot;
 
@@ -264,8 +267,17 @@ impl RelayState {
 
     pub(super) fn check_followers(&self, then: Option<Seq>) {
         let followers = self.live.iter().chain(self.unread.values().map(|unread| &*unread.follower));
-        let users: std::collections::BTreeSet<UserId> = followers.map(|follower| follower.user).collect();
+        let users: BTreeSet<UserId> = followers.map(|follower| follower.user).collect();
         tokio::spawn(self.deps.invalidator.clone().check_followers(self.room, users, self.me.clone(), then));
+    }
+
+    pub(super) fn list_followers(&self, only: Option<UserId>) -> Option<(Arc<Room>, BTreeSet<UserId>)> {
+        let pending = self.waiting.iter().chain(self.replaying.values()).chain(self.early.values());
+        let all = self.live.iter().chain(self.unread.values().map(|unread| &*unread.follower));
+        let all = all.chain(pending.map(|pending| &*pending.follower));
+        let mut wanted = all.filter(|follower| only.is_none_or(|user| user == follower.user)).peekable();
+        let room = wanted.peek()?.access.room.clone();
+        Some((room, wanted.map(|follower| follower.user).collect()))
     }
 
     pub(super) fn revoke(&mut self, user: UserId, done: oneshot::Sender<()>) {

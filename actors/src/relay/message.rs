@@ -1,6 +1,6 @@
 //! What a relay is sent, and what it answers.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -9,12 +9,16 @@ use hubbub_protocol::{
     permissions::Permissions,
     push::Subscribed,
 };
-use hubbub_storage::{NewestMessage, StoreError, StoredEvent};
+use hubbub_storage::{NewestMessage, StoreError, StoredEvent, facts::Room};
 use ractor::RpcReplyPort;
 use tokio::sync::oneshot;
 
 use super::Delivery;
-use crate::{connection::Connection, directory::Access, permit::Permit};
+use crate::{
+    connection::{Connection, Visibility},
+    directory::Access,
+    permit::Permit,
+};
 
 /// A session that follows a room.
 #[derive(Debug, Clone)]
@@ -31,6 +35,8 @@ pub struct Follower {
     pub mode: Mode,
     /// What it wants to be sent.
     pub intents: Intents,
+    /// Whether anybody looks at its client.
+    pub visibility: Visibility,
 }
 
 /// What a subscriber is told, as far as its session knows it.
@@ -75,6 +81,8 @@ pub enum RelayMessage {
     Replayed { after: Seq, read: Result<Vec<StoredEvent>, StoreError> },
     /// The newest seq on disk was read for one who knows more than the relay has heard of.
     HeadRead { session: SessionId, read: Result<Seq, StoreError> },
+    /// Tells who follows or is about to, or whether `only` does, with the room's facts; `None` if nobody does.
+    ListFollowers { only: Option<UserId>, reply: oneshot::Sender<Option<(Arc<Room>, BTreeSet<UserId>)>> },
     /// Hand nothing more to this user; answered when that is so.
     Revoke { user: UserId, done: oneshot::Sender<()> },
     /// So many people follow on other nodes; with what the room's owner knows of this one, if that was told.

@@ -25,8 +25,12 @@ pub(super) struct UnreadFollower {
 
 impl UnreadFollower {
     pub(super) fn push(&self, push: &Push) {
+        self.send(&Arc::new(Frame::of(push)));
+    }
+
+    pub(super) fn send(&self, frame: &Arc<Frame>) {
         if self.follower.intents.has(Intents::UNREAD) {
-            self.follower.connection.ephemeral(&Arc::new(Frame::of(push)));
+            self.follower.connection.ephemeral(frame);
         }
     }
 }

@@ -25,7 +25,15 @@ async fn a_follower_judged_before_a_kick_who_arrives_after_it_is_not_let_in() {
     for (session, caller, access) in [(1, bob, access), (2, ada, of_ada)] {
         let (user, connection) = (caller.user, connection.clone());
         let session = SessionId::from_raw(session);
-        let follower = Follower { session, user, access, connection, mode: Mode::Live, intents: Intents::ALL };
+        let follower = Follower {
+            session,
+            user,
+            access,
+            connection,
+            mode: Mode::Live,
+            intents: Intents::ALL,
+            visibility: Default::default(),
+        };
         let told = told.clone();
         let reply = Box::new(move |_| *told.lock() += 1);
         world.hub.relays().follow(general, Box::new(follower), None, reply).expect("there is room");

@@ -3,9 +3,9 @@
 //! A relay knows the messages that it has delivered. Whether a deletion or an import leaves anything unread also depends on
 //! older ones, so only then it reads the newest messages from the store.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use hubbub_protocol::{ids::Seq, push::Push};
+use hubbub_protocol::{frame::Frame, ids::Seq, push::Push};
 use hubbub_storage::NewestMessage;
 
 use super::{RelayMessage, RelayState, UNREAD_EVERY, news::News};
@@ -72,6 +72,8 @@ impl RelayState {
         // The end of a read flushes again.
         let (Some(head), None) = (self.head, self.news.reading) else { return };
         self.unread_sent_at = self.deps.env.now();
+        // Nearly all followers have the same number of mentions, and share its frame.
+        let mut frames = BTreeMap::new();
         for unread in self.unread.values_mut() {
             let user = unread.follower.user;
             let (read, mentions) = self.deps.markers.of(user, self.room);
@@ -84,7 +86,8 @@ impl RelayState {
             }
             if is_said || has_other_mentions {
                 unread.head_told = head;
-                unread.push(&Push::Unread { room: self.room, head, mentions });
+                let push = Push::Unread { room: self.room, head, mentions };
+                unread.send(frames.entry(mentions).or_insert_with(|| Arc::new(Frame::of(&push))));
             }
         }
         if !self.news.is_complete && self.news.discounted > Seq(0) && !self.unread.is_empty() {

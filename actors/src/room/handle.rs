@@ -314,7 +314,7 @@ impl Rooms {
     /// Moves the caller's read marker on this node; returns the new position if it moved.
     pub(crate) async fn move_marker(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Option<Seq>, Refusal> {
         self.access(caller, room).await?;
-        let seq = seq.min(self.head(room).await?);
+        let seq = self.directory().heads.at_most_head(room, seq).await?;
         Ok(self.0.markers.read(caller.user, room, seq).then_some(seq))
     }
 

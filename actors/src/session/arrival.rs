@@ -3,13 +3,10 @@
 //! The order leaves no gap. First this node notes changes, then the user's home learns to send them here, and only then
 //! what happened before is read: from the home, which knows markers that are not stored yet, and from the store.
 
-use std::sync::Arc;
-
 use hubbub_protocol::{
     error::Refusal,
-    ids::{RoomId, Seq, SessionId, UserId},
+    ids::{SessionId, UserId},
 };
-use hubbub_storage::facts::Room;
 
 use super::Dependencies;
 use crate::{answer::OrUnavailable as _, user::UserMessage};
@@ -28,19 +25,14 @@ impl<'a> Arrival<'a> {
         Self { deps, session, user, is_kept: false }
     }
 
-    /// Loads the markers; gives the rooms that the user sees, with their newest seqs.
-    pub(super) async fn load(&self) -> Result<Vec<(Arc<Room>, Seq)>, Refusal> {
+    /// Loads the markers.
+    pub(super) async fn load(&self) -> Result<(), Refusal> {
         let Self { deps, session, user, .. } = *self;
-        let rooms = deps.directory.visible_rooms(user).await?;
         deps.users.expect(user, session).await;
         for (room, seq) in deps.notifier.markers_moved_elsewhere(user).await {
             deps.markers.moved_elsewhere(user, room, seq);
         }
-        let ids: Vec<RoomId> = rooms.iter().map(|room| room.id).collect();
-        let heads = deps.directory.heads(&ids).await?;
-        let of_room: Vec<(RoomId, Seq)> = ids.into_iter().zip(heads.iter().copied()).collect();
-        deps.markers.load(user, &of_room).await.or_unavailable()?;
-        Ok(rooms.into_iter().zip(heads).collect())
+        deps.markers.load(user).await.or_unavailable()
     }
 
     /// Leaves the markers to the session, which releases them when it ends.

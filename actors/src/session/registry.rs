@@ -42,6 +42,8 @@ impl ActorMessage for SessionMessage {
 pub struct SessionInfo {
     /// Whose it is, and the device it signed in from.
     pub(super) caller: Caller,
+    /// Whether it has the intent `sync`.
+    pub(super) syncs: bool,
     pub(super) away: AwaySince,
 }
 
@@ -96,6 +98,15 @@ impl SessionRegistry {
     #[must_use]
     pub fn users(&self) -> Vec<UserId> {
         self.index().0.lock().keys().copied().collect()
+    }
+
+    /// Those of them with a session that reads lists by itself, and must be told when to.
+    #[must_use]
+    pub fn users_without_sync(&self) -> Vec<UserId> {
+        let mut users = self.filter_map(|_, info| (!info.syncs).then_some(info.caller.user));
+        users.sort_unstable();
+        users.dedup();
+        users
     }
 
     /// The sessions of a user.

@@ -24,6 +24,7 @@ use crate::{
     answer::{Answer, OrUnavailable, busy},
     connection::Connection,
     directory::Access,
+    heads::table::Activity,
     markers::read_up_to,
     peers::Fact,
     relay::{Follower, Subscription},
@@ -104,6 +105,15 @@ impl SessionState {
                     move |rooms: Rooms| async move { rooms.thread(caller, room, seq, title).await },
                 );
             }
+            Op::Sync { cursors, hidden } => {
+                if let Err(refusal) = Box::pin(self.sync(&connection, id, &cursors, hidden)).await {
+                    connection.reply(Frame::refused(id, &refusal));
+                }
+            }
+            Op::Visibility { hidden } => {
+                Box::pin(self.set_hidden(&connection, hidden)).await;
+                connection.reply(Frame::ok(id, &Empty {}));
+            }
             Op::Identify { .. } | Op::Resume { .. } | Op::Heartbeat | Op::Reauth { .. } => {
                 connection.reply(Frame::refused(id, &Refusal::field("op", "the session has begun already")));
             }
@@ -174,8 +184,9 @@ impl SessionState {
         let members = self.deps.directory.member_count(&access.room).await?;
         let marker = self.deps.markers.of(self.caller.user, room);
         // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened or was never read.
+        let heads = &self.deps.directory.heads;
         let without_news = match mode {
-            Mode::Live => self.without_news(room, marker).await,
+            Mode::Live => self.without_news(heads.activity(&[room]).await, marker),
             Mode::Unread if marker.0 == Seq(0) => self.end_of_import(room, marker).await,
             Mode::Unread => marker.0,
         };
@@ -192,22 +203,23 @@ impl SessionState {
         self.change_rooms(|rooms| {
             rooms.insert(room, mode);
         });
-        self.deps.relays.follow(room, follower, after, Box::new(reply)).map_err(|_| busy())
+        self.deps.relays.follow(room, follower, after, Box::new(reply)).map_err(|_| busy())?;
+        self.deps.syncer.set_live(self.caller.user, self.session, room, mode == Mode::Live);
+        Ok(())
     }
 
     /// Up to where a room has nothing new for the user: at least the marker, and the head when only reactions and the like
     /// came after it.
-    async fn without_news(&self, room: RoomId, marker: (Seq, u64)) -> Seq {
-        let directory = &self.deps.directory;
-        let head = directory.heads(&[room]).await.ok().and_then(|heads| heads.first().copied());
-        let Some(head) = head.filter(|head| *head > marker.0) else { return marker.0 };
-        let newest = directory.newest(&[room]).await.ok().and_then(|newest| newest.first().copied());
-        newest.map_or(marker.0, |newest| read_up_to(self.caller.user, marker, head, newest))
+    fn without_news(&self, activity: Result<Vec<Activity>, Refusal>, marker: (Seq, u64)) -> Seq {
+        activity
+            .unwrap_or_default()
+            .first()
+            .map_or(marker.0, |room| read_up_to(self.caller.user, marker, room.head, room.newest))
     }
 
     /// The same for a room that has messages, which may all be imported; otherwise the marker.
     async fn end_of_import(&self, room: RoomId, marker: (Seq, u64)) -> Seq {
-        let end = self.without_news(room, marker).await;
+        let end = self.without_news(self.deps.directory.heads.recent_activity(&[room]).await, marker);
         if end == marker.0 {
             return end;
         }
@@ -217,10 +229,11 @@ impl SessionState {
 
     pub(super) fn follower(&self, connection: Arc<dyn Connection>, access: Access, mode: Mode) -> Box<Follower> {
         let (session, user, intents) = (self.session, self.caller.user, self.snapshot.intents);
-        Box::new(Follower { session, user, access, connection, mode, intents })
+        Box::new(Follower { session, user, access, connection, mode, intents, visibility: self.visibility.clone() })
     }
 
     pub(super) fn unfollow(&self, room: RoomId) {
         self.deps.relays.unfollow(room, self.session);
+        self.deps.syncer.set_live(self.caller.user, self.session, room, false);
     }
 }

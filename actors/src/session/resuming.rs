@@ -81,7 +81,7 @@ impl SessionState {
         let rooms: Vec<(RoomId, Mode)> = self.snapshot.rooms.iter().map(|(room, mode)| (*room, *mode)).collect();
         let ids: Vec<RoomId> =
             rooms.iter().map(|(room, _)| *room).filter(|room| cursors.contains_key(room)).collect();
-        let heads = self.deps.directory.heads(&ids).await.unwrap_or_default();
+        let heads = self.deps.directory.heads.recent_heads(&ids).await.unwrap_or_default();
         let heads: BTreeMap<RoomId, Seq> = ids.into_iter().zip(heads).collect();
         let mut budget = RESUME_EVENTS_MAX;
         let mut all = Vec::with_capacity(rooms.len());

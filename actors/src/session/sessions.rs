@@ -75,7 +75,7 @@ impl Sessions {
     ) -> Result<SessionHandle, CloseCode> {
         let session = SessionId::from_raw(self.deps.env.next_id());
         let arrival = Arrival::new(&self.deps, session, caller.user);
-        let identified = self.identified(&arrival, session, caller).await.map_err(|refusal| {
+        let identified = self.identified(&arrival, session, caller, intents).await.map_err(|refusal| {
             tracing::warn!(user.id = %caller.user, device = %device, "could not begin a session: {refusal}");
             CloseCode::GoingAway
         })?;
@@ -186,17 +186,23 @@ impl Sessions {
         arrival: &Arrival<'_>,
         session: SessionId,
         caller: Caller,
+        intents: Intents,
     ) -> Result<Identified, Refusal> {
         let directory = &self.deps.directory;
         let user = directory.user(caller.user).await?.ok_or_else(|| Refusal::not_found("user"))?;
-        let communities = directory.communities_with_rights(caller.user).await?;
-        let rooms = arrival.load().await?;
+        arrival.load().await?;
         let threads = threads::with_mentions(&self.deps, caller.user).await?;
-        let ids: Vec<RoomId> = rooms.iter().map(|(room, _)| room.id).collect();
-        let newest = directory.newest(&ids).await?;
-        let mut markers = self.deps.markers.of_all(caller.user, ids.into_iter());
-        for ((marker, newest), (_, head)) in markers.iter_mut().zip(newest).zip(&rooms) {
-            marker.0 = markers::read_up_to(caller.user, *marker, *head, newest);
+        let (mut communities, mut rooms, mut markers) = (Vec::new(), Vec::new(), Vec::new());
+        if !intents.has(Intents::SYNC) {
+            communities = directory.communities_with_rights(caller.user).await?;
+            let visible = directory.visible_rooms(caller.user).await?;
+            let ids: Vec<RoomId> = visible.iter().map(|room| room.id).collect();
+            let activity = directory.heads.activity(&ids).await?;
+            markers = self.deps.markers.of_all(caller.user, ids.into_iter());
+            for (marker, room) in markers.iter_mut().zip(&activity) {
+                marker.0 = markers::read_up_to(caller.user, *marker, room.head, room.newest);
+            }
+            rooms = visible.into_iter().zip(activity.iter().map(|room| room.head)).collect();
         }
         let session = self.deps.env.ports.tokens.mint(session, caller.user);
         Ok(Identified { session, user: user_brief(&user), communities, rooms, markers, threads })

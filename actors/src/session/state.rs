@@ -15,7 +15,7 @@ use hubbub_protocol::{
     error::CloseCode,
     frame::Frame,
     ids::{RoomId, SessionId, UserId},
-    op::Mode,
+    op::{Intents, Mode},
     push::Push,
     time::Timestamp,
 };
@@ -32,7 +32,7 @@ use super::{
 };
 use crate::{
     caller::Caller,
-    connection::Connection,
+    connection::{Connection, Visibility},
     member_lists::ListsOfRoom,
     registry::{
         Queued,
@@ -58,6 +58,7 @@ pub struct SessionState {
     pub(super) connection: Option<Arc<dyn Connection>>,
     /// When the client asked for the connection to be the session's.
     attached_at: Timestamp,
+    pub(super) visibility: Visibility,
     pub(super) watched: Vec<UserId>,
     /// The member list that it watches, and the room by which it does.
     pub(super) member_list: Option<(ListsOfRoom, RoomId)>,
@@ -150,7 +151,7 @@ impl SessionState {
         stored: Option<Box<Snapshot>>,
     ) -> bool {
         let away = AwaySince::default();
-        let info = SessionInfo { caller, away: away.clone() };
+        let info = SessionInfo { caller, syncs: snapshot.intents.has(Intents::SYNC), away: away.clone() };
         let state = Self {
             deps: deps.clone(),
             session,
@@ -160,6 +161,7 @@ impl SessionState {
             stored,
             connection: None,
             attached_at: Timestamp(0),
+            visibility: Visibility::default(),
             watched: Vec::new(),
             member_list: None,
             pages: Pages::default(),
@@ -241,7 +243,9 @@ impl SessionState {
 
     /// Stops following and watching, and remembers what was followed.
     fn unsubscribe(&mut self) {
+        self.deps.syncer.unfollow(self.caller.user, self.session);
         self.snapshot.rooms.keys().for_each(|room| self.unfollow(*room));
+        self.visibility.set_hidden(false);
         self.stop_watching(|_| true);
         self.unwatch_members();
     }

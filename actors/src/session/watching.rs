@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    error::Refusal,
+    error::{ErrorCode, Refusal},
     frame::Frame,
     ids::{CommunityId, RoomId, UserId},
     op::{Intents, WatchTarget},
@@ -47,21 +47,22 @@ impl SessionState {
             }
         }
         self.watch_members(member_list, connection);
-        let mut waits = Vec::with_capacity(watched.len());
-        for user in &watched {
-            let (answer, wait) = Answer::awaited();
-            let watch = UserMessage::Watch { session: self.session, connection: connection.clone(), answer };
-            self.deps.users.send(*user, watch);
-            waits.push(wait);
+        // A recheck since the check above has not found this session among the watchers.
+        if let Some((_, room)) = self.member_list
+            && let Err(refusal) = self.deps.directory.access(self.caller.user, room).await
+        {
+            self.unwatch_members();
+            return Err(refusal);
         }
+        let presences = self.presences(&watched, connection);
         // Those who are watched still never stop being watched: what is known of them would be forgotten.
         let before = std::mem::replace(&mut self.watched, watched);
         let gone = before.into_iter().filter(|user| !self.watched.contains(user));
         gone.for_each(|user| self.unwatch(user));
-        // All at once: each may have to ask on another node.
-        let presences = futures_util::future::join_all(waits).await;
-        let mut presences: Vec<Presence> =
-            presences.into_iter().filter_map(|answered| answered.ok()?.ok()).collect();
+        let mut presences = presences.await;
+        if self.visibility.is_hidden() {
+            self.pause_watching();
+        }
         if self.deps.directory.version() != version {
             // Somebody may have left after the check above, and before this session was among their watchers.
             self.stop_watching_strangers().await;
@@ -70,14 +71,60 @@ impl SessionState {
         Ok(presences)
     }
 
+    /// Watches people at once, as each may have to ask on another node; the future gives how they stand.
+    fn presences(
+        &self,
+        users: &[UserId],
+        connection: &Arc<dyn Connection>,
+    ) -> impl Future<Output = Vec<Presence>> + use<> {
+        let watch = |user: &UserId| {
+            let (answer, wait) = Answer::awaited();
+            self.deps
+                .users
+                .send(*user, UserMessage::Watch { session: self.session, connection: connection.clone(), answer });
+            wait
+        };
+        let answers = futures_util::future::join_all(users.iter().map(watch).collect::<Vec<_>>());
+        async move { answers.await.into_iter().filter_map(|answered| answered.ok()?.ok()).collect() }
+    }
+
+    /// Gets no presence for now, and remembers who was watched.
+    pub(super) fn pause_watching(&self) {
+        self.watched.iter().for_each(|user| self.unwatch(*user));
+    }
+
+    /// Watches the same people again, but for those who have left meanwhile, and pushes how they stand.
+    pub(super) async fn resume_watching(&mut self, connection: &Arc<dyn Connection>) {
+        self.stop_watching_strangers().await;
+        let mut users = self.presences(&self.watched, connection).await;
+        // Somebody may have left before this session was among their watchers again.
+        self.stop_watching_strangers().await;
+        users.retain(|presence| self.watched.contains(&presence.user));
+        if !users.is_empty() {
+            connection.ephemeral(&Arc::new(Frame::of(&Push::Presence { users })));
+        }
+    }
+
     async fn may_watch(&self, user: UserId) -> Result<bool, Refusal> {
         Ok(user == self.caller.user || self.deps.directory.share_a_community(self.caller.user, user).await?)
     }
 
     /// The user has lost these rooms, and the community if one is named: nothing more of them is told.
     pub(super) async fn revoked(&mut self, rooms: &[RoomId], community: Option<CommunityId>) {
-        rooms.iter().for_each(|room| self.unfollow(*room));
-        self.change_rooms(|followed| followed.retain(|room, _| !rooms.contains(room)));
+        let mut lost = Vec::new();
+        // No relay lists a session that is away, or one that it dropped at the event of its user's removal.
+        for room in self.snapshot.rooms.clone().keys() {
+            let is_refused = |refusal: Refusal| refusal.code != ErrorCode::Unavailable;
+            if rooms.contains(room)
+                || self.deps.directory.access(self.caller.user, *room).await.is_err_and(is_refused)
+            {
+                lost.push(*room);
+            }
+        }
+        if !lost.is_empty() {
+            lost.iter().for_each(|room| self.unfollow(*room));
+            self.change_rooms(|followed| followed.retain(|room, _| !lost.contains(room)));
+        }
         if self.member_list.is_some_and(|(_, room)| rooms.contains(&room)) {
             self.unwatch_members();
         }

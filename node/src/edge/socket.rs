@@ -340,18 +340,23 @@ impl Connection for Socket {
     }
 
     fn ephemeral(&self, frame: &Arc<Frame>) {
+        if !self.offer(frame) {
+            self.in_flight.meters().count_dropped_ephemeral();
+        }
+    }
+
+    fn offer(&self, frame: &Arc<Frame>) -> bool {
         let mut writing = self.writing.lock();
         if writing.closing.is_some() || writing.broken {
-            return;
+            return true;
         }
-        if !writing.outbox.is_idle() {
-            if !writing.outbox.push_ephemeral(frame) {
-                self.in_flight.meters().count_dropped_ephemeral();
-            }
-            self.update_stuck(&mut writing);
-        } else {
+        if writing.outbox.is_idle() {
             self.try_write(&mut writing, frame.wire(self.format), Kind::Event);
+            return true;
         }
+        let is_queued = writing.outbox.push_ephemeral(frame);
+        self.update_stuck(&mut writing);
+        is_queued
     }
 
     fn space_for_answer(&self) -> BoxFuture<'_, bool> {

@@ -59,6 +59,11 @@ fn every_op_reads_back_in_both_formats() {
         Op::Watch(WatchTarget::Users(vec![UserId::from_raw(3)])),
         Op::Watch(WatchTarget::UsersAndList { users: vec![UserId::from_raw(3)], room }),
         Op::Watch(WatchTarget::Members { room, from: 0, to: 100 }),
+        Op::Sync {
+            cursors: [(None, "c".to_owned()), (Some(room.as_community()), "d".to_owned())].into(),
+            hidden: true,
+        },
+        Op::Visibility { hidden: false },
         Op::Search(Box::new(SearchQuestion {
             q: Some("tides from:ana".into()),
             limit: Some(20),

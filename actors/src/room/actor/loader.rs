@@ -36,7 +36,7 @@ async fn read(deps: &Dependencies, room: RoomId) -> Result<Loaded, LoadError> {
     let facts = directory.room(room).await.ok().flatten();
     let rules =
         facts.map_or(Rules::default(), |facts| Rules { archived: facts.archived, slow_mode_s: facts.slow_mode_s });
-    let head = directory.stored_head(room).await?;
+    let head = directory.heads.stored(room).await?;
     let keys = read_keys(env, room, rules).await?;
     let last = env.store.events(room, Seq(head.0.saturating_sub(1)), 1).await?;
     Ok(Loaded { epoch, head, last: last.into_iter().next(), keys, rules })

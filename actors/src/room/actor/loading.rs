@@ -41,7 +41,7 @@ impl RoomState {
         self.deps.tails.loaded(&*env.ports.cache, self.room, loaded.last.as_ref());
         self.committed = loaded.head;
         self.has_waited = true;
-        directory.note_head(self.room, loaded.head);
+        directory.heads.loaded(self.room, loaded.head);
         if let Some(relay) = self.relay.take() {
             self.subscribe(relay);
         }

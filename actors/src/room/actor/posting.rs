@@ -24,6 +24,7 @@ use super::{InFlight, PendingReply, QueuedRequest, RoomState};
 use crate::{
     answer::{Answer, busy, moving},
     appender::Append,
+    heads::table::Commit,
     meter::Stamp,
     peers::Fact,
     relay::{Delivery, RelayMessage},
@@ -157,7 +158,7 @@ impl RoomState {
     pub(super) fn committed(&mut self, events: usize, at: Stamp) {
         let mut deliveries = Vec::with_capacity(events);
         let mut unanswered = Vec::with_capacity(events);
-        let (mut newest, mut deletes) = (NewestMessage::default(), false);
+        let (before, mut newest, mut deletes) = (self.committed, NewestMessage::default(), false);
         for in_flight in self.in_flight.drain(..events.min(self.in_flight.len())) {
             let InFlight { event, frame, reply, repeats, handed_in } = in_flight;
             self.committed = event.seq;
@@ -173,7 +174,7 @@ impl RoomState {
             deliveries.push(Delivery::of(&event, frame));
         }
         self.cost.committed(deliveries.len());
-        self.deps.directory.note_events(self.room, self.committed, newest, deletes);
+        self.deps.directory.heads.committed(Commit::new(self.room, (before, self.committed), newest, deletes));
         self.deliver(deliveries);
         unanswered.into_iter().for_each(|event| self.answer(event));
         let meters = &self.deps.env.meters;
@@ -214,7 +215,7 @@ impl RoomState {
             return Some(async move { invalidator.facts_changed(facts).await }.boxed());
         }
         let (user, room, notifier) = (side_effects.joined?, self.room, self.deps.notifier.clone());
-        Some(async move { notifier.begins_to_read(user, room, seq).await }.boxed())
+        Some(async move { notifier.first_markers.joined(user, room, seq).await }.boxed())
     }
 
     /// Answers a post that was accepted before, once that is on disk.

@@ -306,7 +306,8 @@ async fn every_node_forgets_a_user_whom_nobody_needs() {
 async fn online_counts_the_people_of_every_node() {
     let (nodes, ada, bob, general) = acquainted(3).await;
     let eve = nodes.node(1).user("eve").await;
-    let community = nodes.node(1).hub.directory().cached_room(general).and_then(|room| room.community);
+    let community =
+        nodes.node(1).hub.directory().room(general).await.expect("a read").and_then(|room| room.community);
     nodes.node(1).hub.communities().join(eve, community.expect("of a community")).await.expect("it is public");
     let online = |answer: serde_json::Value| answer["ok"]["online"].as_u64().expect("a number");
     let (of_ada, of_bob) = (nodes.node(1).connect(ada).await, nodes.node(2).connect(bob).await);

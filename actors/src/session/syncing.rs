@@ -1,0 +1,52 @@
+//! `sync` and `visibility`: a session's part in following whole communities, and in being left alone while hidden.
+
+use std::sync::Arc;
+
+use futures_util::FutureExt as _;
+use hubbub_protocol::{
+    error::Refusal,
+    op::{Intents, Mode},
+    sync::ListCursors,
+};
+
+use super::state::SessionState;
+use crate::{answer::busy, connection::Connection, sync::Client};
+
+impl SessionState {
+    /// Answers request `re`, unless it is refused.
+    pub(super) async fn sync(
+        &mut self,
+        connection: &Arc<dyn Connection>,
+        re: u32,
+        cursors: &ListCursors,
+        is_hidden: bool,
+    ) -> Result<(), Refusal> {
+        // An answer can be long. Waiting for a client that does not read would hold up the session's revocations.
+        if connection.space_for_answer().now_or_never() != Some(true) {
+            return Err(busy());
+        }
+        self.set_hidden(connection, is_hidden).await;
+        let live = self.snapshot.rooms.iter().filter(|(_, mode)| **mode == Mode::Live);
+        let client = Client {
+            session: self.session,
+            user: self.caller.user,
+            connection: connection.clone(),
+            wants_badges: self.snapshot.intents.has(Intents::UNREAD),
+            is_hidden,
+            live: live.map(|(room, _)| *room).collect(),
+        };
+        self.deps.syncer.follow(client, re, cursors).await
+    }
+
+    pub(super) async fn set_hidden(&mut self, connection: &Arc<dyn Connection>, is_hidden: bool) {
+        if !self.visibility.set_hidden(is_hidden) {
+            return;
+        }
+        self.deps.syncer.set_hidden(self.caller.user, self.session, is_hidden);
+        if is_hidden {
+            self.pause_watching();
+        } else {
+            self.resume_watching(connection).await;
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! Keeps the room lists and badges of sessions up to date, for those that have sent `sync`.
+//!
+//! Each node serves its own sessions from what it has in memory: cached facts, heads and markers. Nothing is
+//! subscribed room by room, and nothing is stored.
+//!
+//! * `view` and `views`: a list as a member sees it, and its cursor.
+//! * `lists`: the answer to `sync`, and pushes after facts have changed.
+//! * `badges` and `pushing`: whose badges a commit or a marker changes, and the task that pushes them.
+//! * `lookups`: reads of the store on their behalf.
+//!
+//! # Invariants
+//!
+//! * Once [`Syncer::facts_changed`] has returned, nothing is pushed on the strength of the old facts: those whom they
+//!   concern are *stale*, and get nothing until their views have been built anew.
+//! * What a follower was told is recorded only when its connection has taken the frame, so no change is lost.
+//!
+//! # Failure
+//!
+//! While the store does not answer, stale followers wait. After a panic all followers are asked to reconnect.
+
+mod badges;
+mod follower;
+mod followers;
+mod invalidations;
+mod lists;
+mod lookups;
+mod pushing;
+mod slot_set;
+mod state;
+mod view;
+mod views;
+
+use std::{panic::AssertUnwindSafe, sync::Arc};
+
+use futures_util::FutureExt as _;
+use hubbub_protocol::{
+    error::{CloseCode, Refusal},
+    ids::{RoomId, SessionId, UserId},
+    sync::ListCursors,
+};
+use parking_lot::Mutex;
+use tokio::{sync::Notify, time::Instant};
+
+pub(crate) use self::follower::Client;
+use self::{follower::Urgency, state::Shared, views::Views};
+use crate::{
+    badge_changes::BadgeChanges,
+    directory::Directory,
+    env::{Counters, Env},
+    markers::Markers,
+    peers::wire::Fact,
+};
+
+/// See the module.
+#[derive(Debug)]
+pub struct Syncer(Shared);
+
+impl Syncer {
+    pub(crate) fn new(
+        env: Arc<Env>,
+        directory: Arc<Directory>,
+        markers: Arc<Markers>,
+        changes: Arc<BadgeChanges>,
+    ) -> Self {
+        Self(Shared {
+            env,
+            views: Views::new(directory.clone()),
+            heads: directory.heads.clone(),
+            directory,
+            markers,
+            changes,
+            state: Mutex::default(),
+            has_stale: Notify::new(),
+            has_lookups: Notify::new(),
+        })
+    }
+
+    /// Serves the followers, for ever.
+    pub(crate) async fn run(self: Arc<Self>) {
+        loop {
+            let tasks = async { tokio::join!(self.0.push_badges(), self.0.refresh_lists(), self.0.look_up()) };
+            let _ = AssertUnwindSafe(tasks).catch_unwind().await;
+            Counters::add(&self.0.env.counters.actors_failed, 1);
+            tracing::error!("the task that pushes badges failed and is started anew; its clients reconnect");
+            let followers = std::mem::take(&mut self.0.state.lock().followers);
+            followers.slots.iter().flatten().for_each(|one| one.client.connection.close(CloseCode::GoingAway));
+        }
+    }
+
+    /// Answers request `re`, and keeps the client up to date until [`Syncer::unfollow`].
+    pub(crate) async fn follow(&self, client: Client, re: u32, cursors: &ListCursors) -> Result<(), Refusal> {
+        self.0.follow(client, re, cursors).await
+    }
+
+    pub(crate) fn unfollow(&self, user: UserId, session: SessionId) {
+        self.0.state.lock().followers.remove(user, session);
+    }
+
+    /// Takes note that a session gets a room's events, or no longer does.
+    pub(crate) fn set_live(&self, user: UserId, session: SessionId, room: RoomId, is_live: bool) {
+        let followers = &mut self.0.state.lock().followers;
+        let Some(slot) = followers.find(user, session) else { return };
+        let Some(live) = followers.get(slot).map(|follower| &mut follower.client.live) else { return };
+        if is_live {
+            live.insert(room);
+            if let Some(audience) =
+                followers.audiences.get_mut(&room).filter(|audience| audience.all.contains(slot))
+            {
+                audience.unread.insert(slot);
+            }
+        } else if live.remove(&room) {
+            followers.repeat(slot, room, Instant::now());
+            self.0.changes.wake();
+        }
+    }
+
+    pub(crate) fn set_hidden(&self, user: UserId, session: SessionId, is_hidden: bool) {
+        let followers = &mut self.0.state.lock().followers;
+        let Some(slot) = followers.find(user, session) else { return };
+        followers.get(slot).into_iter().for_each(|follower| follower.client.is_hidden = is_hidden);
+        if !is_hidden {
+            followers.schedule(slot, Urgency::Personal, Instant::now());
+            self.0.changes.wake();
+        }
+    }
+
+    /// To be called after the directory has forgotten these facts.
+    pub(crate) fn facts_changed(&self, facts: &[Fact]) {
+        let mut state = self.0.state.lock();
+        facts.iter().for_each(|fact| state.fact_changed(fact));
+        if !state.lookups.facts.is_empty() {
+            self.0.has_lookups.notify_one();
+        }
+        if !state.followers.stale.is_empty() {
+            self.0.has_stale.notify_one();
+        }
+    }
+
+    /// Markers and mentions that were lost with a link or a node are in the store by now, and are read again.
+    pub(crate) fn links_settled(&self) {
+        self.0.markers.distrust();
+        self.everything_changed();
+    }
+
+    /// To be called after the directory has forgotten everything.
+    pub(crate) fn everything_changed(&self) {
+        let mut state = self.0.state.lock();
+        state.invalidations.note_everything();
+        let slots = 0..state.followers.slots.len();
+        state.followers.make_stale(slots);
+        self.0.has_stale.notify_one();
+    }
+}
