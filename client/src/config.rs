@@ -69,6 +69,13 @@ impl Config {
         }
     }
 
+    /// Follows the account's communities and conversations, for [`crate::Client::lists`].
+    #[must_use]
+    pub const fn with_sync(mut self) -> Self {
+        self.intents = self.intents.with(Intents::SYNC);
+        self
+    }
+
     /// Makes sure that the address is a URL, and that there is a source of missing events.
     pub(crate) fn complete(mut self) -> Self {
         self.url = address::url(&self.url);

@@ -257,6 +257,7 @@ impl<'a> Connection<'a> {
                     self.retry_at =
                         Some(self.retry_at.map_or(sleep_until_some, |before| before.min(sleep_until_some)));
                 }
+                Effect::Lists(lists) => self.task.shared.send_modify(|shared| shared.lists = Some(lists)),
                 Effect::Identified(ok) => {
                     self.task.shared.send_modify(|shared| shared.identified = Some(Arc::new(ok)));
                 }

@@ -18,15 +18,18 @@ mod answers;
 mod follow;
 mod healing;
 mod restoring;
+mod syncing;
 
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
+    sync::Arc,
     time::Duration,
 };
 
 use hubbub_protocol::{
     ids::{RoomId, Seq},
     limits,
+    lists::Lists,
     op::{Intents, Mode, Op},
     push::Push,
     time::Timestamp,
@@ -41,9 +44,13 @@ use crate::{
 };
 
 pub(crate) use self::healing::Fetched;
+use self::syncing::Syncing;
 
 /// Maximum requests in flight: the session's limit, minus two for heartbeats and token renewals.
 pub(crate) const IN_FLIGHT_MAX: usize = limits::IN_FLIGHT_MAX - 2;
+
+/// Pause before what was refused for now is asked for again, where the node names none.
+const AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 /// An action for the owner of the socket to carry out.
 #[derive(Debug, Clone, PartialEq)]
@@ -60,6 +67,8 @@ pub(crate) enum Effect {
     Again(Duration),
     /// A session has begun; holds the node's answer to `identify`.
     Identified(Value),
+    /// The lists or their badges have changed.
+    Lists(Arc<Lists>),
 }
 
 /// A room to be followed.
@@ -79,6 +88,8 @@ enum PendingRequest {
     Application,
     /// A subscription to a room.
     Follow(Follow),
+    /// The `sync` of this connection.
+    Sync,
     /// The answer is ignored: a heartbeat or a token renewal.
     Nothing,
 }
@@ -96,6 +107,7 @@ pub(crate) struct Core {
     later: Vec<Follow>,
     pending: BTreeMap<u32, PendingRequest>,
     healing: Healing,
+    syncing: Syncing,
     /// The seq that each room of a `resume` will have reached when the node sends `resumed`.
     promised: BTreeMap<RoomId, Seq>,
     /// When the store was last restored, according to the latest `hello`, and whether a `hello` has been received.
@@ -115,6 +127,7 @@ impl Core {
             later: Vec::new(),
             pending: BTreeMap::new(),
             healing: Healing::default(),
+            syncing: Syncing::default(),
             promised: BTreeMap::new(),
             restored_at: None,
             has_connected: false,
@@ -141,6 +154,10 @@ impl Core {
             }
             Op::Unsubscribe { room } => {
                 self.stop_following(*room);
+                PendingRequest::Application
+            }
+            Op::Visibility { hidden } => {
+                self.syncing.is_hidden = *hidden;
                 PendingRequest::Application
             }
             _ => PendingRequest::Application,
@@ -178,6 +195,7 @@ impl Core {
         if push == Push::Resumed {
             self.kept(&mut effects);
         }
+        self.update_lists(&push, &mut effects);
         effects.push(Effect::Notify(Update::Push(push)));
         effects
     }

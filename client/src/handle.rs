@@ -7,6 +7,7 @@ use std::{
 
 use hubbub_protocol::{
     ids::{MessageKey, RoomId, Seq},
+    lists::Lists,
     op::{Mode, Op},
     push::{RoomState, Subscribed},
     rest::Sent,
@@ -99,11 +100,24 @@ impl Client {
         known.unwrap_or_else(|| NOTHING.get_or_init(Arc::default).clone())
     }
 
-    /// The account's rooms as of the last `identify`.
+    /// The account's rooms as of the last `identify`; none with [`Config::with_sync`].
     #[must_use]
     pub fn rooms(&self) -> Vec<RoomState> {
         let identified = self.identified();
         identified.get("rooms").and_then(|rooms| Vec::deserialize(rooms).ok()).unwrap_or_default()
+    }
+
+    /// The account's communities, rooms and badges as they are now, for a client made [`Config::with_sync`]. Each
+    /// change also comes as an update. A room that is followed live has its events instead of new badges.
+    ///
+    /// # Errors
+    /// [`RequestError::Late`] when the first lists do not come in time, as without that setting.
+    pub async fn lists(&self) -> Result<Arc<Lists>, RequestError> {
+        let mut shared = self.shared.clone();
+        let first = shared.wait_for(|shared| shared.lists.is_some() || shared.ended.is_some());
+        let known = timeout(self.answer_within, first).await.map_err(|_| RequestError::Late)?;
+        let lists = known.ok().and_then(|shared| shared.lists.clone());
+        lists.ok_or_else(|| self.ended())
     }
 
     fn ended(&self) -> RequestError {

@@ -108,6 +108,14 @@ impl Client {
         self.request(Op::Typing { room }).await.map(drop)
     }
 
+    /// Says whether nobody looks at the client, which then gets no typing and no presence. It holds across connections.
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub async fn set_hidden(&self, hidden: bool) -> Result<(), RequestError> {
+        self.request(Op::Visibility { hidden }).await.map(drop)
+    }
+
     /// Moves one's read marker forward.
     ///
     /// # Errors

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_protocol::op::Op;
+use hubbub_protocol::{lists::Lists, op::Op};
 use serde_json::Value;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -25,6 +25,8 @@ pub(crate) struct Command {
 pub(crate) struct Shared {
     /// The answer to the last `identify`.
     pub(crate) identified: Option<Arc<Value>>,
+    /// What `sync` has told, once it has been answered.
+    pub(crate) lists: Option<Arc<Lists>>,
     /// The close code of the node's permanent refusal.
     pub(crate) ended: Option<u16>,
     /// How many restores of the node's store have been detected.

@@ -50,6 +50,7 @@ impl Core {
             self.follow_anew(|_| true);
             self.search_cuts(&mut effects);
         }
+        self.sync(&mut effects);
         self.pump(&mut effects);
         Ok(effects)
     }
@@ -106,6 +107,7 @@ impl Core {
         match pending {
             PendingRequest::Application => effects.push(Effect::Answer(id, answer)),
             PendingRequest::Follow(follow) => self.followed(id, follow, answer, &mut effects),
+            PendingRequest::Sync => self.synced(answer, &mut effects),
             PendingRequest::Nothing => {}
         }
         self.pump(&mut effects);

@@ -8,11 +8,8 @@ use hubbub_protocol::{
 };
 use serde_json::Value;
 
-use super::{Core, Effect, Follow, PendingRequest};
+use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
 use crate::{error::RequestError, track::Track, update::Update};
-
-/// Pause before a room that was refused for now is asked for again, where the node names none.
-const AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 impl Core {
     /// Sends what the queue holds, as far as there is room.
@@ -32,6 +29,9 @@ impl Core {
     /// Asks again for what was refused for now.
     pub(crate) fn again(&mut self) -> Vec<Effect> {
         let mut effects = Vec::new();
+        if self.syncing.is_refused {
+            self.sync(&mut effects);
+        }
         self.queue.extend(std::mem::take(&mut self.later));
         self.pump(&mut effects);
         effects

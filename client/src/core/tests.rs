@@ -272,3 +272,24 @@ fn an_answer_to_nothing_is_ignored() {
     assert!(core.answer(&json!({"re": 77, "ok": {}})).is_empty());
     assert!(core.answer(&json!({"re": "x"})).is_empty());
 }
+
+#[test]
+fn every_connection_syncs_from_the_lists_that_the_client_has() {
+    let sync_of = |effects: Vec<Effect>| {
+        let sync = |effect| match effect {
+            Effect::Send(id, Op::Sync { cursors, hidden }) => Some((id, cursors, hidden)),
+            _ => None,
+        };
+        effects.into_iter().find_map(sync).expect("a sync")
+    };
+    let mut core = Core::new(Intents::ALL.with(Intents::SYNC));
+    let (id, ..) = sync_of(identified(&mut core));
+    core.answer(&json!({"re": id, "error": Refusal::new(ErrorCode::Busy, "later")}));
+    let (id, cursors, hidden) = sync_of(core.again());
+    assert!(cursors.is_empty() && !hidden);
+    core.answer(&json!({"re": id, "ok": {"lists": [{"community": null, "cursor": "c", "whole": true}]}}));
+    core.ask(99, Op::Visibility { hidden: true });
+    core.disconnected();
+    let (_, cursors, hidden) = sync_of(identified(&mut core));
+    assert_eq!((cursors, hidden), ([(None, "c".to_owned())].into(), true));
+}

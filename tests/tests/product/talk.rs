@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use hubbub_client::{Client, Update, Updates, ledger::Ledger};
+use hubbub_client::{Client, Config, Update, Updates, ledger::Ledger};
 use hubbub_protocol::{
     event::EventBody,
     ids::{MessageKey, RoomId, Seq},
@@ -54,6 +54,25 @@ async fn community_of(node: &Node, people: usize, rooms: usize) -> (Vec<Person>,
         members.push(person);
     }
     (members, ids)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_client_that_syncs_has_every_room_and_its_badge() {
+    let node = Node::fresh(&[]);
+    let (people, rooms) = community_of(&node, 2, 2).await;
+    let (writer, _) = people[0].connects().await;
+    let config = Config::new(&node.url(), &people[1].signed.access_token).with_sync();
+    let (reader, mut updates) = Client::connect(config).await.expect("a session");
+    assert_eq!((reader.lists().await.expect("lists").rooms().count(), reader.rooms().len()), (3, 0));
+
+    writer.send(rooms[1], "@everyone", None).await.expect("a member may talk");
+    let told = async {
+        while reader.lists().await.expect("lists").badge(rooms[1]).mentions == 0 {
+            updates.next().await.expect("the client goes on");
+        }
+    };
+    tokio::time::timeout(SOON, told).await.expect("a badge");
+    assert!(!reader.lists().await.expect("lists").badge(rooms[0]).is_unread());
 }
 
 #[tokio::test(flavor = "multi_thread")]
