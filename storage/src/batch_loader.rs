@@ -6,7 +6,8 @@
 //! # Invariants
 //!
 //! * A request never joins a read that has already started, so its answer is never older than the request.
-//! * A request that finds no read running starts one at once. Only a read that follows another waits for more keys.
+//! * A request that finds no read running starts one at once. Only a read that follows another waits for more keys,
+//!   and never in an [eager](BatchLoader::eager) loader.
 
 use std::{
     collections::HashMap,
@@ -32,6 +33,8 @@ const QUIET_FOR: Duration = Duration::from_millis(3);
 /// From this many keys on it is a rush; a rush comes in waves, so its quiet period is longer.
 const RUSH_KEYS: usize = 300;
 const RUSH_QUIET_FOR: Duration = Duration::from_millis(15);
+/// After a batch of this many requests more are expected, so the next one is not read alone.
+const STORM_REQUESTS: usize = 3;
 /// Longest wait for more keys: at least ten reads a second, whatever arrives.
 const WAIT_MAX: Duration = Duration::from_millis(100);
 
@@ -47,7 +50,8 @@ pub enum BatchLoadError {
 }
 
 type Read<K, V> = dyn Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync;
-type Waiters<V> = Vec<oneshot::Sender<Result<Option<V>, BatchLoadError>>>;
+type Reply<V> = Result<Option<V>, BatchLoadError>;
+type Waiters<V> = Vec<oneshot::Sender<Reply<V>>>;
 
 /// Loads values by key, in batches. The queue has no bound of its own: each entry belongs to a request, and those are
 /// bounded.
@@ -57,12 +61,15 @@ struct Inner<K, V> {
     read: Box<Read<K, V>>,
     queue: Mutex<Queue<K, V>>,
     reads: AtomicU64,
+    is_eager: bool,
 }
 
 struct Queue<K, V> {
     waiters: HashMap<K, Waiters<V>>,
     /// Whether a task is reading batches.
     reading: bool,
+    /// Requests since the last batch was taken.
+    requests: usize,
 }
 
 impl<K, V> fmt::Debug for BatchLoader<K, V> {
@@ -80,8 +87,20 @@ where
     pub fn new(
         read: impl Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync + 'static,
     ) -> Self {
-        let queue = Queue { waiters: HashMap::new(), reading: false };
-        Self(Arc::new(Inner { read: Box::new(read), queue: Mutex::new(queue), reads: AtomicU64::new(0) }))
+        Self::with(Box::new(read), false)
+    }
+
+    /// A loader that never waits for more keys: a batch is what arrived during the previous one. For the steps of a
+    /// request that passes through several loaders, whose waits would add up.
+    pub fn eager(
+        read: impl Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync + 'static,
+    ) -> Self {
+        Self::with(Box::new(read), true)
+    }
+
+    fn with(read: Box<Read<K, V>>, is_eager: bool) -> Self {
+        let queue = Queue { waiters: HashMap::new(), reading: false, requests: 0 };
+        Self(Arc::new(Inner { read, queue: Mutex::new(queue), reads: AtomicU64::new(0), is_eager }))
     }
 
     /// The value of `key`, if there is one.
@@ -89,7 +108,7 @@ where
     /// # Errors
     /// The failure of the batch that the key was part of.
     pub async fn get(&self, key: K) -> Result<Option<V>, BatchLoadError> {
-        self.request(key).await.unwrap_or(Err(BatchLoadError::Aborted))
+        Ok(self.get_all([key]).await?.pop().flatten())
     }
 
     /// The values of `keys`, in the same order.
@@ -97,7 +116,7 @@ where
     /// # Errors
     /// As [`BatchLoader::get`].
     pub async fn get_all(&self, keys: impl IntoIterator<Item = K>) -> Result<Vec<Option<V>>, BatchLoadError> {
-        let replies: Vec<_> = keys.into_iter().map(|key| self.request(key)).collect();
+        let replies = self.request(keys);
         let mut values = Vec::with_capacity(replies.len());
         for reply in replies {
             values.push(reply.await.unwrap_or(Err(BatchLoadError::Aborted))?);
@@ -111,14 +130,23 @@ where
         self.0.reads.load(Ordering::Relaxed)
     }
 
-    fn request(&self, key: K) -> oneshot::Receiver<Result<Option<V>, BatchLoadError>> {
-        let (sender, reply) = oneshot::channel();
+    fn request(&self, keys: impl IntoIterator<Item = K>) -> Vec<oneshot::Receiver<Reply<V>>> {
+        let keys: Vec<K> = keys.into_iter().collect();
+        if keys.is_empty() {
+            return Vec::new();
+        }
         let mut queue = self.0.queue.lock();
-        queue.waiters.entry(key).or_default().push(sender);
+        let wait = |key| {
+            let (sender, reply) = oneshot::channel();
+            queue.waiters.entry(key).or_default().push(sender);
+            reply
+        };
+        let replies = keys.into_iter().map(wait).collect();
+        queue.requests += 1;
         if !std::mem::replace(&mut queue.reading, true) {
             tokio::spawn(Inner::read_batches(self.0.clone()));
         }
-        reply
+        replies
     }
 }
 
@@ -143,37 +171,40 @@ where
 {
     async fn read_batches(this: Arc<Self>) {
         let mut guard = ReadingGuard(Some(this.clone()));
-        while let Some(batch) = this.next_batch() {
+        while let Some((batch, requests)) = this.next_batch() {
             let keys = batch.keys().cloned().collect();
             this.reads.fetch_add(1, Ordering::Relaxed);
             match (this.read)(keys).await {
                 Ok(found) => send_values(batch, found),
                 Err(error) => send_error(batch, &BatchLoadError::Store(Arc::new(error))),
             }
-            this.wait_for_more().await;
+            if !this.is_eager {
+                this.wait_for_more(requests >= STORM_REQUESTS).await;
+            }
         }
         // Another task may be reading already.
         guard.0 = None;
     }
 
-    /// Takes up to [`KEYS_MAX`] keys from the queue; `None` ends the task.
-    fn next_batch(&self) -> Option<HashMap<K, Waiters<V>>> {
+    /// Takes up to [`KEYS_MAX`] keys from the queue, and says how many requests arrived; `None` ends the task.
+    fn next_batch(&self) -> Option<(HashMap<K, Waiters<V>>, usize)> {
         let mut queue = self.queue.lock();
+        let requests = std::mem::take(&mut queue.requests);
         if queue.waiters.len() <= KEYS_MAX {
             let batch = std::mem::take(&mut queue.waiters);
             // Under the lock, so that the next request starts a new task.
             queue.reading = !batch.is_empty();
-            return queue.reading.then_some(batch);
+            return queue.reading.then_some((batch, requests));
         }
         let keys: Vec<K> = queue.waiters.keys().take(KEYS_MAX).cloned().collect();
-        Some(keys.into_iter().filter_map(|key| queue.waiters.remove_entry(&key)).collect())
+        Some((keys.into_iter().filter_map(|key| queue.waiters.remove_entry(&key)).collect(), requests))
     }
 
-    /// Waits while keys keep arriving, if any are waiting at all.
-    async fn wait_for_more(&self) {
+    /// Waits while keys keep arriving, if any are waiting or expected.
+    async fn wait_for_more(&self, expects_more: bool) {
         let start = Instant::now();
         let mut waiting = self.queue.lock().waiters.len();
-        while waiting > 0 && waiting < KEYS_MAX && start.elapsed() < WAIT_MAX {
+        while (waiting > 0 || expects_more) && waiting < KEYS_MAX && start.elapsed() < WAIT_MAX {
             tokio::time::sleep(if waiting < RUSH_KEYS { QUIET_FOR } else { RUSH_QUIET_FOR }).await;
             let now = self.queue.lock().waiters.len();
             if now == waiting {
@@ -274,6 +305,17 @@ mod tests {
             reply.await.expect("a task").expect("a value");
         }
         assert!(loader.reads() <= 45, "{} reads in 4 s", loader.reads());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_eager_loader_begins_the_next_batch_as_soon_as_one_ends() {
+        let loader = BatchLoader::eager(|keys: Vec<u32>| {
+            tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
+        });
+        let began = tokio::time::Instant::now();
+        let later = tokio::time::sleep(READ_TAKES / 2).then(|()| loader.get_all(1..9));
+        tokio::try_join!(loader.get(0), later).expect("values");
+        assert_eq!((began.elapsed(), loader.reads()), (2 * READ_TAKES, 2));
     }
 
     #[tokio::test(start_paused = true)]

@@ -6,7 +6,7 @@
 mod moderation;
 
 use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, RoleId, RoomId, Seq, SessionId, UserId},
+    ids::{CommunityId, DeviceId, RoleId, RoomId, SessionId, UserId},
     permissions::Permissions,
     roles::Overwrite,
     room::{Parent, RoomKind},
@@ -358,17 +358,4 @@ pub struct ResumeState {
     pub state: Vec<u8>,
     /// When it was written.
     pub saved_at: Timestamp,
-}
-
-/// A thread in which a user was mentioned after the stored read marker.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct MentionedThread {
-    /// The user.
-    pub user: UserId,
-    /// The thread's room.
-    pub thread: RoomId,
-    /// The room that the thread was started from.
-    pub parent: RoomId,
-    /// The newest mention.
-    pub seq: Seq,
 }

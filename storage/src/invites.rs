@@ -16,7 +16,11 @@ use crate::{error::StoreError, facts::Invite};
 #[async_trait]
 pub trait InviteStore: Send + Sync + Debug {
     /// An invite, used up or not.
-    async fn invite(&self, code: &str) -> Result<Option<Invite>, StoreError>;
+    async fn invite(&self, code: &str) -> Result<Option<Invite>, StoreError> {
+        Ok(self.invites_by_code(&[code.to_owned()]).await?.pop())
+    }
+    /// The invites among `codes` that exist, used up or not, in any order.
+    async fn invites_by_code(&self, codes: &[String]) -> Result<Vec<Invite>, StoreError>;
     /// Invites of a community, newest first, at most 1,000.
     async fn invites_of(&self, community: CommunityId) -> Result<Vec<Invite>, StoreError> {
         self.invites(community, None, None, 1_000).await
@@ -31,7 +35,11 @@ pub trait InviteStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<Invite>, StoreError>;
     /// Atomically counts one use of an invite and returns the invite; `None` if it is unknown, expired or used up.
-    async fn use_invite(&self, code: &str, now: Timestamp) -> Result<Option<Invite>, StoreError>;
+    async fn use_invite(&self, code: &str, now: Timestamp) -> Result<Option<Invite>, StoreError> {
+        self.add_invite_uses(code, 1, now).await
+    }
+    /// The same for several uses, all or none.
+    async fn add_invite_uses(&self, code: &str, uses: u32, now: Timestamp) -> Result<Option<Invite>, StoreError>;
     /// Atomically takes back one use of an invite, after a join has failed. An unknown or unused invite is left as it is.
     async fn give_back_invite(&self, code: &str) -> Result<(), StoreError>;
 }

@@ -32,6 +32,17 @@ impl Grants {
     }
 }
 
+/// A user's account, and everything that the user is a member of.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Person {
+    /// The account, if there is one.
+    pub account: Option<User>,
+    /// The memberships of communities, by community.
+    pub communities: Vec<Member>,
+    /// The private rooms and conversations, by id.
+    pub rooms: Vec<RoomId>,
+}
+
 /// Members of communities, private rooms and conversations.
 #[async_trait]
 pub trait MemberStore: Send + Sync + Debug {
@@ -49,15 +60,20 @@ pub trait MemberStore: Send + Sync + Debug {
         prefix: Option<&str>,
     ) -> Result<Vec<(Member, User)>, StoreError>;
     /// The number of members of a community.
-    async fn member_count(&self, community: CommunityId) -> Result<u64, StoreError>;
-    /// The number of members of each community. Communities without members are left out.
+    async fn member_count(&self, community: CommunityId) -> Result<u64, StoreError> {
+        Ok(self.member_counts(&[community]).await?.remove(&community).unwrap_or_default())
+    }
+    /// The number of members of each community, at a cost that does not depend on it. Communities without members are
+    /// left out.
     async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError>;
     /// Whether two users share a community or a conversation.
     async fn acquainted(&self, one: UserId, other: UserId) -> Result<bool, StoreError>;
     /// The private rooms and conversations that a user is a member of, by id.
     async fn own_rooms(&self, user: UserId) -> Result<Vec<Room>, StoreError>;
-    /// The same for several users, as ids, ordered by room.
-    async fn own_rooms_of(&self, users: &[UserId]) -> Result<Vec<(UserId, RoomId)>, StoreError>;
+    /// Each of these users, known or not, in one read.
+    async fn persons(&self, users: &[UserId]) -> Result<BTreeMap<UserId, Person>, StoreError>;
+    /// All members of each conversation, by id. Rooms without members are left out.
+    async fn participants(&self, rooms: &[RoomId]) -> Result<BTreeMap<RoomId, Vec<UserId>>, StoreError>;
     /// Whether a user is a member of a private room or conversation.
     async fn is_room_member(&self, room: RoomId, user: UserId) -> Result<bool, StoreError>;
     /// Members of a private room or conversation, paged and filtered like [`MemberStore::members`].

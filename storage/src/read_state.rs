@@ -7,10 +7,30 @@ use std::{collections::HashMap, fmt::Debug};
 use async_trait::async_trait;
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
-use crate::{error::StoreError, facts::MentionedThread};
+use crate::{effect::Effect, error::StoreError};
 
 /// The seqs of the events that mention a user in a room after the read marker.
 pub type UnreadMentions = HashMap<(UserId, RoomId), Vec<Seq>>;
+
+/// How far a user has read, and which mentions came after that.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ReadState {
+    /// The read markers, by room.
+    pub markers: Vec<(RoomId, Seq)>,
+    /// The rooms and threads with unread mentions, by id.
+    pub mentioned: Vec<MentionedRoom>,
+}
+
+/// A room or thread with unread mentions of a user.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MentionedRoom {
+    /// The room or thread.
+    pub room: RoomId,
+    /// For a thread, the room that it was started from.
+    pub parent: Option<RoomId>,
+    /// The events with the mentions, in order.
+    pub seqs: Vec<Seq>,
+}
 
 /// Read markers and unread mentions.
 #[async_trait]
@@ -32,7 +52,16 @@ pub trait ReadStateStore: Send + Sync + Debug {
     }
     /// The seqs of the events behind those mentions, in order.
     async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError>;
-    /// Threads with an unread mention of one of `users`, by name or by `@everyone` in one of their communities,
-    /// sorted and without duplicates. Does not check whether the user may see the thread or wrote the mention.
-    async fn mentioned_threads(&self, users: &[UserId]) -> Result<Vec<MentionedThread>, StoreError>;
+    /// Moves markers like [`Effect::PutMarker`]. Faster if none of them exists yet, and slower
+    /// otherwise.
+    async fn put_new_markers(&self, markers: &[(UserId, RoomId, Seq)]) -> Result<(), StoreError>;
+    /// The state of each of `users`, in one read. It has the mentions by name, and those of everyone that others wrote
+    /// in the user's communities and conversations. Does not check whether the user may see a room.
+    async fn read_states(&self, users: &[UserId]) -> Result<HashMap<UserId, ReadState>, StoreError>;
+}
+
+/// The effects that move these markers.
+#[must_use]
+pub fn put_markers(markers: &[(UserId, RoomId, Seq)]) -> Vec<Effect> {
+    markers.iter().map(|&(user, room, seq)| Effect::PutMarker { user, room, seq }).collect()
 }

@@ -21,6 +21,8 @@ pub trait SessionStore: Send + Sync + Debug {
     }
     /// The sessions among `ids` that exist, ended or not, in any order.
     async fn sessions(&self, ids: &[DeviceId]) -> Result<Vec<Session>, StoreError>;
+    /// The sessions among `ids` that were not ended and whose account is enabled, with their users, in any order.
+    async fn signed_in(&self, ids: &[DeviceId]) -> Result<Vec<(DeviceId, UserId)>, StoreError>;
     /// Sessions of a user that are valid at `now`, newest first, at most 1,000.
     async fn sessions_of(&self, user: UserId, now: Timestamp) -> Result<Vec<Session>, StoreError>;
     /// API tokens that are valid at `now`, optionally only those of `user`; by id after `after`, at most `limit`.

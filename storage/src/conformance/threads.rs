@@ -1,4 +1,4 @@
-//! Threads: their titles, and the mentions in them.
+//! The titles of threads.
 
 use std::sync::Arc;
 
@@ -9,17 +9,14 @@ use hubbub_protocol::{
 };
 
 use super::{
-    fixtures::{OWLS, apply, community, joins, member, puts, room},
-    world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, edits, says},
+    fixtures::{OWLS, apply, room},
+    world::{ADA, BOB, OTHER_ROOM, Owner, ROOM, SHARD, edits, says},
 };
-use crate::{
-    Effect, Store,
-    facts::{MentionedThread, Room},
-};
+use crate::{Effect, Store, facts::Room};
 
 const PARENT: Parent = Parent { room: ROOM, seq: Seq(1) };
 
-fn puts_thread(id: RoomId, name: &str) -> Effect {
+pub(super) fn puts_thread(id: RoomId, name: &str) -> Effect {
     let thread = Room { name: name.to_owned(), parent: Some(PARENT), ..room(id, Some(OWLS), RoomKind::Thread) };
     Effect::PutRoom(Box::new(thread))
 }
@@ -49,31 +46,4 @@ pub async fn a_new_title_replaces_the_old_one_in_room_and_log(store: Arc<dyn Sto
     assert_eq!(titles().await, [second; 2]);
     apply(&store, &[puts_thread(OTHER_ROOM, "chosen"), retitle(second, "third")]).await;
     assert_eq!(titles().await, ["third", "chosen"]);
-}
-
-pub async fn threads_with_unread_mentions_are_found_by_user(store: Arc<dyn Store>) {
-    let (by_name, for_all) = (RoomId::from_raw(6_000), RoomId::from_raw(6_001));
-    let mentions = |user, room, seq| Effect::AddMention { user, room, seq: Seq(seq) };
-    let effects = [
-        puts(community(OWLS, "Owls", 1)),
-        joins(member(OWLS, ADA)),
-        joins(member(OWLS, BOB)),
-        Effect::PutRoom(Box::new(room(ROOM, Some(OWLS), RoomKind::Text))),
-        puts_thread(by_name, "one"),
-        puts_thread(for_all, "two"),
-        mentions(Some(ADA), ROOM, 1),
-        mentions(None, ROOM, 2),
-        mentions(Some(ADA), by_name, 3),
-        mentions(Some(BOB), by_name, 3),
-        mentions(Some(ADA), for_all, 2),
-        mentions(None, for_all, 10),
-        Effect::PutMarker { user: BOB, room: by_name, seq: Seq(3) },
-    ];
-    apply(&store, &effects).await;
-    let found = |user, thread, seq| MentionedThread { user, thread, parent: ROOM, seq: Seq(seq) };
-    let wanted = [found(ADA, by_name, 3), found(ADA, for_all, 10), found(BOB, for_all, 10)];
-    assert_eq!(store.mentioned_threads(&[EVE, BOB, ADA, BOB]).await.expect("a read"), wanted);
-    assert_eq!(store.mentioned_threads(&[]).await.expect("a read"), []);
-    let unread = store.unread_mentions(&[(ADA, for_all)]).await.expect("a read");
-    assert_eq!(unread[&(ADA, for_all)], [Seq(2), Seq(10)]);
 }

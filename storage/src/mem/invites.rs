@@ -13,8 +13,9 @@ use crate::{error::StoreError, facts::Invite, invites::InviteStore};
 
 #[async_trait]
 impl InviteStore for MemStore {
-    async fn invite(&self, code: &str) -> Result<Option<Invite>, StoreError> {
-        Ok(self.read("an invite").await?.facts.invites.get(code).cloned())
+    async fn invites_by_code(&self, codes: &[String]) -> Result<Vec<Invite>, StoreError> {
+        let invites = &self.read("an invite").await?.facts.invites;
+        Ok(invites.values().filter(|invite| codes.contains(&invite.code)).cloned().collect())
     }
 
     async fn invites(
@@ -36,17 +37,17 @@ impl InviteStore for MemStore {
         Ok(here)
     }
 
-    async fn use_invite(&self, code: &str, now: Timestamp) -> Result<Option<Invite>, StoreError> {
+    async fn add_invite_uses(&self, code: &str, uses: u32, now: Timestamp) -> Result<Option<Invite>, StoreError> {
         let invites = &mut self.write("an invite").await?.facts.invites;
         let Some(invite) = invites.get_mut(code) else {
             return Ok(None);
         };
         let expired = invite.expires_at.is_some_and(|end| end <= now);
-        let used_up = invite.max_uses.is_some_and(|max| invite.uses >= max);
+        let used_up = invite.max_uses.is_some_and(|max| invite.uses.saturating_add(uses) > max);
         if expired || used_up {
             return Ok(None);
         }
-        invite.uses = invite.uses.saturating_add(1);
+        invite.uses = invite.uses.saturating_add(uses);
         Ok(Some(invite.clone()))
     }
 

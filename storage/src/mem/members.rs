@@ -18,7 +18,7 @@ use super::{
 use crate::{
     error::StoreError,
     facts::{Member, Room, User},
-    members::{Grants, MemberStore},
+    members::{Grants, MemberStore, Person},
 };
 
 fn begins_with(text: &str, prefix: &str) -> bool {
@@ -60,12 +60,6 @@ impl MemberStore for MemStore {
         Ok(wanted.map(|(member, user)| (member.clone(), user.clone())).collect())
     }
 
-    async fn member_count(&self, community: CommunityId) -> Result<u64, StoreError> {
-        let facts = &self.read("members").await?.facts;
-        let range = (community, USER_MIN)..=(community, USER_MAX);
-        Ok(facts.members.range(range).count() as u64)
-    }
-
     async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError> {
         let facts = &self.read("members").await?.facts;
         let count = |&id: &CommunityId| (id, facts.members.range((id, USER_MIN)..=(id, USER_MAX)).count() as u64);
@@ -90,11 +84,28 @@ impl MemberStore for MemStore {
         Ok(own.cloned().collect())
     }
 
-    async fn own_rooms_of(&self, users: &[UserId]) -> Result<Vec<(UserId, RoomId)>, StoreError> {
-        let facts = &self.read("rooms").await?.facts;
-        let users: BTreeSet<&UserId> = users.iter().collect();
-        let theirs = facts.room_members.iter().filter(|(_, user)| users.contains(user));
-        Ok(theirs.map(|&(room, user)| (user, room)).collect())
+    async fn persons(&self, users: &[UserId]) -> Result<BTreeMap<UserId, Person>, StoreError> {
+        let facts = &self.read("memberships").await?.facts;
+        let account =
+            |user: &UserId| (*user, Person { account: facts.users.get(user).cloned(), ..Person::default() });
+        let mut persons: BTreeMap<UserId, Person> = users.iter().map(account).collect();
+        for member in facts.members.values() {
+            persons.entry(member.user).and_modify(|person| person.communities.push(member.clone()));
+        }
+        for (room, user) in &facts.room_members {
+            persons.entry(*user).and_modify(|person| person.rooms.push(*room));
+        }
+        Ok(persons)
+    }
+
+    async fn participants(&self, rooms: &[RoomId]) -> Result<BTreeMap<RoomId, Vec<UserId>>, StoreError> {
+        let all = &self.read("members").await?.facts.room_members;
+        let of = |&room: &RoomId| {
+            let users: Vec<UserId> =
+                all.range((room, USER_MIN)..=(room, USER_MAX)).map(|(_, user)| *user).collect();
+            (!users.is_empty()).then_some((room, users))
+        };
+        Ok(rooms.iter().filter_map(of).collect())
     }
 
     async fn is_room_member(&self, room: RoomId, user: UserId) -> Result<bool, StoreError> {

@@ -33,6 +33,15 @@ impl SessionStore for MemStore {
         Ok(distinct(ids).filter_map(|id| facts.sessions.get(id)).cloned().collect())
     }
 
+    async fn signed_in(&self, ids: &[DeviceId]) -> Result<Vec<(DeviceId, UserId)>, StoreError> {
+        let facts = &self.read("sessions").await?.facts;
+        let is_valid = |session: &&Session| {
+            session.ended_at.is_none() && facts.users.get(&session.user).is_some_and(|user| !user.disabled)
+        };
+        let valid = distinct(ids).filter_map(|id| facts.sessions.get(id)).filter(is_valid);
+        Ok(valid.map(|session| (session.id, session.user)).collect())
+    }
+
     async fn sessions_of(&self, user: UserId, now: Timestamp) -> Result<Vec<Session>, StoreError> {
         let facts = &self.read("sessions").await?.facts;
         let sessions = facts.sessions.values();

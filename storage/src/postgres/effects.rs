@@ -1,14 +1,16 @@
 //! Batches frequent effects: all read markers, mentions and imported names of a transaction take one statement each,
 //! instead of a round trip for every one.
 //!
-//! They are applied after the other effects, except those that would remove them.
+//! They are applied after the other effects, except those that would remove them. Memberships keep their place, and
+//! each run of them takes one statement.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use hubbub_protocol::ids::{CommunityId, RoomId, Seq, UserId};
 
 use crate::{
     effect::{Effect, ImportKind},
+    facts::Member,
     sql::{effects, statement::Statement},
 };
 
@@ -21,6 +23,14 @@ const MENTIONS: &str = "INSERT INTO mention (user_id, room_id, seq) \
 const IMPORTED: &str = "INSERT INTO imported (community_id, kind, ext, id, seq) \
      SELECT * FROM unnest($1::bigint[], $2::bigint[], $3::text[], $4::bigint[], $5::bigint[]) ORDER BY 1, 2, 3 \
      ON CONFLICT (community_id, kind, ext) DO UPDATE SET id = excluded.id, seq = excluded.seq";
+const MEMBERS: &str = "INSERT INTO member \
+     (community_id, user_id, extra_permissions, joined_at, timed_out_until, invite, rules_pending) \
+     SELECT community_id, user_id, extra_permissions, joined_at, NULL, nullif(invite, ''), rules_pending = 1 \
+     FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::bigint[], $5::text[], $6::bigint[]) \
+     AS m(community_id, user_id, extra_permissions, joined_at, invite, rules_pending) \
+     ON CONFLICT (community_id, user_id) DO UPDATE SET extra_permissions = excluded.extra_permissions, \
+     joined_at = excluded.joined_at, timed_out_until = NULL, invite = excluded.invite, \
+     rules_pending = excluded.rules_pending";
 const RETITLE: &str = "UPDATE message SET body = convert_to(replace(convert_from(body, 'UTF8'), $3, $4), 'UTF8') \
      WHERE room_id = $1 AND target = $2 AND kind = 9";
 
@@ -35,7 +45,16 @@ struct Batched<'a> {
 pub(super) fn batched(effects: &[Effect]) -> Vec<Statement> {
     let mut statements = Vec::new();
     let mut batched = Batched::default();
+    let mut members = BTreeMap::new();
     for effect in effects {
+        if let Effect::PutMember(member) = effect
+            && member.roles.is_empty()
+            && member.timed_out_until.is_none()
+        {
+            members.insert((member.community, member.user), member);
+            continue;
+        }
+        statements.extend(put_members(&mut members));
         match effect {
             Effect::PutMarker { user, room, seq } => {
                 let newest = batched.markers.entry((*user, *room)).or_default();
@@ -62,8 +81,21 @@ pub(super) fn batched(effects: &[Effect]) -> Vec<Statement> {
             other => statements.extend(effects::statements(other)),
         }
     }
+    statements.extend(put_members(&mut members));
     statements.extend(batched.statements());
     statements
+}
+
+/// Takes memberships without roles or a timeout into a statement, if there are any.
+fn put_members(members: &mut BTreeMap<(CommunityId, UserId), &Member>) -> Option<Statement> {
+    let members = Some(std::mem::take(members)).filter(|members| !members.is_empty())?;
+    let column = |of: fn(&Member) -> i64| -> Vec<i64> { members.values().map(|member| of(member)).collect() };
+    let invites: Vec<String> = members.values().map(|member| member.invite.clone().unwrap_or_default()).collect();
+    let statement = Statement::of(MEMBERS).bind(column(|member| member.community.to_sql()));
+    let statement = statement.bind(column(|member| member.user.to_sql()));
+    let statement = statement.bind(column(|member| member.extra_permissions.0.cast_signed()));
+    let statement = statement.bind(column(|member| member.joined_at.0)).bind(invites.as_slice());
+    Some(statement.bind(column(|member| i64::from(member.rules_pending))))
 }
 
 impl Batched<'_> {

@@ -30,7 +30,8 @@ pub(super) struct Session {
 }
 
 /// Sets up a session. Another isolation level would break activations, see the page of the store; a
-/// lower `synchronous_commit` than `on` would acknowledge what a crash can take back.
+/// lower `synchronous_commit` than `on` would acknowledge what a crash can take back. A read for a thousand keys
+/// looks costly enough to be compiled, which takes far longer than running it.
 const SET_UP: &str = "SELECT set_config('application_name', $1, false), \
      set_config('default_transaction_isolation', 'read committed', false), \
      set_config('synchronous_commit', CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') \
@@ -38,7 +39,7 @@ const SET_UP: &str = "SELECT set_config('application_name', $1, false), \
      set_config('statement_timeout', $2, false), set_config('lock_timeout', $3, false), \
      set_config('idle_in_transaction_session_timeout', $4, false), set_config('tcp_keepalives_idle', $5, false), \
      set_config('tcp_keepalives_interval', $6, false), set_config('tcp_keepalives_count', $7, false), \
-     pg_try_advisory_lock_shared($8, hashtext(current_schema()))";
+     pg_try_advisory_lock_shared($8, hashtext(current_schema())), set_config('jit', 'off', false)";
 
 /// Terminates sessions of lost connections that only wait for a lock or for us, and lists the others. A session that is
 /// terminated while it commits stops waiting for the synchronous standby, and its writes become visible before the

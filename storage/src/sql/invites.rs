@@ -7,26 +7,27 @@ use hubbub_protocol::{
 };
 
 use super::{
-    Database, limit_of, rows,
+    Database, ListOf, limit_of, rows,
     select::{from, selecting},
     statement::Statement,
 };
 use crate::{error::StoreError, facts::Invite, invites::InviteStore};
 
-fn use_invite(code: &str, now: Timestamp) -> Statement {
+fn add_uses(code: &str, uses: u32, now: Timestamp) -> Statement {
     let sql = format!(
-        "UPDATE invite SET uses = uses + 1 WHERE code = $1 AND (max_uses IS NULL OR uses < max_uses) \
+        "UPDATE invite SET uses = uses + $3 WHERE code = $1 AND (max_uses IS NULL OR uses + $3 <= max_uses) \
          AND (expires_at IS NULL OR expires_at > $2) RETURNING {}",
         rows::INVITE
     );
-    Statement::of(sql).bind(code).bind(now.0)
+    Statement::of(sql).bind(code).bind(now.0).bind(i64::from(uses))
 }
 
 #[async_trait]
 impl<D: Database> InviteStore for D {
-    async fn invite(&self, code: &str) -> Result<Option<Invite>, StoreError> {
-        let found = self.read("an invite", selecting(rows::INVITE, from("invite WHERE code = $1").bind(code)));
-        Ok(found.await?.first().map(rows::invite))
+    async fn invites_by_code(&self, codes: &[String]) -> Result<Vec<Invite>, StoreError> {
+        let sql = format!("invite WHERE code IN (SELECT wanted.value FROM {})", D::list(1, ListOf::Texts));
+        let found = self.read("an invite", selecting(rows::INVITE, Statement::of(sql).bind(codes))).await?;
+        Ok(found.iter().map(rows::invite).collect())
     }
 
     async fn invites(
@@ -44,8 +45,8 @@ impl<D: Database> InviteStore for D {
         Ok(self.read("invites", selecting(rows::INVITE, newest)).await?.iter().map(rows::invite).collect())
     }
 
-    async fn use_invite(&self, code: &str, now: Timestamp) -> Result<Option<Invite>, StoreError> {
-        let written = self.write("an invite", vec![use_invite(code, now)]).await?;
+    async fn add_invite_uses(&self, code: &str, uses: u32, now: Timestamp) -> Result<Option<Invite>, StoreError> {
+        let written = self.write("an invite", vec![add_uses(code, uses, now)]).await?;
         Ok(written.rows.first().map(rows::invite))
     }
 

@@ -18,7 +18,7 @@ use super::{
 use crate::{
     error::StoreError,
     facts::{Member, Room, User},
-    members::{Grants, MemberStore},
+    members::{Grants, MemberStore, Person},
 };
 
 /// Whether an account matches the pattern `$4`. Both databases fold only ASCII letters here.
@@ -109,17 +109,10 @@ impl<D: Database> MemberStore for D {
         Ok(found.iter().map(|row| (rows::member(row), rows::user(row, rows::MEMBER_COLUMNS))).collect())
     }
 
-    async fn member_count(&self, community: CommunityId) -> Result<u64, StoreError> {
-        count(self, from("SELECT count(*) FROM member WHERE community_id = $1").bind(community.to_sql())).await
-    }
-
     async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError> {
-        let sql = format!(
-            "SELECT community_id, count(*) FROM member WHERE community_id IN (SELECT wanted.value FROM {}) \
-             GROUP BY community_id",
-            D::list(1, ListOf::Numbers)
-        );
-        let counts = Statement::of(sql).bind(numbers(ids.iter().map(|id| id.to_sql())));
+        let totals =
+            among::<D>("member_total WHERE members > 0 AND community_id", ids.iter().map(|id| id.to_sql()));
+        let counts = selecting("community_id, members", totals);
         let counts = self.read("members", counts).await?;
         Ok(counts.iter().map(|row| (CommunityId::from_sql(row.number(0)), row.count(1))).collect())
     }
@@ -138,10 +131,41 @@ impl<D: Database> MemberStore for D {
         rooms(self, from(of).bind(user.to_sql())).await
     }
 
-    async fn own_rooms_of(&self, users: &[UserId]) -> Result<Vec<(UserId, RoomId)>, StoreError> {
-        let theirs = among::<D>("room_member WHERE user_id", users.iter().map(|user| user.to_sql()));
-        let found = self.read("rooms", selecting("user_id, room_id", theirs.then(" ORDER BY room_id"))).await?;
-        Ok(found.iter().map(|row| (UserId::from_sql(row.number(0)), RoomId::from_sql(row.number(1)))).collect())
+    async fn persons(&self, users: &[UserId]) -> Result<BTreeMap<UserId, Person>, StoreError> {
+        // One row for each membership; only a user's first has the rooms.
+        let sql = format!(
+            "SELECT {}, wanted.value, CASE WHEN NOT EXISTS (SELECT 1 FROM member earlier \
+             WHERE earlier.user_id = wanted.value AND earlier.community_id < m.community_id) \
+             THEN (SELECT string_agg(CAST(own.room_id AS text), ',') FROM room_member own \
+             WHERE own.user_id = wanted.value) END, {} FROM {} \
+             LEFT JOIN user_account u ON u.id = wanted.value LEFT JOIN member m ON m.user_id = wanted.value",
+            rows::MEMBER,
+            rows::USER,
+            D::list(1, ListOf::Numbers)
+        );
+        let mut persons: BTreeMap<UserId, Person> = users.iter().map(|user| (*user, Person::default())).collect();
+        let asked = Statement::of(sql).bind(numbers(persons.keys().map(|user| user.to_sql())));
+        let [user, rooms, account] = [0, 1, 2].map(|at| rows::MEMBER_COLUMNS + at);
+        for row in self.read("memberships", asked).await? {
+            let person = persons.entry(UserId::from_sql(row.number(user))).or_default();
+            person.account = row.maybe_number(account).map(|_| rows::user(&row, account));
+            person.communities.extend(row.maybe_number(0).map(|_| rows::member(&row)));
+            person.rooms.extend(rows::listed(&row.text(rooms)).map(RoomId::from_sql));
+        }
+        for person in persons.values_mut() {
+            person.communities.sort_unstable_by_key(|member| member.community);
+            person.rooms.sort_unstable();
+        }
+        Ok(persons)
+    }
+
+    async fn participants(&self, rooms: &[RoomId]) -> Result<BTreeMap<RoomId, Vec<UserId>>, StoreError> {
+        let theirs = among::<D>("room_member WHERE room_id", rooms.iter().map(|room| room.to_sql()));
+        let mut found: BTreeMap<RoomId, Vec<UserId>> = BTreeMap::new();
+        for row in self.read("members", selecting("room_id, user_id", theirs.then(" ORDER BY 1, 2"))).await? {
+            found.entry(RoomId::from_sql(row.number(0))).or_default().push(UserId::from_sql(row.number(1)));
+        }
+        Ok(found)
     }
 
     async fn is_room_member(&self, room: RoomId, user: UserId) -> Result<bool, StoreError> {

@@ -10,7 +10,7 @@ use super::{
     Database,
     columns::Columns as _,
     limit_of, rows,
-    select::{among, from, sessions},
+    select::{among, from, selecting, sessions},
     statement::Statement,
 };
 use crate::{error::StoreError, facts::Session, sessions::SessionStore};
@@ -58,6 +58,14 @@ impl<D: Database> SessionStore for D {
 
     async fn sessions(&self, ids: &[DeviceId]) -> Result<Vec<Session>, StoreError> {
         sessions(self, among::<D>("session WHERE id", ids.iter().map(|id| id.to_sql()))).await
+    }
+
+    async fn signed_in(&self, ids: &[DeviceId]) -> Result<Vec<(DeviceId, UserId)>, StoreError> {
+        let sql = "session s WHERE s.ended_at IS NULL \
+                   AND NOT (SELECT u.disabled FROM user_account u WHERE u.id = s.user_id) AND s.id";
+        let valid = selecting("s.id, s.user_id", among::<D>(sql, ids.iter().map(|id| id.to_sql())));
+        let found = self.read("sessions", valid).await?;
+        Ok(found.iter().map(|row| (DeviceId::from_sql(row.number(0)), UserId::from_sql(row.number(1)))).collect())
     }
 
     async fn sessions_of(&self, user: UserId, now: Timestamp) -> Result<Vec<Session>, StoreError> {

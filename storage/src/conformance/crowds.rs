@@ -1,0 +1,159 @@
+//! Reads and writes for many users at once.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use hubbub_protocol::{
+    ids::{DeviceId, RoomId, Seq, UserId},
+    room::RoomKind,
+    time::Timestamp,
+};
+
+use super::{
+    accounts::user,
+    fixtures::{CATS, OWLS, apply, joins, member, room},
+    invites::invite,
+    threads::puts_thread,
+    world::{ADA, BOB, EVE, OTHER_ROOM, ROOM},
+};
+use crate::{
+    Effect, ModerationEffect, Store,
+    effect::but_for,
+    facts::{Invite, Member, Sanction, SanctionKind, Session, User},
+    members::Person,
+    read_state::{MentionedRoom, ReadState},
+};
+
+const fn enters(room: RoomId, user: UserId) -> Effect {
+    Effect::PutRoomMember { room, user }
+}
+
+pub async fn a_read_state_has_the_markers_and_the_mentions_after_them(store: Arc<dyn Store>) {
+    let [by_name, for_all, group, late] = [6_000, 6_001, 6_002, 6_003].map(RoomId::from_raw);
+    let mentions = |user, room, seq| Effect::AddMention { user, room, seq: Seq(seq) };
+    let reads = |user, room, seq| Effect::PutMarker { user, room, seq: Seq(seq) };
+    let effects = [
+        joins(member(OWLS, ADA)),
+        joins(member(OWLS, BOB)),
+        Effect::PutRoom(Box::new(room(ROOM, Some(OWLS), RoomKind::Text))),
+        Effect::PutRoom(Box::new(room(OTHER_ROOM, Some(CATS), RoomKind::Text))),
+        Effect::PutRoom(Box::new(room(group, None, RoomKind::Group))),
+        enters(group, EVE),
+        puts_thread(by_name, "one"),
+        puts_thread(for_all, "two"),
+        mentions(Some(ADA), ROOM, 1),
+        mentions(Some(ADA), ROOM, 12),
+        mentions(None, ROOM, 2),
+        mentions(None, ROOM, 12),
+        mentions(None, ROOM, 100),
+        mentions(Some(but_for(BOB)), ROOM, 12),
+        mentions(None, OTHER_ROOM, 1),
+        mentions(None, group, 4),
+        mentions(Some(ADA), by_name, 3),
+        mentions(Some(BOB), by_name, 3),
+        mentions(None, for_all, 10),
+        mentions(None, late, 5),
+        reads(ADA, ROOM, 2),
+        reads(BOB, by_name, 3),
+        reads(BOB, late, 5),
+    ];
+    apply(&store, &effects).await;
+    apply(&store, &[puts_thread(late, "stored after its mention")]).await;
+    let found =
+        |room, parent, seqs: &[u64]| MentionedRoom { room, parent, seqs: seqs.iter().copied().map(Seq).collect() };
+    let states = store.read_states(&[EVE, BOB, ADA, BOB]).await.expect("a read");
+    let mentioned = vec![
+        found(ROOM, None, &[12, 100]),
+        found(by_name, Some(ROOM), &[3]),
+        found(for_all, Some(ROOM), &[10]),
+        found(late, Some(ROOM), &[5]),
+    ];
+    assert_eq!(states[&ADA], ReadState { markers: vec![(ROOM, Seq(2))], mentioned });
+    let mentioned = vec![found(ROOM, None, &[2, 100]), found(for_all, Some(ROOM), &[10])];
+    assert_eq!(states[&BOB], ReadState { markers: vec![(by_name, Seq(3)), (late, Seq(5))], mentioned });
+    assert_eq!(states[&EVE], ReadState { markers: vec![], mentioned: vec![found(group, None, &[4])] });
+    apply(&store, &[Effect::RemoveMention { user: None, room: group, seq: Seq(4) }]).await;
+    assert_eq!(store.read_states(&[EVE]).await.expect("a read")[&EVE], ReadState::default());
+    assert!(store.read_states(&[]).await.expect("a read").is_empty());
+}
+
+pub async fn new_markers_only_move_forward_even_if_some_exist(store: Arc<dyn Store>) {
+    store.put_new_markers(&[(ADA, ROOM, Seq(5)), (BOB, ROOM, Seq(5))]).await.expect("a write");
+    let again = [(ADA, ROOM, Seq(4)), (BOB, ROOM, Seq(6)), (EVE, ROOM, Seq(2)), (EVE, ROOM, Seq(1))];
+    store.put_new_markers(&again).await.expect("a write");
+    let found = store.markers_of(&[ADA, BOB, EVE]).await.expect("a read");
+    assert_eq!([ADA, BOB, EVE].map(|user| found[&(user, ROOM)].0), [5, 6, 2]);
+}
+
+pub async fn a_person_is_an_account_with_its_memberships(store: Arc<dyn Store>) {
+    let ada = user(ADA, "ada");
+    store.create_user(&ada, None).await.expect("a new name");
+    let (owl, cat) = (member(OWLS, ADA), member(CATS, ADA));
+    let rooms = [enters(OTHER_ROOM, ADA), enters(ROOM, ADA), enters(ROOM, BOB)];
+    apply(&store, &[[joins(owl.clone()), joins(cat.clone())].as_slice(), &rooms].concat()).await;
+    let wanted = [
+        (ADA, Person { account: Some(ada), communities: vec![cat, owl], rooms: vec![ROOM, OTHER_ROOM] }),
+        (BOB, Person { rooms: vec![ROOM], ..Person::default() }),
+        (EVE, Person::default()),
+    ];
+    assert_eq!(store.persons(&[EVE, ADA, BOB, ADA]).await.expect("a read"), BTreeMap::from(wanted));
+}
+
+pub async fn participants_of_several_conversations_are_read_at_once(store: Arc<dyn Store>) {
+    let (other, empty) = (RoomId::from_raw(6_000), RoomId::from_raw(6_001));
+    apply(&store, &[enters(ROOM, BOB), enters(ROOM, ADA), enters(OTHER_ROOM, EVE), enters(other, EVE)]).await;
+    let found = store.participants(&[OTHER_ROOM, empty, ROOM, ROOM]).await.expect("a read");
+    assert_eq!(found, BTreeMap::from([(ROOM, vec![ADA, BOB]), (OTHER_ROOM, vec![EVE])]));
+}
+
+pub async fn members_who_join_together_are_stored_in_order_and_counted_once(store: Arc<dyn Store>) {
+    let plain = |user| Member::new(OWLS, user, Timestamp(5));
+    let invited = Member { invite: Some("door".to_owned()), rules_pending: true, ..plain(ADA) };
+    apply(&store, &[joins(member(OWLS, BOB))]).await;
+    let leaves = Effect::RemoveMember { community: OWLS, user: EVE };
+    let together = [plain(ADA), plain(BOB), invited.clone(), plain(EVE)].map(joins);
+    apply(&store, &[together.as_slice(), &[leaves.clone(), leaves]].concat()).await;
+    for (user, wanted) in [(ADA, Some(invited)), (BOB, Some(plain(BOB))), (EVE, None)] {
+        assert_eq!(store.member(OWLS, user).await.expect("a read"), wanted);
+    }
+    assert_eq!(store.member_count(OWLS).await.expect("a read"), 2);
+}
+
+pub async fn sanctions_of_several_users_are_read_at_once(store: Arc<dyn Store>) {
+    let ban = |community, user| Sanction {
+        community,
+        kind: SanctionKind::Ban,
+        user,
+        by: None,
+        reason: None,
+        created_at: Timestamp(1),
+        until: None,
+    };
+    let bans = [ban(OWLS, ADA), ban(CATS, ADA), ban(OWLS, BOB), ban(CATS, BOB)];
+    apply(&store, &bans.clone().map(|ban| ModerationEffect::PutSanction(ban.clone()).of(ban.community))).await;
+    let mut found = store.sanctions_of_all(&[(OWLS, ADA), (CATS, BOB), (OWLS, EVE)]).await.expect("a read");
+    found.sort_by_key(|ban| ban.user);
+    assert_eq!(found, [ban(OWLS, ADA), ban(CATS, BOB)]);
+}
+
+pub async fn several_uses_of_an_invite_count_all_or_none(store: Arc<dyn Store>) {
+    let invites = [Invite { max_uses: Some(5), ..invite("five", OWLS) }, invite("other", OWLS)];
+    apply(&store, &invites.map(|invite| Effect::PutInvite(Box::new(invite)))).await;
+    for (uses, total) in [(3, Some(3)), (3, None), (2, Some(5)), (1, None)] {
+        let used = store.add_invite_uses("five", uses, Timestamp(50)).await.expect("a write");
+        assert_eq!(used.map(|invite| invite.uses), total);
+    }
+    let found = store.invites_by_code(&["five", "never", "five"].map(str::to_owned)).await.expect("a read");
+    assert_eq!(found.iter().map(|invite| (&*invite.code, invite.uses)).collect::<Vec<_>>(), [("five", 5)]);
+}
+
+pub async fn a_session_is_signed_in_until_it_ends_or_its_account_is_disabled(store: Arc<dyn Store>) {
+    for account in [user(ADA, "ada"), User { disabled: true, ..user(BOB, "bob") }] {
+        store.create_user(&account, None).await.expect("a new name");
+    }
+    let ids = [1, 2, 3, 4].map(DeviceId::from_raw);
+    for (id, of) in ids.into_iter().zip([ADA, ADA, BOB]) {
+        store.create_session(&Session::new(id, of, [1; 32], Timestamp(1), Timestamp(9))).await.expect("a write");
+    }
+    store.end_session(ids[1], Timestamp(2)).await.expect("a write");
+    assert_eq!(store.signed_in(&ids).await.expect("a read"), [(ids[0], ADA)]);
+}
