@@ -6,44 +6,40 @@
 //!   the change is not cached after it.
 //! * [`Directory::current_permissions`] returns the current permissions, never those from a membership that has
 //!   ended: the version is incremented before a permission is removed.
+//! * A change of one user's memberships leaves what is cached about others valid, and their reads go on.
 //! * Permissions that end at a known time carry that time, so a cached [`Access`] expires without any event.
 
 mod access;
 mod batch_reads;
 mod counted_cache;
 mod forgetting;
-mod heads;
+mod members;
 mod memberships;
 mod names;
-mod newest;
 mod of_user;
 
 use std::{
-    hash::Hash,
-    sync::{
-        Arc,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::{Arc, atomic::AtomicU64},
     time::Duration,
 };
 
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, Seq, UserId},
-    ports::{Clock, Placement},
+    ports::Clock,
     room::RoomKind,
 };
 use hubbub_storage::{
-    BatchLoadError, ErrorChain, Store,
+    BatchLoadError, NewestMessage, Store,
     facts::{Community, Member, Room, User},
 };
 
-use self::{batch_reads::BatchReads, counted_cache::CountedCache, heads::Heads, memberships::Memberships};
-use crate::{
-    answer::{OrUnavailable as _, unavailable},
-    automod::CompiledPolicy,
-    bounded_cache::BoundedCache,
+use self::{
+    batch_reads::BatchReads,
+    counted_cache::{CountedCache, Key},
+    memberships::Memberships,
 };
+use crate::{answer::OrUnavailable as _, automod::CompiledPolicy, bounded_cache::BoundedCache, heads::Heads};
 
 pub use self::{
     access::Access,
@@ -52,17 +48,18 @@ pub use self::{
 
 /// Limit on cached rooms, communities and users: about 500 bytes each, 50 MB in total.
 const FACTS_MAX: u64 = 100_000;
-/// How old a member count may be.
-const COUNT_AGE_MAX: Duration = Duration::from_secs(2);
+/// A member count is read again after this, in case a change was stored and never announced.
+const COUNT_AGE_MAX: Duration = Duration::from_secs(600);
 
 /// The cache of facts and permissions.
 pub struct Directory {
     store: Arc<dyn Store>,
     reads: BatchReads,
-    placement: Arc<dyn Placement>,
     clock: Arc<dyn Clock>,
-    /// Incremented on every change of facts that may remove a permission.
+    /// Incremented on every change of facts.
     version: AtomicU64,
+    /// Incremented on every change of a room or community.
+    shared_version: AtomicU64,
     rooms: CountedCache<RoomId, Option<Arc<Room>>>,
     communities: CountedCache<CommunityId, Option<Arc<Community>>>,
     policies: CountedCache<CommunityId, Arc<CompiledPolicy>>,
@@ -71,8 +68,10 @@ pub struct Directory {
     users: CountedCache<UserId, Option<Arc<User>>>,
     lists: CountedCache<CommunityId, Arc<Vec<Arc<Room>>>>,
     memberships: CountedCache<UserId, Arc<Memberships>>,
+    /// Members of private rooms, and of communities under the id of their log.
     counts: CountedCache<RoomId, u64>,
-    heads: Heads,
+    participants: CountedCache<RoomId, Arc<[UserId]>>,
+    pub(crate) heads: Arc<Heads>,
 }
 
 impl std::fmt::Debug for Directory {
@@ -84,13 +83,13 @@ impl std::fmt::Debug for Directory {
 impl Directory {
     /// An empty cache over `store`.
     #[must_use]
-    pub fn new(store: Arc<dyn Store>, placement: Arc<dyn Placement>, clock: Arc<dyn Clock>) -> Self {
+    pub fn new(store: Arc<dyn Store>, heads: Arc<Heads>, clock: Arc<dyn Clock>) -> Self {
         Self {
             reads: BatchReads::of(&store),
             store,
-            placement,
             clock,
             version: AtomicU64::new(0),
+            shared_version: AtomicU64::new(0),
             rooms: CountedCache::with_capacity(FACTS_MAX),
             communities: CountedCache::with_capacity(FACTS_MAX),
             policies: CountedCache::with_capacity(FACTS_MAX / 10),
@@ -99,7 +98,8 @@ impl Directory {
             lists: CountedCache::with_capacity(FACTS_MAX / 10),
             memberships: CountedCache::with_capacity(FACTS_MAX),
             counts: BoundedCache::new(FACTS_MAX).expiring_after(COUNT_AGE_MAX).into(),
-            heads: Heads::default(),
+            participants: CountedCache::with_capacity(FACTS_MAX),
+            heads,
         }
     }
 
@@ -112,23 +112,18 @@ impl Directory {
     where
         F: Future<Output = Result<V, E>> + Send,
         E: std::error::Error + 'static,
-        K: Hash + Eq + Send + Sync + Clone + 'static,
+        K: Key,
         V: Clone + Send + Sync + 'static,
     {
         if let Some(known) = cache.find(&key) {
             return Ok(known);
         }
         loop {
-            let version = self.version.load(Ordering::Acquire);
-            let value = read().await.map_err(|error| {
-                tracing::warn!(error = %ErrorChain(&error), "could not read a fact");
-                unavailable()
-            })?;
-            cache.insert(key.clone(), value.clone());
-            if self.version.load(Ordering::Acquire) == version {
+            let stamp = cache.stamp(key);
+            let value = read().await.or_unavailable()?;
+            if cache.fill(key, stamp, value.clone()) {
                 return Ok(value);
             }
-            cache.invalidate(&key);
         }
     }
 
@@ -190,7 +185,14 @@ impl Directory {
     /// # Errors
     /// `unavailable`.
     pub async fn user(&self, id: UserId) -> Result<Option<Arc<User>>, Refusal> {
-        self.cached(&self.users, id, || self.reads.users.get(id)).await
+        let read = || async move {
+            // Opening the page needs the memberships next, and the same read has them.
+            let stamp = self.memberships.stamp(id);
+            let (account, memberships) = self.reads.persons.get(id).await?.unwrap_or_default();
+            self.memberships.fill(id, stamp, memberships);
+            Ok::<_, BatchLoadError>(account)
+        };
+        self.cached(&self.users, id, read).await
     }
 
     /// Whether the cached account of a user says that they are invisible.
@@ -223,63 +225,20 @@ impl Directory {
         Ok(self.memberships(user).await?.has(room))
     }
 
-    /// How many members a room has; at most two seconds old.
-    ///
-    /// # Errors
-    /// `unavailable`.
-    pub async fn member_count(&self, room: &Room) -> Result<u64, Refusal> {
-        let read = || async move {
-            match (room.own_membership(), room.community) {
-                (false, Some(community)) => self.store.member_count(community).await,
-                _ => self.store.room_member_count(room.id).await,
-            }
-        };
-        self.cached(&self.counts, room.id, read).await
-    }
-
     /// The newest seqs of rooms, in the order asked.
     ///
     /// # Errors
     /// `unavailable`.
     pub async fn heads(&self, rooms: &[RoomId]) -> Result<Vec<Seq>, Refusal> {
-        let known = self.heads.of(rooms, |room| self.is_ordered_here(room));
-        let missing: Vec<RoomId> =
-            rooms.iter().zip(&known).filter(|(_, known)| known.is_none()).map(|(room, _)| *room).collect();
-        if missing.is_empty() {
-            return Ok(known.into_iter().map(Option::unwrap_or_default).collect());
-        }
-        let read = self.reads.heads.get_all(missing.iter().copied()).await.or_unavailable()?;
-        let read: Vec<Seq> = read.into_iter().map(Option::unwrap_or_default).collect();
-        let ordered_here = |(room, _): &(RoomId, Seq)| self.is_ordered_here(*room);
-        self.heads.note_read(missing.iter().copied().zip(read.iter().copied()).filter(ordered_here));
-        // A commit during the read is newer than the value read.
-        let noted = self.heads.of(&missing, |room| self.is_ordered_here(room));
-        let mut read = noted.into_iter().zip(read).map(|(noted, read)| noted.unwrap_or(read));
-        Ok(known.into_iter().map(|known| known.or_else(|| read.next()).unwrap_or_default()).collect())
+        self.heads.heads(rooms).await
     }
 
-    /// Reads a room's newest seq from the store, batched with concurrent reads for other rooms.
+    /// The newest messages of rooms, in the order asked.
     ///
     /// # Errors
-    /// When the read fails.
-    pub(crate) async fn stored_head(&self, room: RoomId) -> Result<Seq, BatchLoadError> {
-        Ok(self.reads.heads.get(room).await?.unwrap_or_default())
-    }
-
-    /// Whether this node orders a room, in which case every stored head is also recorded here.
-    fn is_ordered_here(&self, room: RoomId) -> bool {
-        let placement = &self.placement;
-        placement.ownership(placement.shard_bits().shard_of(room)).owner == placement.this_node()
-    }
-
-    /// Clears the cached heads, because this node now orders rooms that it did not before.
-    pub(crate) fn forget_heads(&self) {
-        self.heads.forget();
-    }
-
-    /// Records that `head` is on disk.
-    pub fn note_head(&self, room: RoomId, head: Seq) {
-        self.heads.note(room, head);
+    /// `unavailable`.
+    pub async fn newest(&self, rooms: &[RoomId]) -> Result<Vec<NewestMessage>, Refusal> {
+        Ok(self.heads.activity(rooms).await?.into_iter().map(|room| room.newest).collect())
     }
 
     /// Statistics for each cache.
@@ -294,12 +253,5 @@ impl Directory {
             self.memberships.status(memberships),
             self.counts.status(member_counts),
         ]
-    }
-
-    fn changed(&self, forget: impl FnOnce()) {
-        self.version.fetch_add(1, Ordering::AcqRel);
-        forget();
-        // Increment again, so that a reader who got the old fact in between detects that it is stale.
-        self.version.fetch_add(1, Ordering::AcqRel);
     }
 }

@@ -9,8 +9,8 @@
 use hubbub_protocol::ids::UserId;
 use tokio::sync::{Mutex, MutexGuard};
 
-/// Locks there are: with a thousand joining at once, four wait at each.
-const LOCKS: usize = 256;
+/// Locks there are: of a thousand who join at once, about a hundred wait for another's join. 160 KB.
+const LOCKS: usize = 4_096;
 
 /// The locks of a node.
 #[derive(Debug)]

@@ -3,15 +3,15 @@
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
-    ids::{RoomId, UserId},
+    ids::{RoomId, Seq, UserId},
     limits::GROUP_MEMBERS_MAX,
     names,
     room::{Room, RoomKind},
 };
 use hubbub_storage::{Effect, facts};
 
-use super::Communities;
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact};
+use super::{Communities, rooms::rest_room_with};
+use crate::{answer::OrUnavailable as _, caller::Caller, directory::Access, peers::Fact};
 
 impl Communities {
     /// Starts a conversation, or returns the existing one between two users.
@@ -85,19 +85,20 @@ impl Communities {
     /// # Errors
     /// `unavailable`.
     pub async fn dms(&self, caller: Caller) -> Result<Vec<Room>, Refusal> {
-        let read = self.deps.env.store.own_rooms(caller.user).await;
-        let mut shown = Vec::new();
-        for room in read.or_unavailable()? {
-            if !matches!(room.kind, RoomKind::Dm | RoomKind::Group) {
-                continue;
-            }
-            match self.room(caller, room.id).await {
-                Ok(room) => shown.push(room),
+        let directory = &self.deps.directory;
+        let mut own = directory.own_rooms(caller.user).await?;
+        own.retain(|room| matches!(room.kind, RoomKind::Dm | RoomKind::Group));
+        let mut shown = Vec::with_capacity(own.len());
+        for room in own {
+            match directory.access(caller.user, room.id).await {
+                Ok(Access { room, permissions, .. }) => {
+                    shown.push(rest_room_with(&room, Seq(0), room.archived, Some(permissions)));
+                }
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
                 // The caller has just left it.
                 Err(_) => {}
             }
         }
-        Ok(shown)
+        self.with_heads(shown).await
     }
 }

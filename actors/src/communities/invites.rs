@@ -134,7 +134,7 @@ impl Communities {
 
     async fn open_invite(&self, code: &str) -> Result<facts::Invite, Refusal> {
         let now = self.deps.env.now();
-        let read = self.deps.env.store.invite(code).await.or_unavailable()?;
+        let read = self.deps.joins.invite(code).await?;
         let open = |invite: &facts::Invite| {
             invite.max_uses.is_none_or(|max| invite.uses < max) && invite.expires_at.is_none_or(|end| end > now)
         };
@@ -164,14 +164,11 @@ impl Communities {
 
     async fn accept(&self, caller: Caller, code: &str) -> Result<rest::Joined, Refusal> {
         let _lock = self.deps.user_locks.lock(caller.user).await;
-        let known = self.deps.env.store.invite(code).await.or_unavailable()?;
-        if let Some(invite) = &known
-            && self.deps.directory.member(invite.community, caller.user).await?.is_some()
-        {
-            return self.add_member(caller, invite.community, Admission::Invite(invite)).await;
+        let known = self.deps.joins.invite(code).await?.ok_or_else(|| Refusal::not_found("invite"))?;
+        if self.deps.directory.member(known.community, caller.user).await?.is_some() {
+            return self.add_member(caller, known.community, Admission::Invite(&known)).await;
         }
-        let used = self.deps.env.store.use_invite(code, self.deps.env.now()).await;
-        let invite = used.or_unavailable()?.ok_or_else(|| Refusal::not_found("invite"))?;
+        let invite = self.deps.joins.use_invite(code, caller.user).await?;
         self.add_by_invite(caller, &invite).await
     }
 

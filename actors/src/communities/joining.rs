@@ -2,6 +2,7 @@
 //!
 //! The data for the response is read before the membership is stored, so that a failed read cannot turn a success
 //! into an error: the caller would retry and find the invite used up.
+//! Those who join at the same time share their reads, their commit and their announcement ([`super::join_steps`]).
 
 use std::sync::Arc;
 
@@ -10,21 +11,14 @@ use hubbub_protocol::{
     event::EventBody,
     ids::{CommunityId, RoleId, UserId},
     rest,
-    room::Room,
 };
 use hubbub_storage::{
     Effect,
-    facts::{self, Invite, Member, SanctionKind},
+    facts::{Invite, Member, SanctionKind},
 };
 
-use super::{Communities, changing::TRIES_MAX, rest_community_with};
-use crate::{
-    answer::{OrUnavailable as _, busy},
-    caller::Caller,
-    peers::Fact,
-    rights::MemberContext,
-    room::request::Record,
-};
+use super::{Communities, changing::TRIES_MAX, join_steps::Standing, rest_community_with, rooms::visible_rooms};
+use crate::{answer::busy, caller::Caller, rights::MemberContext, room::request::Record};
 
 /// How somebody joins.
 #[derive(Debug, Clone, Copy)]
@@ -72,23 +66,23 @@ impl Communities {
                 rooms: self.rooms(caller, id).await?,
             });
         }
-        let count = self.deps.env.store.member_count(id).await.or_unavailable()?;
-        let known = self.deps.directory.rooms_of(id).await?;
+        let directory = &self.deps.directory;
+        let known = directory.rooms_of(id).await?;
+        let count = directory.community_member_count(id).await?;
         let member = self.store_member(caller.user, id, admission).await?;
-        self.deps.invalidator.facts_changed(vec![Fact::Member { community: id, user: caller.user }]).await;
-        let context = MemberContext { member: Some(Arc::new(member)), ..context };
+        self.deps.joins.announce(id, caller.user).await;
+        // Looked up again, because no push has told the user of changes before the announcement.
+        let member = Arc::new(member);
+        let current = directory.context_of_member(member.clone()).await;
+        let context = current.unwrap_or(MemberContext { member: Some(member), ..context });
+        let rooms = directory.rooms_of(id).await.unwrap_or(known);
         let (community, rights) = (&context.community, context.in_community());
         self.push_community(caller.user, community, rights);
-        let shown =
-            self.rest_community(community).await.unwrap_or_else(|_| rest_community_with(community, count + 1));
-        let rooms = if let Ok(rooms) = self.rooms(caller, id).await {
-            rooms
-        } else {
-            let seen: Vec<_> =
-                known.iter().filter(|room| context.sees(room, false)).map(|room| (**room).clone()).collect();
-            self.rest_new_rooms(caller, &seen).await
-        };
-        Ok(rest::Joined { community: rest::Community { permissions: Some(rights), ..shown }, rooms })
+        let visible = || visible_rooms(&context, &rooms, &[]);
+        Ok(rest::Joined {
+            community: rest::Community { permissions: Some(rights), ..rest_community_with(community, count + 1) },
+            rooms: self.with_heads(visible()).await.unwrap_or_else(|_| visible()),
+        })
     }
 
     /// Stores a membership, serialised with bans and with the revocation of invites.
@@ -98,9 +92,10 @@ impl Communities {
         id: CommunityId,
         admission: Admission<'_>,
     ) -> Result<Member, Refusal> {
+        let code = if let Admission::Invite(invite) = admission { Some(&invite.code) } else { None };
         for _ in 0..TRIES_MAX {
-            let as_of = self.as_of(id).await?;
-            let member = self.new_member(user, id, admission).await?;
+            let standing = self.deps.joins.standing((id, user, code.cloned())).await?;
+            let (as_of, member) = (standing.as_of, self.new_member(user, id, admission, &standing).await?);
             let record = Record { by: user, body: EventBody::MemberJoined { user }, as_of, audit: None };
             if self.record_as_of(id, record, vec![Effect::PutMember(member.clone())]).await? {
                 return Ok(member);
@@ -110,11 +105,16 @@ impl Communities {
     }
 
     /// The membership that a user would get now, with a timeout that still applies.
-    async fn new_member(&self, user: UserId, id: CommunityId, admission: Admission<'_>) -> Result<Member, Refusal> {
-        let (store, now) = (&self.deps.env.store, self.deps.env.now());
+    async fn new_member(
+        &self,
+        user: UserId,
+        id: CommunityId,
+        admission: Admission<'_>,
+        standing: &Standing,
+    ) -> Result<Member, Refusal> {
+        let now = self.deps.env.now();
         let mut member = Member::new(id, user, now);
-        for sanction in store.sanctions_of(id, user).await.or_unavailable()?.iter().filter(|one| one.is_active(now))
-        {
+        for sanction in standing.sanctions.iter().filter(|one| one.is_active(now)) {
             if sanction.kind == SanctionKind::Ban {
                 let until = sanction.until.map(|until| format!(" until {until}")).unwrap_or_default();
                 let reason = sanction.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
@@ -133,7 +133,9 @@ impl Communities {
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
         if let Admission::Invite(invite) = admission {
-            store.invite(&invite.code).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("invite"))?;
+            if standing.is_invite_revoked {
+                return Err(Refusal::not_found("invite"));
+            }
             (member.invite, member.roles) = (Some(invite.code.clone()), self.roles_of(invite).await?);
         }
         Ok(member)
@@ -150,13 +152,5 @@ impl Communities {
         let may_give =
             |id: &RoleId| creator.policy.role(*id).is_some_and(|role| creator.check_may_give(role).is_ok());
         Ok(invite.roles.iter().copied().filter(may_give).collect())
-    }
-
-    async fn rest_new_rooms(&self, caller: Caller, rooms: &[facts::Room]) -> Vec<Room> {
-        let mut shown = Vec::with_capacity(rooms.len());
-        for room in rooms {
-            shown.push(self.rest_new_room(caller, room).await);
-        }
-        shown
     }
 }

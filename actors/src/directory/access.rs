@@ -1,9 +1,6 @@
 //! A user's permissions in a community or room, from cached facts.
 
-use std::{
-    borrow::Cow,
-    sync::{Arc, atomic::Ordering},
-};
+use std::{borrow::Cow, sync::Arc};
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -102,6 +99,13 @@ impl Directory {
         Ok(Some(self.context_of(community, &policy, user, member)))
     }
 
+    /// [`Directory::context`] for a membership that the caller has just stored.
+    pub(crate) async fn context_of_member(&self, member: Arc<Member>) -> Result<MemberContext, Refusal> {
+        let community = self.community(member.community).await?.ok_or_else(|| Refusal::not_found("community"))?;
+        let policy = self.policy(member.community).await?;
+        Ok(self.context_of(community, &policy, member.user, Some(member)))
+    }
+
     /// A user's community-wide permissions; none for a non-member.
     ///
     /// # Errors
@@ -127,7 +131,7 @@ impl Directory {
     /// `not_found` if the room is hidden from the user, `not_member` if it is not hidden but the user is not a
     /// member, `forbidden` if a member lacks permission to read the community's log, `unavailable`.
     pub async fn access(&self, user: UserId, room: RoomId) -> Result<Access, Refusal> {
-        let version = self.version.load(Ordering::Acquire);
+        let version = self.version_for(user);
         let missing = || Refusal::not_found("room");
         let room = self.room(room).await?.ok_or_else(missing)?;
         let above = self.above(&room).await?;
@@ -152,7 +156,7 @@ impl Directory {
     /// the room, or a fact has changed and is not cached yet.
     #[must_use]
     pub fn current<'a>(&self, access: &'a Access, user: UserId) -> Option<Cow<'a, Access>> {
-        let version = self.version.load(Ordering::Acquire);
+        let version = self.version_for(user);
         if version == access.version && access.expires_at.is_none_or(|end| end > self.clock.now()) {
             return Some(Cow::Borrowed(access));
         }

@@ -1,32 +1,34 @@
 //! The reads behind the caches. Concurrent reads of one kind share a query.
 
-use std::{collections::HashMap, hash::Hash, sync::Arc};
+use std::{hash::Hash, sync::Arc};
 
 use futures_util::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
-use hubbub_protocol::ids::{CommunityId, RoomId, Seq, UserId};
+use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
 use hubbub_storage::{
-    BatchLoader, NewestMessage, Store, StoreError,
+    BatchLoader, Store, StoreError,
     facts::{Community, Room, User},
+    members::Person,
 };
 
 use super::memberships::Memberships;
 use crate::automod::CompiledPolicy;
 
-/// Room lists that one read of many reads at a time, a part of the connections that read.
+/// Room lists or counts that one read of many reads at a time, a part of the connections that read.
 const LISTS_AT_ONCE: usize = 4;
 
 type Rooms = Arc<Vec<Arc<Room>>>;
+type AccountAndMemberships = (Option<Arc<User>>, Arc<Memberships>);
 
 /// See the module.
 pub(super) struct BatchReads {
     pub(super) rooms: BatchLoader<RoomId, Arc<Room>>,
     pub(super) communities: BatchLoader<CommunityId, Arc<Community>>,
     pub(super) policies: BatchLoader<CommunityId, Arc<CompiledPolicy>>,
-    pub(super) users: BatchLoader<UserId, Arc<User>>,
+    pub(super) persons: BatchLoader<UserId, AccountAndMemberships>,
     pub(super) lists: BatchLoader<CommunityId, Rooms>,
-    pub(super) memberships: BatchLoader<UserId, Arc<Memberships>>,
-    pub(super) heads: BatchLoader<RoomId, Seq>,
-    pub(super) newest: BatchLoader<RoomId, NewestMessage>,
+    pub(super) participants: BatchLoader<RoomId, Arc<[UserId]>>,
+    pub(super) community_counts: BatchLoader<CommunityId, u64>,
+    pub(super) room_counts: BatchLoader<RoomId, u64>,
 }
 
 impl BatchReads {
@@ -47,8 +49,8 @@ impl BatchReads {
                     .map(|(id, policy)| (id, Arc::new(policy.into())))
                     .collect())
             }),
-            users: together(store, |store, ids| async move {
-                Ok(store.users(&ids).await?.into_iter().map(|user| (user.id, Arc::new(user))).collect())
+            persons: together(store, |store, ids| async move {
+                Ok(store.persons(&ids).await?.into_iter().map(|(user, person)| (user, split(person))).collect())
             }),
             lists: together(store, |store, ids| async move {
                 let read = |id| {
@@ -57,14 +59,18 @@ impl BatchReads {
                 };
                 stream::iter(ids).map(read).buffer_unordered(LISTS_AT_ONCE).try_collect().await
             }),
-            memberships: together(store, |store, users| async move { memberships(&*store, users).await }),
-            heads: together(store, |store, rooms| async move {
-                let heads = store.heads(&rooms).await?;
-                Ok(rooms.into_iter().zip(heads).collect())
+            participants: together(store, |store, ids| async move {
+                Ok(store.participants(&ids).await?.into_iter().map(|(room, users)| (room, users.into())).collect())
             }),
-            newest: together(store, |store, rooms| async move {
-                let newest = store.newest(&rooms).await?;
-                Ok(rooms.into_iter().zip(newest).collect())
+            community_counts: together(store, |store, ids| async move {
+                Ok(store.member_counts(&ids).await?.into_iter().collect())
+            }),
+            room_counts: together(store, |store, ids| async move {
+                let read = |id| {
+                    let store = store.clone();
+                    async move { Ok((id, store.room_member_count(id).await?)) }
+                };
+                stream::iter(ids).map(read).buffer_unordered(LISTS_AT_ONCE).try_collect().await
             }),
         }
     }
@@ -88,17 +94,7 @@ async fn rooms_of(store: &dyn Store, community: CommunityId) -> Result<Rooms, St
     Ok(Arc::new(rooms.into_iter().map(Arc::new).collect()))
 }
 
-async fn memberships(store: &dyn Store, users: Vec<UserId>) -> Result<Vec<(UserId, Arc<Memberships>)>, StoreError> {
-    let mut all: HashMap<UserId, Memberships> = users.iter().map(|user| (*user, Memberships::default())).collect();
-    for member in store.memberships(&users).await? {
-        if let Some(theirs) = all.get_mut(&member.user) {
-            theirs.communities.push(Arc::new(member));
-        }
-    }
-    for (user, room) in store.own_rooms_of(&users).await? {
-        if let Some(theirs) = all.get_mut(&user) {
-            theirs.rooms.push(room);
-        }
-    }
-    Ok(all.into_iter().map(|(user, theirs)| (user, Arc::new(theirs))).collect())
+fn split(Person { account, communities, rooms }: Person) -> AccountAndMemberships {
+    let communities = communities.into_iter().map(Arc::new).collect();
+    (account.map(Arc::new), Arc::new(Memberships { communities, rooms }))
 }

@@ -1,11 +1,11 @@
 //! A user's memberships and visible rooms, cached so that signing in needs no query.
 
-use std::sync::{Arc, atomic::Ordering};
+use std::sync::Arc;
 
+use futures_util::future::try_join_all;
 use hubbub_protocol::{
     error::Refusal,
-    ids::{CommunityId, RoomId, UserId},
-    limits::GROUP_MEMBERS_MAX,
+    ids::{RoomId, UserId},
     permissions::Permissions,
 };
 use hubbub_storage::{
@@ -14,27 +14,23 @@ use hubbub_storage::{
 };
 
 use super::{Directory, memberships::Memberships};
-use crate::answer::OrUnavailable as _;
 
 impl Directory {
     pub(super) async fn memberships(&self, user: UserId) -> Result<Arc<Memberships>, Refusal> {
         let read =
-            || async move { Ok::<_, BatchLoadError>(self.reads.memberships.get(user).await?.unwrap_or_default()) };
+            || async move { Ok::<_, BatchLoadError>(self.reads.persons.get(user).await?.unwrap_or_default().1) };
         self.cached(&self.memberships, user, read).await
     }
 
     /// Prefetches the memberships of many users, so that looking each one up needs no query. If the read fails, the
     /// later lookup retries it or reports the error.
     pub async fn read_ahead(&self, users: &[UserId]) {
-        let unknown: Vec<UserId> =
-            users.iter().copied().filter(|user| !self.memberships.contains_key(user)).collect();
-        let version = self.version.load(Ordering::Acquire);
-        let Ok(read) = self.reads.memberships.get_all(unknown.iter().copied()).await else { return };
-        for (user, read) in unknown.iter().zip(read) {
-            self.memberships.insert(*user, read.unwrap_or_default());
-        }
-        if self.version.load(Ordering::Acquire) != version {
-            unknown.iter().for_each(|user| self.memberships.invalidate(user));
+        let unknown = users.iter().copied().filter(|user| self.memberships.get(user).is_none());
+        let unknown: Vec<(UserId, u64)> = unknown.map(|user| (user, self.memberships.stamp(user))).collect();
+        let users: Vec<UserId> = unknown.iter().map(|(user, _)| *user).collect();
+        let Ok(read) = self.reads.persons.get_all(users).await else { return };
+        for ((user, stamp), read) in unknown.into_iter().zip(read) {
+            self.memberships.fill(user, stamp, read.unwrap_or_default().1);
         }
     }
 
@@ -62,8 +58,8 @@ impl Directory {
         if room.community.is_some() {
             return Ok(true);
         }
-        let people = self.store.room_members(room.id, None, GROUP_MEMBERS_MAX, None).await.or_unavailable()?;
-        let people: Vec<UserId> = people.iter().map(|person| person.id).filter(|person| *person != user).collect();
+        let people = self.participants(room.id).await?;
+        let people: Vec<UserId> = people.iter().copied().filter(|person| *person != user).collect();
         self.read_ahead(&people).await;
         for person in people {
             if !self.share_a_community(user, person).await? {
@@ -106,11 +102,14 @@ impl Directory {
     /// # Errors
     /// `unavailable`.
     pub async fn own_rooms(&self, user: UserId) -> Result<Vec<Arc<Room>>, Refusal> {
-        let mut rooms = Vec::new();
-        for id in &self.memberships(user).await?.rooms {
-            rooms.extend(self.room(*id).await?);
-        }
-        Ok(rooms)
+        let memberships = self.memberships(user).await?;
+        let rooms = try_join_all(memberships.rooms.iter().map(|id| self.room(*id))).await?;
+        Ok(rooms.into_iter().flatten().collect())
+    }
+
+    /// The ids of the same rooms, sorted.
+    pub(crate) async fn own_room_ids(&self, user: UserId) -> Result<Vec<RoomId>, Refusal> {
+        Ok(self.memberships(user).await?.rooms.clone())
     }
 
     /// The rooms a user may see, excluding threads: community rooms and rooms in which the user is an explicit
@@ -129,23 +128,5 @@ impl Directory {
         }
         rooms.extend(self.own_rooms(user).await?.into_iter().filter(|room| room.community.is_none()));
         Ok(rooms)
-    }
-
-    /// Those of a community's `rooms`, none of which is a thread, that a user cannot see.
-    ///
-    /// # Errors
-    /// `unavailable`.
-    pub(crate) async fn hidden_rooms(
-        &self,
-        user: UserId,
-        community: CommunityId,
-        rooms: &[Arc<Room>],
-    ) -> Result<Vec<RoomId>, Refusal> {
-        let (context, memberships) = (self.context(user, community).await?, self.memberships(user).await?);
-        let rights = |room: &Room| {
-            context.as_ref().map(|context| context.in_room(room.kind, room, memberships.has(room.id)))
-        };
-        let is_hidden = |room: &&Arc<Room>| !rights(room).is_some_and(|rights| rights.has(Permissions::VIEW));
-        Ok(rooms.iter().filter(is_hidden).map(|room| room.id).collect())
     }
 }

@@ -6,7 +6,6 @@ use std::{collections::BTreeMap, sync::Arc};
 use hubbub_protocol::{
     event::{Event, EventBody},
     ids::{RoomId, Seq, UserId},
-    limits::GROUP_MEMBERS_MAX,
     push::{NotifyReason, Push},
     room::RoomKind,
 };
@@ -63,9 +62,9 @@ impl Notifier {
             }
         }
         if conversation {
-            match self.env.store.room_members(event.room, None, GROUP_MEMBERS_MAX, None).await {
-                Ok(members) => reasons.extend(members.iter().map(|member| (member.id, NotifyReason::Dm))),
-                Err(error) => tracing::warn!(error = %ErrorChain(&error), "could not notify a conversation"),
+            match self.directory.participants(event.room).await {
+                Ok(people) => reasons.extend(people.iter().map(|user| (*user, NotifyReason::Dm))),
+                Err(refusal) => tracing::warn!(%refusal, "could not notify a conversation"),
             }
         }
         reasons.extend(created.mentions.users.iter().map(|user| (*user, NotifyReason::Mention)));

@@ -69,27 +69,6 @@ impl Notifier {
         !answer.is_err_and(|error| error.is_safe_to_retry())
     }
 
-    /// Who has just joined begins to read there, at the event `seq` that tells of it, or at the end of all rooms of the
-    /// community whose log this is: what was said before is no news. When that fails, rooms look unread.
-    pub(crate) async fn begins_to_read(&self, user: UserId, room: RoomId, seq: Seq) {
-        let rooms = self.directory.rooms_of(room.as_community()).await.unwrap_or_default();
-        let open: Vec<RoomId> = rooms.iter().filter(|room| !room.own_membership()).map(|room| room.id).collect();
-        let mut markers: Vec<(RoomId, Seq)> = match self.directory.heads(&open).await {
-            _ if rooms.is_empty() => vec![(room, seq)],
-            Ok(heads) => open.iter().copied().zip(heads).filter(|(_, head)| *head > Seq(0)).collect(),
-            Err(_) => Vec::new(),
-        };
-        // Only rooms in which something was said can have threads.
-        let entered: Vec<RoomId> = markers.iter().map(|(room, _)| *room).collect();
-        if !entered.is_empty() {
-            markers.extend(self.first_markers_in_threads(user, &entered).await);
-        }
-        for (room, seq) in &markers {
-            self.markers.read(user, *room, *seq);
-        }
-        self.peers.send_to_all(&MovedMarkers { user, markers });
-    }
-
     /// Who sees a room for the first time, since it was opened to the `community`, begins to read at its end. When that
     /// fails, it looks unread.
     pub(crate) async fn room_opened(&self, community: CommunityId, room: RoomId) {
