@@ -43,7 +43,12 @@ mod totp;
 mod upkeep;
 pub mod webauthn;
 
-use std::{fmt::Debug, path::PathBuf, sync::Arc, time::Duration};
+use std::{
+    fmt::Debug,
+    path::PathBuf,
+    sync::{Arc, atomic::AtomicBool},
+    time::Duration,
+};
 
 use hubbub_actors::{bounded_cache::BoundedCache, caller::Caller};
 use hubbub_protocol::{
@@ -180,6 +185,8 @@ struct Parts {
     sign_out: Arc<dyn SignOut>,
     /// Held from reading an account to writing it back, so that no change undoes another.
     account_lock: Mutex<()>,
+    /// Set once an account was found, so that they are not counted for every new one.
+    has_accounts: AtomicBool,
 }
 
 impl Auth {
@@ -218,6 +225,7 @@ impl Auth {
             passwords,
             sign_out,
             account_lock: Mutex::default(),
+            has_accounts: AtomicBool::new(false),
         };
         Ok(Self { parts: Arc::new(parts) })
     }

@@ -1,5 +1,6 @@
 //! Creates and changes accounts, and checks who may use one.
 
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use hubbub_actors::Caller;
@@ -153,8 +154,13 @@ impl Auth {
     }
 
     async fn has_no_accounts(&self) -> Result<bool, Refusal> {
-        let accounts = patiently(|| self.store().count_users()).await;
-        Ok(accounts.map_err(unavailable)? == 0)
+        let is_known = &self.parts.has_accounts;
+        if !is_known.load(Ordering::Relaxed)
+            && patiently(|| self.store().count_users()).await.map_err(unavailable)? > 0
+        {
+            is_known.store(true, Ordering::Relaxed);
+        }
+        Ok(!is_known.load(Ordering::Relaxed))
     }
 
     pub(super) async fn make(&self, account: NewAccount, inherits: bool) -> Result<User, Refusal> {

@@ -9,11 +9,7 @@
 //!
 //! * After [`SessionStatuses::ended`] returns, [`SessionStatuses::of`] never finds the session valid.
 
-use std::{
-    collections::{HashMap, HashSet},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 
 use futures_util::FutureExt as _;
 use hubbub_actors::bounded_cache::BoundedCache;
@@ -21,7 +17,7 @@ use hubbub_protocol::{
     ids::{DeviceId, UserId},
     time::Timestamp,
 };
-use hubbub_storage::{BatchLoadError, BatchLoader, Store, StoreError};
+use hubbub_storage::{BatchLoadError, BatchLoader, Store};
 use parking_lot::Mutex;
 
 /// How long a result from the store is cached. A node that ends a session notifies the others at once; if a broken
@@ -65,7 +61,10 @@ impl SessionStatuses {
     #[must_use]
     pub fn new(store: Arc<dyn Store>, access_ttl: Duration) -> Self {
         Self {
-            read: BatchLoader::new(move |sids| look_up(store.clone(), sids).boxed()),
+            read: BatchLoader::new(move |sids| {
+                let store = store.clone();
+                async move { store.signed_in(&sids).await }.boxed()
+            }),
             known: BoundedCache::new(KNOWN_MAX).expiring_after(KNOWN_FOR),
             ended: Mutex::default(),
             token_ms: i64::try_from(access_ttl.as_millis()).unwrap_or(i64::MAX / 4),
@@ -94,17 +93,6 @@ impl SessionStatuses {
         let until = now.plus_ms(self.token_ms.saturating_add(ENDED_MARGIN_MS));
         self.ended.lock().insert(sid, until, now);
     }
-}
-
-/// The valid sessions among `sids`, with their users.
-async fn look_up(store: Arc<dyn Store>, sids: Vec<DeviceId>) -> Result<Vec<(DeviceId, UserId)>, StoreError> {
-    let mut standing = store.sessions(&sids).await?;
-    standing.retain(|session| session.ended_at.is_none());
-    let users: Vec<UserId> = standing.iter().map(|session| session.user).collect();
-    let users = store.users(&users).await?.into_iter();
-    let enabled: HashSet<UserId> = users.filter(|user| !user.disabled).map(|user| user.id).collect();
-    let standing = standing.into_iter().filter(|session| enabled.contains(&session.user));
-    Ok(standing.map(|session| (session.id, session.user)).collect())
 }
 
 #[cfg(test)]
