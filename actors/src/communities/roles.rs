@@ -31,11 +31,7 @@ impl Communities {
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn roles(&self, caller: Caller, id: CommunityId) -> Result<Vec<Role>, Refusal> {
-        let context = self.require(caller, id, Permissions::NONE, "see the roles").await?;
-        let mut roles: Vec<Role> =
-            context.policy.roles.iter().cloned().chain([everyone(&context.community)]).collect();
-        roles.sort_by_key(|role| role.id);
-        Ok(roles)
+        Ok(self.require(caller, id, Permissions::NONE, "see the roles").await?.all_roles())
     }
 
     /// Creates a role.
@@ -247,24 +243,10 @@ impl Communities {
     }
 }
 
-fn everyone(community: &facts::Community) -> Role {
-    let (id, name) = (community.id.everyone(), MemberContext::EVERYONE.to_owned());
-    Role {
-        id,
-        name,
-        permissions: community.member_permissions,
-        colour: None,
-        position: 0,
-        listed_separately: false,
-        mentionable: false,
-        needs_second_factor: false,
-    }
-}
-
 /// A role of the community, including that of everyone.
 pub(super) fn find(context: &MemberContext, id: RoleId) -> Option<Role> {
     if id == context.community.id.everyone() {
-        Some(everyone(&context.community))
+        Some(context.role_of_everyone())
     } else {
         context.policy.role(id).cloned()
     }

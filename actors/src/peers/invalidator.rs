@@ -165,13 +165,18 @@ impl Invalidator {
 
     /// While any member that is not down cannot be reached, and for a while after: forgets every fact again and again.
     pub(crate) async fn run(self: Arc<Self>) {
+        let mut has_distrusted = false;
         loop {
             if next_round().await && !self.peers.live().is_empty() {
                 self.reachability.was_stopped();
             }
             if !self.reachability.next_round_distrusts() {
+                if std::mem::take(&mut has_distrusted) {
+                    self.syncer.links_settled();
+                }
                 continue;
             }
+            has_distrusted = true;
             self.forget_everything();
             let relays = self.slots.relays();
             // Read before anybody is checked: whoever was removed before the head was stored is revoked ahead of it.
