@@ -22,10 +22,14 @@ export default function following({ node, open, isShort }) {
         const crew = await as("ingrid", "POST", `${api}/roles`, { name: "Crew" });
         await as("ingrid", "PUT", `/v1/rooms/${bridge}/overwrites/${id}`, { deny: VIEW });
         await as("ingrid", "PUT", `/v1/rooms/${bridge}/overwrites/${crew.id}`, { allow: VIEW });
+        // The notice of a rename names who made it, and a stranger's name would have to be read.
+        await say(room, "Cast off!");
         const { seq } = await as("pavel", "POST", `/v1/rooms/${room}/messages`, { text: "Welcome aboard." });
         await as("ingrid", "POST", `/v1/rooms/${room}/messages/${seq}/thread`, {});
 
         const page = await blankPage(open, "pavel");
+        // Playwright's own calls count as gestures, and this page is to be left alone.
+        await page.addInitScript(() => delete Navigator.prototype.userActivation);
         const line = await watch(page);
         const measure = async (act) => {
             line.reset();

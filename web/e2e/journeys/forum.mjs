@@ -38,7 +38,7 @@ export default function forum({ node, open }) {
             .getByRole("navigation")
             .getByRole("link", { name: /The tiller squeaks.*unread/i })
             .click();
-        await pane(fabian).getByText("Oil it.").waitFor();
+        await pane(fabian).getByText("Oil it.", { exact: true }).waitFor();
         await button(fabian, "Options for this thread").click();
         await item(fabian, "Mark as solved").click();
         await button(frida, "Options for this thread").click();

@@ -16,8 +16,8 @@ const UNWATCHED_MS = 120_000;
 const waiting = new Set<() => unknown>();
 let running: Promise<unknown> = Promise.resolve();
 let timer: ReturnType<typeof setTimeout> | undefined;
-// This module loads after the first screen, and the person may have signed in or clicked by then.
-let presentAt = navigator.userActivation?.hasBeenActive ? performance.now() : -PRESENT_MS;
+// This module loads after the first screen, and the person may just have signed in or clicked.
+let presentAt = navigator.userActivation?.isActive ? performance.now() : -PRESENT_MS;
 
 function run(): Promise<unknown> {
     clearTimeout(timer);

@@ -42,7 +42,7 @@ import type {
 /** A look at another tab that is shorter than this changes no subscription. */
 const PAUSE_AFTER_MS = 10_000;
 /** The longest that connecting waits for the stored cursors, which save reading whole lists. */
-const CURSORS_MS_MAX = 300;
+const CURSORS_MS_MAX = 1_000;
 
 export class Client extends Emitter<ClientEvents> {
     readonly api: Api;
@@ -88,9 +88,10 @@ export class Client extends Emitter<ClientEvents> {
             changed: (room, action) => this.changed(room, action),
             moved: () => this.threads.follow(),
         });
+        this.timelines.countsLater = !!deferred;
         this.threads = new LaterThreads(
             this.timelines,
-            (Threads) => new Threads(this.api, timers, this.timelines, !!deferred),
+            (Threads) => new Threads(this.api, timers, this.timelines),
             deferred ?? restAfter,
         );
         this.outbox = new Outbox({
@@ -152,9 +153,9 @@ export class Client extends Emitter<ClientEvents> {
             token: async (renew) => (await Promise.all([this.api.token(renew), recalled]))[0],
             tokenLeftMs: () => this.api.tokenLeftMs(),
             cursors: () => this.timelines.cursors(),
-            sync: (isNewSession) => {
+            sync: () => {
                 this.toldHidden = this.isHidden;
-                const cursors = this.directory.cursors(isNewSession);
+                const cursors = this.directory.cursors();
                 return { cursors: this.state.accepts(this.restoredAt) ? cursors : {}, hidden: this.isHidden };
             },
             ...(device ? { device } : {}),

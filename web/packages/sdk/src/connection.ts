@@ -82,7 +82,7 @@ export interface ConnectionOptions {
     /** The last handled seq of each room in `live` mode. */
     cursors(): Record<RoomId, Seq>;
     /** The fields of a `sync` request. */
-    sync(isNewSession: boolean): FieldsOf<"sync">;
+    sync(): FieldsOf<"sync">;
     on: ConnectionEvents;
     device?: string;
     makeSocket?: (url: string) => Socket;
@@ -162,7 +162,7 @@ export class Connection {
 
     /** Asks again what has changed in the lists. */
     sync(): Promise<Synced> {
-        return this.request("sync", this.options.sync(false));
+        return this.request("sync", this.options.sync());
     }
 
     /** Reconnects without waiting, or probes a connection that may have died while the page was asleep. */
@@ -242,7 +242,7 @@ export class Connection {
             const [resumed, identified, synced] = await Promise.all([
                 session ? this.ask("resume", { token, session, cursors }) : null,
                 session ? null : this.ask("identify", { token, device, intents: INTENTS }),
-                this.ask("sync", this.options.sync(!session)),
+                this.ask("sync", this.options.sync()),
             ]);
             if (mine !== this.socket) return;
             this.session = (resumed ?? identified)?.session ?? session;

@@ -6,7 +6,7 @@ import type { DirectoryReader } from "./directory-reader.ts";
 import type { People } from "./people.ts";
 import { isUnread, type RoomEntry } from "./rooms.ts";
 import type { State } from "./state.ts";
-import { applySync, CONVERSATIONS, type ListCursors } from "./sync.ts";
+import { applySync, type ListCursors } from "./sync.ts";
 import type { Timelines } from "./timelines.ts";
 import type { CommunityId, Identified, Resumed, RoomId, Synced } from "./types.ts";
 
@@ -34,11 +34,9 @@ export class Directory {
     }
 
     /** The cursors for a `sync` request that is about to be sent. */
-    cursors(isNewSession: boolean): ListCursors {
+    cursors(): ListCursors {
         this.asked = {};
         for (const [key, { cursor }] of this.state.lists.get()) if (cursor) this.asked[key] = cursor;
-        // Conversations are ordered and hidden by their heads, and only a whole list has the heads of those that are read.
-        if (isNewSession) delete this.asked[CONVERSATIONS];
         return { ...this.asked };
     }
 

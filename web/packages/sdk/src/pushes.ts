@@ -33,7 +33,8 @@ export class Pushes {
                 break;
             case "unread":
                 this.state.changeRoom(push.room, (room) => withHead(room, push.head, push.mentions));
-                this.inThread(push.room);
+                if (this.timelines.unreadHeads.get(push.room) !== push.head) this.inThread(push.room);
+                this.timelines.unreadHeads.set(push.room, push.head);
                 break;
             case "read":
                 this.state.changeRoom(push.room, (room) => withRead(room, push.seq));

@@ -9,7 +9,7 @@ import type { State } from "./state.ts";
 import type { RoomId, Synced } from "./types.ts";
 
 /** The key of the conversations among the lists. */
-export const CONVERSATIONS = "conversations";
+const CONVERSATIONS = "conversations";
 
 export type ListCursors = Record<string, string>;
 

@@ -26,8 +26,6 @@ export class Threads {
         private readonly api: Api,
         private readonly timers: Timers,
         private readonly timelines: Timelines,
-        /** Following begins well after the messages were read, so their counts may have changed. */
-        private isLate: boolean,
     ) {}
 
     /** Follows the threads of the rooms that are followed live, and no others. */
@@ -44,8 +42,9 @@ export class Threads {
             if (!thread.replies && !before.has(thread.room)) this.readSoon(room, seq);
         }
         this.timelines.followUnread(this, new Set(this.followed.keys()));
-        if (!this.isLate) return;
-        this.isLate = false;
+        // Following has begun well after the messages were read, so their counts may have changed.
+        if (!this.timelines.countsLater) return;
+        this.timelines.countsLater = false;
         for (const room of new Set([...this.followed.values()].map(({ room }) => room))) {
             this.timelines.countReplies(room).catch(() => {});
         }

@@ -49,6 +49,8 @@ export class Timelines {
     private leaving = 0;
     /** The rooms to follow in mode `unread`, by who asked for it. */
     private readonly unread = new Map<object, ReadonlySet<RoomId>>();
+    /** How far the rooms in mode `unread` were when last told. A resume tells of them again. */
+    readonly unreadHeads = new Map<RoomId, Seq>();
     private isPaused = false;
     /** Rooms whose history was refused, and which therefore show only new messages. */
     private readonly withheld = new Set<RoomId>();
@@ -60,6 +62,8 @@ export class Timelines {
     private readonly wanted = new Map<RoomId, Promise<void>>();
     /** Rooms in order of last use. */
     private recent: RoomId[] = [];
+    /** While this is set, entering a room does not read its counts of replies; `Threads` does when it starts. */
+    countsLater = false;
     /** Overlays pending changes on a timeline. */
     preview = (_room: RoomId, line: Timeline): Timeline => line;
 
@@ -190,9 +194,12 @@ export class Timelines {
             const ask = async () => {
                 if (this.isLive(room)) return;
                 const isWanted = [...this.unread.values()].some((rooms) => rooms.has(room));
-                await (isWanted
-                    ? connection.request("subscribe", { room, mode: "unread" })
-                    : connection.request("unsubscribe", { room }));
+                this.unreadHeads.delete(room);
+                if (!isWanted) return connection.request("unsubscribe", { room });
+                return this.unreadHeads.set(
+                    room,
+                    (await connection.request("subscribe", { room, mode: "unread" })).head,
+                );
             };
             void patiently(ask, this.timers)
                 .catch(({ code }) => code === "disconnected" && this.left.add(room))
@@ -239,7 +246,7 @@ export class Timelines {
             const isRegained = can(BigInt(permissions), "history") && this.withheld.delete(room);
             if (isRegained || (line.loaded && (gap || known.stale || head < line.applied))) await this.readAnew(room);
             else if (!line.loaded && head > known.applied) this.gap(room, head);
-            else if (line.messages.some((message) => message.thread)) await this.countReplies(room);
+            else if (!this.countsLater && line.messages.some(({ thread }) => thread)) await this.countReplies(room);
         } catch (error) {
             if (asRefusal(error).retryable) this.entered.delete(room);
             this.failed(room, error);

@@ -59,7 +59,7 @@ test("roles, categories and details are pushed, and a reload asks only for what 
     const { client, connect } = await world.tab();
     expect(client.state.lists.get().get("c")).toEqual(list);
     await connect();
-    expect(lastOf(world, "sync")?.cursors).toEqual({ c: "next" });
+    expect(lastOf(world, "sync")?.cursors).toEqual({ c: "next", conversations: "D" });
 });
 
 test("an open room is entered again when it reappears, and when its permissions change", async () => {
@@ -174,4 +174,18 @@ test("the threads of a room are followed for as long as it is, also in a new ses
     tab.closeRoom();
     await world.pass();
     expect(world.subscribed.size).toBe(0);
+});
+
+test("replies are counted again when a thread has moved, but not when a resume tells of it once more", async () => {
+    const world = new World();
+    world.log.say("Tides");
+    world.log.add("them", "thread.created", { target: 1, room: "t", title: "Tides" });
+    const { socket } = await world.connectedTab();
+    await world.pass(2_000);
+    world.requests.length = 0;
+    for (const head of [0, 1, 1]) {
+        socket().say({ ev: "unread", room: "t", head, mentions: 0 });
+        await world.pass(2_000);
+    }
+    expect(world.requests.filter((request) => request.startsWith("GET"))).toEqual(["GET /v1/rooms/r/messages/1"]);
 });
