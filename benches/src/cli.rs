@@ -7,6 +7,8 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use crate::{
     community::CommunityArgs,
+    crowd::CrowdArgs,
+    evening::args::EveningCommand,
     files::FilesArgs,
     pages::PagesArgs,
     peer::{Spec, launch::NodeArgs},
@@ -35,6 +37,10 @@ pub(crate) enum Command {
         #[arg(long, value_enum, default_value_t = FloorMode::Direct)]
         mode: FloorMode,
     },
+    #[command(flatten)]
+    Evening(EveningCommand),
+    /// Keep up to a million members online at the real actors, over connections in memory
+    Crowd(CrowdArgs),
     /// Run cases on several servers in turn and compare their medians
     Compare(CompareArgs),
     /// Hold many silent connections and measure memory per connection

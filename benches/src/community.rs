@@ -3,7 +3,7 @@
 //! The actors run in this process, on SQLite, with connections that only count what they are given: sockets would
 //! add the same cost to both sizes, and 100,000 of them do not fit beside their clients on a small machine.
 
-mod world;
+pub(crate) mod world;
 
 use std::{
     sync::atomic::Ordering,

@@ -8,7 +8,9 @@ mod cli;
 mod clients;
 mod community;
 mod compare;
+mod crowd;
 mod day;
+mod evening;
 mod failover;
 mod files;
 mod floor;
@@ -91,6 +93,8 @@ fn main() -> Result<()> {
         Command::Store(args) => store::measure(&args),
         Command::Search(args) => run_on(&two_threads()?, search::measure(args)),
         Command::Community(args) => run_on(&two_threads()?, community::measure(args)),
+        Command::Evening(command) => run(evening::measure(command)),
+        Command::Crowd(args) => run_on(&two_threads()?, crowd::measure(args)),
         Command::Files(args) => run(files::measure(args)),
         Command::Pages(args) => run(pages::measure(args)),
         Command::Transport(args) => transport::measure(&args),

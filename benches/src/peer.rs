@@ -9,7 +9,7 @@ pub(crate) mod accounts;
 mod ejabberd;
 pub(crate) mod floor;
 pub(crate) mod hubbub;
-mod installed;
+pub(crate) mod installed;
 pub(crate) mod launch;
 mod rest;
 mod socketio;

@@ -4,6 +4,7 @@
 //! - A latency is recorded only for a message that was due within the window, and counts from when it was due.
 //! - `delivered` counts all deliveries of the run, so the difference of two readings is what arrived between them.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
@@ -102,6 +103,22 @@ pub(crate) fn summary(times: &[Duration]) -> Result<Latency> {
         histogram.saturating_record(micros(*time));
     }
     Ok(latency(&histogram))
+}
+
+/// Delays of several kinds, by name.
+#[derive(Debug, Default)]
+pub(crate) struct Delays(BTreeMap<&'static str, Histogram<u64>>);
+
+impl Delays {
+    /// Records the time that has passed since `began`.
+    pub(crate) fn record(&mut self, kind: &'static str, began: Instant) {
+        let empty = || Histogram::new_with_bounds(1, LATENCY_US_MAX, 3).expect("the bounds are constant and valid");
+        self.0.entry(kind).or_insert_with(empty).saturating_record(micros(began.elapsed()));
+    }
+
+    pub(crate) fn percentiles(&self) -> BTreeMap<&'static str, Latency> {
+        self.0.iter().map(|(kind, histogram)| (*kind, latency(histogram))).collect()
+    }
 }
 
 #[cfg(test)]

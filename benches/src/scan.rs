@@ -96,7 +96,8 @@ pub(crate) fn find(text: &[u8], part: &[u8]) -> Option<usize> {
     }
 }
 
-fn string_after<'a>(text: &'a [u8], name: &[u8]) -> Option<&'a [u8]> {
+/// The string behind `name`, which ends with the opening quote.
+pub(crate) fn string_after<'a>(text: &'a [u8], name: &[u8]) -> Option<&'a [u8]> {
     let rest = &text[find(text, name)? + name.len()..];
     let end = rest.iter().position(|byte| *byte == b'"')?;
     Some(&rest[..end])
@@ -107,7 +108,8 @@ pub(crate) fn number_after(text: &[u8], name: &[u8]) -> Option<u64> {
     leading_number(&text[find(text, name)? + name.len()..])
 }
 
-fn leading_number(text: &[u8]) -> Option<u64> {
+/// The number with which `text` begins.
+pub(crate) fn leading_number(text: &[u8]) -> Option<u64> {
     let digits = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
     std::str::from_utf8(&text[..digits]).ok()?.parse().ok()
 }

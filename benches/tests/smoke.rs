@@ -162,6 +162,42 @@ fn two_communities_are_compared() {
 }
 
 #[test]
+fn an_evening_is_valid_with_either_client_and_only_the_old_one_reads_lists_again() {
+    let builds = format!("old={0}:unread,new={0}", program().display());
+    let size = ["--members", "30", "--rooms", "10", "--threads", "5"];
+    let pace = ["--talk", "3", "--rate", "5", "--idle", "0", "--room-for", "2", "--online-for", "30"];
+    let evenings = measured_alone("evening", &[&["evening", "--builds", &builds], &size[..], &pace].concat());
+    let [old, new] = &evenings[..] else { panic!("two evenings: {evenings:?}") };
+    for evening in [old, new] {
+        assert_eq!(evening["is_valid"], true, "{evening}");
+        assert_eq!(evening["talk"]["delays"]["ack"]["count"], 15, "{evening}");
+        assert!(number(&evening["talk"]["frames"], "event") > 0.0, "{evening}");
+        assert_eq!(evening["resume"]["delays"]["resume"]["count"], 30, "{evening}");
+    }
+    assert!(number(&old["talk"], "rename_requests") >= 30.0, "{old}");
+    assert_eq!(new["talk"]["rename_requests"], 0, "{new}");
+    assert!(number(&new["open"], "requests_max") <= 8.0, "{new}");
+}
+
+#[test]
+fn closed_rooms_a_ban_and_the_size_of_the_store_are_measured() {
+    for (arguments, count) in [
+        (&["closed-rooms", "--messages", "1", "--apart", "1"][..], 2),
+        (&["ban", "--threads", "20", "--bans", "1"], 1),
+        (&["store-size", "--members", "40", "--messages", "40"], 3),
+    ] {
+        let figures = measured(arguments[0], arguments);
+        assert!(figures.len() == count && number(&figures[0], "measured") > 0.0, "{figures:?}");
+    }
+}
+
+#[test]
+fn a_crowd_in_memory_is_told_of_a_mention_of_everyone() {
+    let figures = measured_alone("@everyone", &["crowd", "--members", "100", "--rooms", "10", "--talk", "1"]);
+    assert!(figures.iter().any(|figure| figure["what"] == "time until all are told"), "{figures:?}");
+}
+
+#[test]
 fn files_are_moved_beside_nginx() {
     let figures = measured("files", &["files", "--size", "1", "--largest", "9", "--messages", "5"]);
     assert!(figures.len() == 9 && figures.iter().all(|figure| number(figure, "measured") > 0.0), "{figures:?}");

@@ -13,7 +13,7 @@ use hubbub_actors::{Caller, Connection, Hub, HubConfig, Ports, session::SessionH
 use hubbub_protocol::{
     error::CloseCode,
     frame::Frame,
-    ids::{RoomId, Seq, UserId},
+    ids::{CommunityId, RoomId, Seq, UserId},
     op::{Intents, Op},
     ports::Clock,
     rest::CreateCommunity,
@@ -93,21 +93,22 @@ pub(super) fn name_of(member: usize) -> String {
 
 /// See the module.
 #[derive(Debug)]
-pub(super) struct World {
-    pub(super) hub: Hub,
-    pub(super) owner: Caller,
-    pub(super) room: RoomId,
+pub(crate) struct World {
+    pub(crate) hub: Hub,
+    pub(crate) owner: Caller,
+    pub(crate) community: CommunityId,
+    pub(crate) room: RoomId,
     /// Besides the owner.
     pub(super) members: usize,
     _folder: TempDir,
 }
 
 impl World {
-    pub(super) fn user(member: usize) -> UserId {
+    pub(crate) fn user(member: usize) -> UserId {
         UserId::from_raw(member as u64 + 1)
     }
 
-    pub(super) async fn with(members: usize) -> Result<Self> {
+    pub(crate) async fn with(members: usize) -> Result<Self> {
         let folder = tempfile::tempdir()?;
         let store = Arc::new(SqliteStore::open(&folder.path().join("store.sqlite")).await?);
         let ports = Ports { clock: Arc::new(SystemClock), ..testing::ports(Arc::default()) };
@@ -129,7 +130,7 @@ impl World {
         let room = hub.communities().rooms(owner, community).await?.first().context("a community has a room")?.id;
         let notifications = hub.notifications().clone();
         tokio::spawn(async move { notifications.follow().await });
-        Ok(Self { hub, owner, room, members, _folder: folder })
+        Ok(Self { hub, owner, community, room, members, _folder: folder })
     }
 
     /// Connects the first `count` members.

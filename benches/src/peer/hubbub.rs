@@ -5,7 +5,7 @@
 //! - Texts are durable before anything is delivered; no switch of a node is touched but registration and rate limits,
 //!   which one machine playing a thousand people would run into at once, and what the peer's name sets.
 
-mod deployment;
+pub(crate) mod deployment;
 mod published;
 
 use std::collections::BTreeSet;

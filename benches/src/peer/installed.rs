@@ -12,14 +12,14 @@ use crate::server::Server;
 const REMEDY: &str = "run benches/peers/setup";
 
 /// Our own programs and scripts around a peer, in the source tree this program was built from.
-pub(super) fn source(path: &str) -> Result<PathBuf> {
+pub(crate) fn source(path: &str) -> Result<PathBuf> {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("peers").join(path);
     ensure!(source.is_file(), "{} is missing: run from the source tree that this was built in", source.display());
     Ok(source)
 }
 
 /// What was installed below the cargo target directory, which is two above this program.
-pub(super) fn below_target(path: &str) -> Result<PathBuf> {
+pub(crate) fn below_target(path: &str) -> Result<PathBuf> {
     let own = std::env::current_exe().context("finding this program")?;
     let target = own.ancestors().nth(2).context("this program lies in no target directory")?;
     let found = target.join("peers").join(path);
@@ -28,7 +28,7 @@ pub(super) fn below_target(path: &str) -> Result<PathBuf> {
 }
 
 /// Checks that `programs` can be started, before anything is.
-pub(super) fn programs(programs: &[&str]) -> Result<()> {
+pub(crate) fn programs(programs: &[&str]) -> Result<()> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     // Debian keeps daemons where an ordinary user's PATH does not look.
     let folders = || std::env::split_paths(&path).chain(["/usr/sbin".into()]);

@@ -16,7 +16,7 @@ use super::{
 pub(crate) async fn start(spec: &Spec, node: &NodeArgs) -> Result<Arc<dyn Peer>> {
     Ok(match spec.kind {
         Kind::Floor => Arc::new(floor::FloorPeer::start().await?),
-        Kind::Hubbub | Kind::HubbubPg | Kind::Hubbub2 | Kind::Hubbub3 => {
+        Kind::Hubbub | Kind::HubbubPg | Kind::Hubbub2 | Kind::Hubbub3 | Kind::Hubbub6 => {
             Arc::new(hubbub::HubbubPeer::start(spec, &node.binary()?).await?)
         }
         Kind::SocketIo => Arc::new(socketio::SocketIoPeer::start("socketio", 1).await?),

@@ -22,6 +22,9 @@ pub(crate) enum Kind {
     /// A cluster of three nodes over one PostgreSQL
     #[value(name = "hubbub3")]
     Hubbub3,
+    /// A cluster of six nodes over one PostgreSQL
+    #[value(name = "hubbub6")]
+    Hubbub6,
     /// One process of Socket.IO, with PostgreSQL and Redis
     #[value(name = "socketio")]
     SocketIo,
@@ -35,7 +38,7 @@ pub(crate) enum Kind {
 impl Kind {
     /// Whether it is Hubbub, whose settings are known and whose clients can resume.
     pub(crate) fn is_ours(self) -> bool {
-        matches!(self, Self::Hubbub | Self::HubbubPg | Self::Hubbub2 | Self::Hubbub3)
+        matches!(self, Self::Hubbub | Self::HubbubPg | Self::Hubbub2 | Self::Hubbub3 | Self::Hubbub6)
     }
 }
 
@@ -142,7 +145,7 @@ mod tests {
     #[test]
     fn a_peer_that_is_none_is_told_which_there_are() {
         let refused = |text: &str| text.parse::<Spec>().expect_err("no peer");
-        let known = "floor, hubbub, hubbub-pg, hubbub2, hubbub3, socketio, socketio2, ejabberd";
+        let known = "floor, hubbub, hubbub-pg, hubbub2, hubbub3, hubbub6, socketio, socketio2, ejabberd";
         assert!(refused("hubub").contains(known));
         assert!(refused("hubub").ends_with("Hubbub's may end in -redis, a single node in -tls"));
         assert_eq!(refused("hubbub@fast"), "`fast` sets nothing; write @KEY=VALUE");

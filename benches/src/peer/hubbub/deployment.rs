@@ -22,7 +22,7 @@ use crate::processes::{Part, Role};
 use crate::server::Server;
 
 #[derive(Debug)]
-pub(super) struct Deployment {
+pub(crate) struct Deployment {
     nodes: Nodes,
     /// That of a single node; a cluster has its own.
     database: Option<postgres::Server>,
@@ -75,7 +75,7 @@ impl Program {
 }
 
 /// Lets a fresh database count the statements that it carries out, whoever sends them.
-fn count_statements(database: &postgres::Server) {
+pub(crate) fn count_statements(database: &postgres::Server) {
     database.sql("ALTER SYSTEM SET shared_preload_libraries = 'pg_stat_statements'");
     database.stop();
     database.start_again();
@@ -84,7 +84,7 @@ fn count_statements(database: &postgres::Server) {
 
 impl Deployment {
     /// Starts what `spec` names on an empty store.
-    pub(super) async fn start(spec: &Spec, binary: &Path) -> Result<Self> {
+    pub(crate) async fn start(spec: &Spec, binary: &Path) -> Result<Self> {
         let data = TempDir::with_prefix("hubbub-bench-")?;
         let cache = spec.redis.then(redis::Server::start);
         let mut environment = spec.environment();
@@ -92,6 +92,7 @@ impl Deployment {
         let mut started = match spec.kind {
             Kind::Hubbub2 => Self::cluster(2, spec, binary, data, environment).await?,
             Kind::Hubbub3 => Self::cluster(3, spec, binary, data, environment).await?,
+            Kind::Hubbub6 => Self::cluster(6, spec, binary, data, environment).await?,
             Kind::HubbubPg => {
                 let database = fresh_database(spec);
                 environment.push(("HUBBUB__STORE__URL".to_owned(), database.url().to_owned()));
@@ -152,20 +153,29 @@ impl Deployment {
     }
 
     /// Makes the owner of the installation, as its operator does.
-    pub(super) async fn make_owner(&self) -> Result<()> {
+    pub(crate) async fn make_owner(&self) -> Result<()> {
         let file = self.data.path().join("password");
         std::fs::write(&file, PASSWORD)?;
         let file = file.display().to_string();
-        let create = ["user", "create", OWNER, "--owner", "--password-file", &file];
+        self.tell(&["user", "create", OWNER, "--owner", "--password-file", &file]).await
+    }
+
+    /// The data directory of a single node; it contains those of a cluster's nodes.
+    pub(crate) fn folder(&self) -> &Path {
+        self.data.path()
+    }
+
+    /// Runs an operator's command on the first node.
+    pub(crate) async fn tell(&self, arguments: &[&str]) -> Result<()> {
         match &self.nodes {
-            Nodes::One { program: Some(program), .. } => program.tell(self.data.path(), &create).await,
+            Nodes::One { program: Some(program), .. } => program.tell(self.data.path(), arguments).await,
             Nodes::One { program: None, .. } => bail!("the node was not started here"),
-            Nodes::Cluster(members) => members.tell(0, &create).await.map(drop),
+            Nodes::Cluster(members) => members.tell(0, arguments).await.map(drop),
         }
     }
 
     /// Where clients reach the node for `place`: places go round the nodes.
-    pub(super) fn address(&self, place: usize) -> SocketAddr {
+    pub(crate) fn address(&self, place: usize) -> SocketAddr {
         match &self.nodes {
             Nodes::One { address, .. } => *address,
             Nodes::Cluster(members) => {
@@ -180,7 +190,7 @@ impl Deployment {
         self.security.as_ref().map(|security| &security.client)
     }
 
-    pub(super) fn parts(&self) -> Vec<Part> {
+    pub(crate) fn parts(&self) -> Vec<Part> {
         let (mut parts, database) = match &self.nodes {
             Nodes::One { server, .. } => (vec![Part::node(current(server).pid())], self.database.as_ref()),
             Nodes::Cluster(members) => {
@@ -195,7 +205,7 @@ impl Deployment {
     }
 
     /// How many nodes there are.
-    pub(super) fn nodes(&self) -> usize {
+    pub(crate) fn nodes(&self) -> usize {
         match &self.nodes {
             Nodes::One { .. } => 1,
             Nodes::Cluster(members) => members.len(),
@@ -203,7 +213,7 @@ impl Deployment {
     }
 
     /// The cluster; `None` of a single node.
-    pub(super) fn members(&self) -> Option<&Members> {
+    pub(crate) fn members(&self) -> Option<&Members> {
         match &self.nodes {
             Nodes::One { .. } => None,
             Nodes::Cluster(members) => Some(members),
@@ -211,12 +221,12 @@ impl Deployment {
     }
 
     /// Where the data is; `None` of an embedded store.
-    pub(super) fn database(&self) -> Option<&postgres::Server> {
+    pub(crate) fn database(&self) -> Option<&postgres::Server> {
         self.members().map(|members| members.server.as_ref()).or(self.database.as_ref())
     }
 
     /// Ends a node as a loss of power would.
-    pub(super) async fn kill(&self, node: usize) -> Result<()> {
+    pub(crate) async fn kill(&self, node: usize) -> Result<()> {
         match &self.nodes {
             Nodes::One { server, .. } => {
                 let server = current(server);
@@ -230,7 +240,7 @@ impl Deployment {
     }
 
     /// Starts a node that was killed; a single one listens when this returns.
-    pub(super) async fn start_again(&self, node: usize) -> Result<()> {
+    pub(crate) async fn start_again(&self, node: usize) -> Result<()> {
         match &self.nodes {
             Nodes::One { server, program: Some(program), .. } => {
                 let started = Arc::new(program.start().await?);
@@ -242,7 +252,7 @@ impl Deployment {
         }
     }
 
-    pub(super) async fn stop(&self) -> Result<()> {
+    pub(crate) async fn stop(&self) -> Result<()> {
         match &self.nodes {
             Nodes::One { server, .. } => current(server).stop().await,
             Nodes::Cluster(members) => {

@@ -1,0 +1,101 @@
+//! An evening in one community, with members who make the requests of a real client; see `docs/benchmarks.md`.
+//!
+//! A run that fails or is invalid does not stop the others; the command fails when all have had their turn.
+
+mod acts;
+mod aims;
+pub(crate) mod args;
+mod audience;
+mod ban;
+mod closed_rooms;
+mod connection;
+pub(crate) mod frames;
+mod http;
+mod member;
+mod meter;
+pub(crate) mod plan;
+mod pushes;
+mod run;
+mod script;
+mod servers;
+mod setup;
+mod store;
+mod store_size;
+mod tables;
+mod talk;
+mod tally;
+mod view;
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use tokio::task::LocalSet;
+
+use self::{
+    args::{EveningArgs, EveningCommand, Target, Targets},
+    run::Evening,
+};
+use crate::{
+    output,
+    report::{self, Figure},
+};
+
+pub(crate) async fn measure(command: EveningCommand) -> Result<()> {
+    match command {
+        EveningCommand::Evening(args) => evenings(&args).await,
+        EveningCommand::ClosedRooms { messages, apart, targets } => {
+            let apart = Duration::from_secs(apart);
+            each("closed-rooms", &targets, async |target| closed_rooms::measure(target, messages, apart).await)
+                .await
+        }
+        EveningCommand::Ban { threads, bans, targets } => {
+            each("ban", &targets, async |target| ban::measure(target, &threads, bans as usize).await).await
+        }
+        EveningCommand::StoreSize { members, messages, targets } => {
+            let (members, messages) = (members as usize, messages as usize);
+            each("store-size", &targets, async |target| store_size::measure(target, members, messages).await).await
+        }
+    }
+}
+
+/// Runs on a set of tasks of its own, so that no member outlives the run.
+async fn isolated<T>(run: impl Future<Output = T>) -> T {
+    LocalSet::new().run_until(Box::pin(run)).await
+}
+
+async fn evenings(args: &EveningArgs) -> Result<()> {
+    let (targets, json) = (args.targets.list()?, args.targets.json);
+    let print = |evening: &Evening| if json { output::json("evening", evening) } else { tables::print(evening) };
+    let mut evenings = Vec::new();
+    for members in &args.members {
+        for target in &targets {
+            match isolated(run::evening(target, *members as usize, args, print)).await {
+                Ok(evening) => evenings.push(evening),
+                Err(error) => output::note(&format!("{} has failed: {error:#}", target.name())),
+            }
+        }
+    }
+    if !json {
+        output::say("\n## Aims\n\n")?;
+    }
+    report::figures("aim", &aims::figures(&evenings), json)?;
+    let invalid = args.members.len() * targets.len() - evenings.iter().filter(|evening| evening.is_valid).count();
+    ensure!(invalid == 0, "runs that failed or are invalid: {invalid}");
+    Ok(())
+}
+
+async fn each(kind: &str, targets: &Targets, measure: impl AsyncFn(&Target) -> Result<Vec<Figure>>) -> Result<()> {
+    let (mut figures, mut failed) = (Vec::new(), 0);
+    for target in targets.ours()? {
+        match isolated(measure(&target)).await {
+            Ok(measured) => figures.extend(measured),
+            Err(error) => {
+                failed += 1;
+                output::note(&format!("{} has failed: {error:#}", target.name()));
+            }
+        }
+    }
+    report::figures(kind, &figures, targets.json)?;
+    ensure!(failed == 0, "runs that failed: {failed}");
+    Ok(())
+}
