@@ -25,7 +25,8 @@ export default function following({ node, open, isShort }) {
         // The notice of a rename names who made it, and a stranger's name would have to be read.
         await say(room, "Cast off!");
         const { seq } = await as("pavel", "POST", `/v1/rooms/${room}/messages`, { text: "Welcome aboard." });
-        await as("ingrid", "POST", `/v1/rooms/${room}/messages/${seq}/thread`, {});
+        const thread = await as("ingrid", "POST", `/v1/rooms/${room}/messages/${seq}/thread`, {});
+        await as("pavel", "POST", `/v1/rooms/${thread.room}/messages`, { text: "Mind the step." });
 
         const page = await blankPage(open, "pavel");
         // Playwright's own calls count as gestures, and this page is to be left alone.
