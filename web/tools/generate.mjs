@@ -19,7 +19,7 @@ const SERVER_TYPES = {
     RoomId: "RoomId",
     RoomState: "RoomState",
     Seq: "Seq",
-    Synced: "Synced",
+    ListChange: "ListChange",
     Time: "Timestamp",
     User: "User",
     UserId: "UserId",

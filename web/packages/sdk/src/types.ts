@@ -126,7 +126,6 @@ export type {
     SuggestionKind,
     Suggestions,
     Supervisors,
-    Synced,
     ThreadSummary,
     Timestamp,
     Token,
@@ -164,6 +163,8 @@ export type Identified = AnswerOf<"identify">;
 
 export type ThreadState = RoomState & { parent?: Room["parent"] };
 export type Resumed = AnswerOf<"resume">;
+/** The generated type has every field, but the server leaves out those that are empty. */
+export type Synced = Partial<server.Synced>;
 export type Subscribed = AnswerOf<"subscribe">;
 
 /** The fields of `data`, by the `type` of a room's event. */
@@ -206,4 +207,5 @@ type Changed =
           created_at?: Timestamp;
       });
 
-export type Push = RoomEvent | Changed | Exclude<server.Push, { ev: "user" | "community" }>;
+export type Push =
+    RoomEvent | Changed | ({ ev: "sync" } & Synced) | Exclude<server.Push, { ev: "user" | "community" | "sync" }>;

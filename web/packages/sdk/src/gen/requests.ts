@@ -309,7 +309,11 @@ export interface Requests {
             /** As in `visibility`. */
             hidden?: boolean;
         };
-        answer: server.Synced;
+        answer: {
+            lists?: Array<server.ListChange>;
+            left?: Array<server.CommunityId>;
+            badges?: Record<string, Array<number>>;
+        };
     };
     /** Says whether anybody looks at the client. A hidden one gets no `typing` and no `presence`. */
     visibility: {
