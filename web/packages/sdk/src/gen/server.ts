@@ -2899,11 +2899,11 @@ export type Supervisors = {
 /** The answer to `sync`, and the contents of a `sync` push. */
 export type Synced = {
     /** `[head, read, mentions]` by room. A listed room that the answer leaves out has nothing unread. */
-    badges?: Record<string, number[]>;
+    badges: Record<string, number[]>;
     /** Communities that the user does not belong to any more. */
-    left?: CommunityId[];
+    left: CommunityId[];
     /** In the answer every list; in a push those that have changed. */
-    lists?: ListChange[];
+    lists: ListChange[];
 };
 
 /** A thread, begun or found. */
