@@ -44,7 +44,6 @@ use crate::{
 };
 
 pub(crate) use self::healing::Fetched;
-use self::syncing::Syncing;
 
 /// Maximum requests in flight: the session's limit, minus two for heartbeats and token renewals.
 pub(crate) const IN_FLIGHT_MAX: usize = limits::IN_FLIGHT_MAX - 2;
@@ -92,6 +91,15 @@ enum PendingRequest {
     Sync,
     /// The answer is ignored: a heartbeat or a token renewal.
     Nothing,
+}
+
+/// What `sync` and `visibility` keep across connections.
+#[derive(Debug, Default)]
+struct Syncing {
+    lists: Arc<Lists>,
+    is_hidden: bool,
+    /// Whether `sync` was refused, and is sent again after a pause.
+    is_refused: bool,
 }
 
 /// The state of one client.

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    lists::Lists,
     op::{Intents, Mode, Op},
     push::Push,
     sync::Synced,
@@ -12,15 +11,6 @@ use serde_json::Value;
 
 use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
 use crate::{error::RequestError, update::Update};
-
-/// What outlasts a connection.
-#[derive(Debug, Default)]
-pub(super) struct Syncing {
-    lists: Arc<Lists>,
-    pub(super) is_hidden: bool,
-    /// Whether `sync` was refused, and is sent again after a pause.
-    pub(super) is_refused: bool,
-}
 
 impl Core {
     /// Tells a new connection what the one before was told.
