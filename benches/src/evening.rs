@@ -51,9 +51,10 @@ pub(crate) async fn measure(command: EveningCommand) -> Result<()> {
         EveningCommand::Ban { threads, bans, targets } => {
             each("ban", &targets, async |target| ban::measure(target, &threads, bans as usize).await).await
         }
-        EveningCommand::StoreSize { members, messages, targets } => {
-            let (members, messages) = (members as usize, messages as usize);
-            each("store-size", &targets, async |target| store_size::measure(target, members, messages).await).await
+        EveningCommand::StoreSize { members, rooms, messages, targets } => {
+            let (members, rooms, messages) = (members as usize, rooms as usize, messages as usize);
+            each("store-size", &targets, async |target| store_size::measure(target, members, rooms, messages).await)
+                .await
         }
     }
 }

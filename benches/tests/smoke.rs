@@ -184,7 +184,7 @@ fn closed_rooms_a_ban_and_the_size_of_the_store_are_measured() {
     for (arguments, count) in [
         (&["closed-rooms", "--messages", "1", "--apart", "1"][..], 2),
         (&["ban", "--threads", "20", "--bans", "1"], 1),
-        (&["store-size", "--members", "40", "--messages", "40"], 3),
+        (&["store-size", "--members", "40", "--rooms", "10", "--messages", "40"], 2),
     ] {
         let figures = measured(arguments[0], arguments);
         assert!(figures.len() == count && number(&figures[0], "measured") > 0.0, "{figures:?}");

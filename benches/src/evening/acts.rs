@@ -108,8 +108,11 @@ impl Member {
 
     /// Sends heartbeats, and a new token when it is time. Socket.IO's server sends pings instead.
     async fn beat(self: Rc<Self>) {
+        if self.shared.client == Client::SocketIo {
+            return;
+        }
         let mut wait = HEARTBEAT.mul_f64(rand::random());
-        while self.shared.client != Client::SocketIo {
+        loop {
             sleep(std::mem::replace(&mut wait, HEARTBEAT)).await;
             let member = Rc::clone(&self);
             self.shared.spawn(async move {

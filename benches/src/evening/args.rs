@@ -37,6 +37,8 @@ pub(crate) enum EveningCommand {
     StoreSize {
         #[arg(long, default_value_t = 2_000, value_parser = value_parser!(u32).range(1..))]
         members: u32,
+        #[arg(long, default_value_t = 100, value_parser = value_parser!(u32).range(10..))]
+        rooms: u32,
         #[arg(long, default_value_t = 20_000, value_parser = value_parser!(u32).range(1..))]
         messages: u32,
         #[command(flatten)]
