@@ -18,6 +18,7 @@ pub mod recording_sender;
 pub mod redis;
 mod script;
 pub mod secrets;
+mod signal;
 
 use std::{
     fs,
@@ -269,18 +270,18 @@ impl Node {
     }
 
     fn signal(&self, name: &str) {
-        let status = Command::new("kill").args([name, &self.pid().to_string()]).status();
-        assert!(status.expect("kill is a program").success(), "the node runs");
+        signal::send(self.pid(), name).expect("the node runs");
     }
 
     /// Lets it do nothing while `meanwhile` runs. What clients say then, the system keeps for it.
     ///
     /// # Panics
     /// When it does not run.
-    pub fn paused(&self, meanwhile: impl FnOnce()) {
-        self.signal("-STOP");
-        meanwhile();
+    pub fn paused<T>(&self, meanwhile: impl FnOnce() -> T) -> T {
+        signal::pause(self.pid()).expect("the node runs");
+        let outcome = meanwhile();
         self.signal("-CONT");
+        outcome
     }
 
     /// Asks it to stop, and waits; returns its exit code.

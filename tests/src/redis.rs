@@ -12,7 +12,7 @@ use std::{
 
 use tempfile::TempDir;
 
-use crate::{free_port, script};
+use crate::{free_port, script, signal};
 
 /// Names the server that tests share.
 const SHARED: &str = "HUBBUB_TEST_REDIS";
@@ -88,8 +88,7 @@ impl Server {
     }
 
     fn signal(&self, name: &str) {
-        let sent = Command::new("kill").args([name, &self.pid().to_string()]).status().expect("kill is a program");
-        assert!(sent.success(), "the server runs");
+        signal::send(self.pid(), name).expect("the server runs");
     }
 
     /// Ends it as a crash does.
@@ -107,8 +106,11 @@ impl Server {
     }
 
     /// Pauses it: it keeps its connections and does nothing.
+    ///
+    /// # Panics
+    /// When it does not run.
     pub fn pause(&self) {
-        self.signal("-STOP");
+        signal::pause(self.pid()).expect("the server runs");
     }
 
     /// Lets it go on.

@@ -52,8 +52,7 @@ pub struct Members {
 }
 
 fn signal(child: &Child, name: &str) -> anyhow::Result<()> {
-    let sent = Command::new("kill").args([name, &child.id().to_string()]).status()?;
-    if sent.success() { Ok(()) } else { bail!("process {} is gone", child.id()) }
+    crate::signal::send(child.id(), name)
 }
 
 impl Members {

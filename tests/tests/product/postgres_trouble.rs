@@ -7,7 +7,7 @@
 
 use std::{
     fs,
-    io::{ErrorKind, Write},
+    io::{ErrorKind, Read, Write},
     path::{Path, PathBuf},
     process::{Child, Command, Output, Stdio},
     time::{Duration, Instant},
@@ -106,15 +106,14 @@ async fn a_database_that_turns_read_only_takes_nothing_says_so_and_goes_on_when_
 struct Hog(Child);
 
 impl Hog {
-    fn of(url: &str) -> Self {
+    /// Connects, unless the server has no connection left.
+    fn connect(url: &str) -> Option<Self> {
         let mut psql = Command::new("psql");
-        let psql = psql.args([url, "-q"]).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
-        Self(psql.spawn().expect("psql runs"))
-    }
-
-    /// Whether it was let in, as far as is known.
-    fn stays(&mut self) -> bool {
-        matches!(self.0.try_wait(), Ok(None))
+        let psql = psql.args([url, "-Atq"]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+        let mut hog = Self(psql.spawn().expect("psql runs"));
+        hog.0.stdin.as_mut()?.write_all(b"SELECT 1;\n").ok()?;
+        hog.0.stdout.as_mut()?.read_exact(&mut [0; 2]).ok()?;
+        Some(hog)
     }
 }
 
@@ -126,20 +125,21 @@ impl Drop for Hog {
     }
 }
 
-/// Takes every connection that is no superuser's, also those that the node has.
-async fn takes_every_connection(server: &Server, url: &str) -> Vec<Hog> {
-    let mut hogs: Vec<Hog> = Vec::new();
-    let count = |of: &str| server.sql(&format!("SELECT count(*) FROM pg_stat_activity WHERE usename = 'chat'{of}"));
-    until("every connection is taken", || {
-        hogs.retain_mut(Hog::stays);
+/// Takes every connection that is no superuser's, also those that the node has. The node is paused meanwhile, or it
+/// would reconnect sooner than `psql` starts.
+fn takes_every_connection(server: &Server, url: &str, node: &Node) -> Vec<Hog> {
+    node.paused(|| {
+        let (mut hogs, begun) = (Vec::new(), Instant::now());
         while hogs.len() < SLOTS {
-            hogs.push(Hog::of(url));
+            assert!(begun.elapsed() < OBEYS_WITHIN * 3, "only {} connections were taken", hogs.len());
+            if let Some(hog) = Hog::connect(url) {
+                hogs.push(hog);
+            } else {
+                server.sql(&format!("{ENDS_ALL} AND application_name <> 'psql'"));
+            }
         }
-        server.sql(&format!("{ENDS_ALL} AND application_name LIKE 'hubbub %'"));
-        count(" AND application_name = 'psql'") == SLOTS.to_string() && count("") == SLOTS.to_string()
+        hogs
     })
-    .await;
-    hogs
 }
 
 #[tokio::test]
@@ -148,6 +148,8 @@ async fn a_database_without_a_connection_left_takes_nothing_says_so_and_goes_on_
     let url = database(&server, "");
     let all: usize = server.sql("SHOW max_connections").parse().expect("a number");
     server.sql(&format!("ALTER SYSTEM SET superuser_reserved_connections = {}", all - SLOTS));
+    // A paused node that is halfway through signing in holds a slot, which cannot be terminated.
+    server.sql("ALTER SYSTEM SET authentication_timeout = '10s'");
     server.stop();
     server.start_again();
     let node = node_on(&url, &folder);
@@ -155,7 +157,7 @@ async fn a_database_without_a_connection_left_takes_nothing_says_so_and_goes_on_
     for _ in 0..20 {
         assert!(diary.sends("before"));
     }
-    let hogs = takes_every_connection(&server, &url).await;
+    let hogs = takes_every_connection(&server, &url, &node);
     diary.sends_until_refused("meanwhile", 3, 0);
     let remedy = "raise the server's max_connections, or lower `store.lanes`, `store.readers` and `store.writers`";
     says_what_to_do(&node, remedy).await;
