@@ -1,13 +1,7 @@
 //! Users and communities in the short form that clients get.
 
-use hubbub_protocol::{
-    ids::{CommunityId, UserId},
-    permissions::Permissions,
-    rest,
-    time::Timestamp,
-};
+use hubbub_protocol::{permissions::Permissions, rest, sync::CommunityDetails};
 use hubbub_storage::facts::{Community, User};
-use serde::Serialize;
 
 /// An account as others see it.
 #[must_use]
@@ -22,32 +16,29 @@ pub fn user_brief(user: &User) -> rest::User {
     }
 }
 
-/// A community in the answer to `identify`.
-#[derive(Debug, Serialize)]
-pub struct CommunityBrief<'a> {
-    id: CommunityId,
-    name: &'a str,
-    description: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    avatar: Option<&'a str>,
-    owner: UserId,
-    public: bool,
-    created_at: Timestamp,
-    permissions: Permissions,
+/// An account as its owner sees it.
+#[must_use]
+pub fn own_account(user: &User) -> rest::Me {
+    rest::Me {
+        user: user_brief(user),
+        email: user.email.clone(),
+        owner: user.owner,
+        unnamed_on_web: user.unnamed_on_web,
+        invisible: user.invisible,
+    }
 }
 
 /// A community as seen by a member with these permissions.
 #[must_use]
-pub fn community_brief(community: &Community, permissions: Permissions) -> CommunityBrief<'_> {
-    let Community { id, name, description, owner, public, created_at, .. } = community;
-    CommunityBrief {
-        id: *id,
-        name,
-        description,
-        avatar: community.avatar.as_deref(),
-        owner: *owner,
-        public: *public,
-        created_at: *created_at,
+pub fn community_brief(community: &Community, permissions: Permissions) -> CommunityDetails {
+    CommunityDetails {
+        id: community.id,
+        name: community.name.clone(),
+        description: community.description.clone(),
+        avatar: community.avatar.clone(),
+        owner: community.owner,
+        public: community.public,
+        created_at: community.created_at,
         permissions,
     }
 }

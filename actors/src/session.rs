@@ -15,6 +15,7 @@ mod identified;
 mod message;
 pub mod opening;
 mod pages;
+pub(crate) mod preferences;
 mod prefetch;
 pub mod registry;
 mod requests;
@@ -29,7 +30,7 @@ mod watching;
 
 use std::sync::Arc;
 
-use self::snapshots::Snapshots;
+use self::{preferences::PreferenceLoader, snapshots::Snapshots};
 use crate::{
     directory::Directory,
     env::{Callbacks, Env},
@@ -68,6 +69,8 @@ pub struct Dependencies {
     pub(crate) markers: Arc<Markers>,
     /// Their room lists and badges.
     pub(crate) syncer: Arc<Syncer>,
+    /// The accounts and choices of their users.
+    pub(crate) preferences: PreferenceLoader,
     /// Lists of members that they watch.
     pub(crate) member_lists: Arc<MemberLists>,
     /// The presence of their users, and of whom they watch.

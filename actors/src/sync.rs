@@ -36,12 +36,11 @@ use futures_util::FutureExt as _;
 use hubbub_protocol::{
     error::{CloseCode, Refusal},
     ids::{RoomId, SessionId, UserId},
-    sync::ListCursors,
 };
 use parking_lot::Mutex;
 use tokio::{sync::Notify, time::Instant};
 
-pub(crate) use self::follower::Client;
+pub(crate) use self::{follower::Client, lists::Question, view::cursor_of};
 use self::{follower::Urgency, state::Shared, views::Views};
 use crate::{
     badge_changes::BadgeChanges,
@@ -87,9 +86,9 @@ impl Syncer {
         }
     }
 
-    /// Answers request `re`, and keeps the client up to date until [`Syncer::unfollow`].
-    pub(crate) async fn follow(&self, client: Client, re: u32, cursors: &ListCursors) -> Result<(), Refusal> {
-        self.0.follow(client, re, cursors).await
+    /// Answers `sync`, and keeps the client up to date until [`Syncer::unfollow`].
+    pub(crate) async fn follow(&self, client: Client, question: Question<'_>) -> Result<(), Refusal> {
+        self.0.follow(client, question).await
     }
 
     pub(crate) fn unfollow(&self, user: UserId, session: SessionId) {

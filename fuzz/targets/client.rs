@@ -72,7 +72,7 @@ fn seeds() -> Vec<Vec<u8>> {
         Op::Presence { status: Status::Idle, text: Some("busy".into()), emoji: Some(thumb()) },
         Op::Watch(WatchTarget::Users(vec![UserId::from_raw(3)])),
         Op::Watch(WatchTarget::Members { room, from: 0, to: 100 }),
-        Op::Sync { cursors: [(None, "c".to_owned()), (Some(room.as_community()), "d".to_owned())].into(), hidden: true },
+        Op::Sync { cursors: [(None, "c".to_owned()), (Some(room.as_community()), "d".to_owned())].into(), hidden: true, preferences: None },
         Op::Visibility { hidden: true },
         Op::Search(Box::new(SearchQuestion { q: Some("tides -sun has:link".into()), ..SearchQuestion::default() })),
     ];

@@ -150,8 +150,9 @@ pub enum Op {
     Watch(WatchTarget),
     /// Searches messages.
     Search(Box<SearchQuestion>),
-    /// Follows the user's communities and conversations, from the lists that the cursors name.
-    Sync { cursors: ListCursors, hidden: bool },
+    /// Follows the user's communities and conversations, from the lists that the cursors name. `preferences` asks for
+    /// those too, with the cursor of the ones that the client has.
+    Sync { cursors: ListCursors, hidden: bool, preferences: Option<String> },
     /// Says whether the client is in the background.
     Visibility { hidden: bool },
 }

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+pub use crate::room::RoomState;
 use crate::{
     emoji::Emoji,
     ids::{CommunityId, RoomId, Seq, UserId},
     limits::{FRAME_BYTES_MAX, IN_FLIGHT_MAX, SUBSCRIPTIONS_MAX, TEXT_CHARS_MAX},
     notification::NotificationLevel,
-    room::{Parent, RoomKind},
     sync::Synced,
     time::Timestamp,
 };
@@ -170,33 +170,6 @@ pub enum Push {
     Resumed,
     /// Lists or badges of a session that has sent `sync` have changed.
     Sync(Synced),
-}
-
-/// A room in the answer to `identify`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub struct RoomState {
-    /// The room.
-    pub room: RoomId,
-    /// Its community.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    pub community: Option<CommunityId>,
-    /// What it is for.
-    pub kind: RoomKind,
-    /// Its name.
-    pub name: String,
-    /// Its newest seq.
-    pub head: Seq,
-    /// The newest seq the user has read.
-    pub read: Seq,
-    /// Unread mentions of the user.
-    pub mentions: u64,
-    /// How the user follows it: `live` or `unread`.
-    pub mode: String,
-    /// For a thread, the message it was started from.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    pub parent: Option<Parent>,
 }
 
 /// How far the user has read a room.

@@ -124,3 +124,30 @@ pub struct Room {
     #[schema(nullable = false)]
     pub auto_archive_s: Option<u32>,
 }
+
+/// A room and how far the user has read it, as a client is told when it connects.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RoomState {
+    /// The room.
+    pub room: RoomId,
+    /// Its community.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub community: Option<CommunityId>,
+    /// What it is for.
+    pub kind: RoomKind,
+    /// Its name.
+    pub name: String,
+    /// Its newest seq.
+    pub head: Seq,
+    /// The newest seq the user has read.
+    pub read: Seq,
+    /// Unread mentions of the user.
+    pub mentions: u64,
+    /// How the user follows it: `live` or `unread`.
+    pub mode: String,
+    /// For a thread, the message it was started from.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub parent: Option<Parent>,
+}

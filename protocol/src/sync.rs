@@ -9,8 +9,9 @@ use serde::{Deserialize, Serialize};
 use crate::{
     ids::{CommunityId, RoomId, Seq, UserId},
     permissions::Permissions,
+    rest::{Me, NotificationSettings, RoomNotificationLevel, RoomPreference},
     roles::{Category, Role},
-    room::RoomKind,
+    room::{RoomKind, RoomState},
     time::Timestamp,
 };
 
@@ -33,6 +34,41 @@ pub struct Synced {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schema(value_type = BTreeMap<String, Vec<u64>>)]
     pub badges: BTreeMap<RoomId, Badge>,
+}
+
+/// What the answer to `sync` also has when the request has the field `preferences`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct SyncedPreferences {
+    /// Left out if they are the ones that the request's cursor names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub preferences: Option<Preferences>,
+    /// Those of the `followed_threads` that have something to read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub threads: Vec<RoomState>,
+}
+
+/// A user's account and choices, as the routes below `/v1/users/@me` have them. A list of more than 1,000 entries is
+/// null, and has to be read from its route.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Preferences {
+    /// Names these contents.
+    pub cursor: String,
+    /// The account.
+    pub me: Me,
+    /// The blocked users.
+    #[schema(required)]
+    pub blocks: Option<Vec<UserId>>,
+    /// The chosen notification levels.
+    #[schema(required)]
+    pub notification_levels: Option<Vec<RoomNotificationLevel>>,
+    /// Keywords and quiet hours.
+    pub notification_settings: NotificationSettings,
+    /// The rooms that are favourites or marked as unread.
+    #[schema(required)]
+    pub room_preferences: Option<Vec<RoomPreference>>,
+    /// The 25 followed threads that were active last, by id.
+    pub followed_threads: Vec<RoomId>,
 }
 
 /// What a user has left to read in a room. On the wire it is `[head, read, mentions]`.

@@ -115,6 +115,7 @@ macro_rules! conformance_tests {
             crowds:
                 a_read_state_has_the_markers_and_the_mentions_after_them,
                 new_markers_only_move_forward_even_if_some_exist,
+                preferences_of_several_users_are_read_at_once_and_within_limits,
                 a_person_is_an_account_with_its_memberships,
                 participants_of_several_conversations_are_read_at_once,
                 members_who_join_together_are_stored_in_order_and_counted_once,

@@ -1,14 +1,40 @@
-//! What a user has chosen for a room (favourite, marked as unread), and whether the user is invisible.
+//! What a user has chosen for a room (favourite, marked as unread), whether the user is invisible, and all of a user's
+//! choices in one read.
 
-use std::fmt::Debug;
+use std::{collections::HashMap, fmt::Debug};
 
 use async_trait::async_trait;
 use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
-    rest::RoomPreference,
+    rest::{NotificationSettings, RoomPreference},
+    time::Timestamp,
 };
 
-use crate::error::StoreError;
+use crate::{error::StoreError, notifications::ChosenLevel};
+
+/// What a user has chosen. Each list is sorted by id.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct StoredPreferences {
+    /// The blocked users.
+    pub blocks: Vec<UserId>,
+    /// The notification levels that have not ended.
+    pub levels: Vec<ChosenLevel>,
+    /// Keywords and quiet hours.
+    pub notification_settings: NotificationSettings,
+    /// The rooms that are marked in some way.
+    pub rooms: Vec<RoomPreference>,
+    /// The followed threads that were active last.
+    pub followed_threads: Vec<RoomId>,
+}
+
+/// How long the lists of [`StoredPreferences`] get at most.
+#[derive(Debug, Clone, Copy)]
+pub struct PreferenceLimits {
+    /// Blocks, levels and rooms, each.
+    pub entries: usize,
+    /// Followed threads.
+    pub threads: usize,
+}
 
 /// A user's choices about rooms and presence.
 #[async_trait]
@@ -20,6 +46,14 @@ pub trait PreferenceStore: Send + Sync + Debug {
         after: Option<RoomId>,
         limit: usize,
     ) -> Result<Vec<RoomPreference>, StoreError>;
+
+    /// The preferences of those among `users` who have any at `now`, in one statement.
+    async fn preferences(
+        &self,
+        users: &[UserId],
+        now: Timestamp,
+        limits: PreferenceLimits,
+    ) -> Result<HashMap<UserId, StoredPreferences>, StoreError>;
 
     /// Records whether a room is a favourite of `user`.
     async fn set_favourite(&self, user: UserId, room: RoomId, favourite: bool) -> Result<(), StoreError>;

@@ -207,6 +207,7 @@ pub(super) fn sessions(parts: &Arc<Parts>) -> Sessions {
         registry: parts.sessions.clone(),
         snapshots: parts.snapshots.clone(),
         syncer: parts.syncer.clone(),
+        preferences: session::preferences::PreferenceLoader::new(parts.env.clone()),
         invalidator: parts.invalidator.clone(),
         directory: parts.directory.clone(),
         markers: parts.markers.clone(),

@@ -105,8 +105,8 @@ impl SessionState {
                     move |rooms: Rooms| async move { rooms.thread(caller, room, seq, title).await },
                 );
             }
-            Op::Sync { cursors, hidden } => {
-                if let Err(refusal) = Box::pin(self.sync(&connection, id, &cursors, hidden)).await {
+            Op::Sync { cursors, hidden, preferences } => {
+                if let Err(refusal) = Box::pin(self.sync(&connection, id, &cursors, hidden, preferences)).await {
                     connection.reply(Frame::refused(id, &refusal));
                 }
             }

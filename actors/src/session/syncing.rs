@@ -6,11 +6,11 @@ use futures_util::FutureExt as _;
 use hubbub_protocol::{
     error::Refusal,
     op::{Intents, Mode},
-    sync::ListCursors,
+    sync::{ListCursors, SyncedPreferences},
 };
 
-use super::state::SessionState;
-use crate::{answer::busy, connection::Connection, sync::Client};
+use super::{state::SessionState, threads};
+use crate::{answer::busy, connection::Connection, sync::{Client, Question}};
 
 impl SessionState {
     /// Answers request `re`, unless it is refused.
@@ -20,11 +20,16 @@ impl SessionState {
         re: u32,
         cursors: &ListCursors,
         is_hidden: bool,
+        preferences: Option<String>,
     ) -> Result<(), Refusal> {
         // An answer can be long. Waiting for a client that does not read would hold up the session's revocations.
         if connection.space_for_answer().now_or_never() != Some(true) {
             return Err(busy());
         }
+        let preferences = match preferences {
+            Some(cursor) => self.preferences_since(&cursor).await?,
+            None => SyncedPreferences::default(),
+        };
         self.set_hidden(connection, is_hidden).await;
         let live = self.snapshot.rooms.iter().filter(|(_, mode)| **mode == Mode::Live);
         let client = Client {
@@ -35,7 +40,15 @@ impl SessionState {
             is_hidden,
             live: live.map(|(room, _)| *room).collect(),
         };
-        self.deps.syncer.follow(client, re, cursors).await
+        self.deps.syncer.follow(client, Question { re, cursors, preferences }).await
+    }
+
+    async fn preferences_since(&self, cursor: &str) -> Result<SyncedPreferences, Refusal> {
+        let current = self.deps.preferences.get(self.caller.user).await?;
+        Ok(SyncedPreferences {
+            threads: threads::unread(&self.deps, self.caller.user, &current.followed_threads).await?,
+            preferences: (current.cursor != cursor).then(|| Arc::unwrap_or_clone(current)),
+        })
     }
 
     pub(super) async fn set_hidden(&mut self, connection: &Arc<dyn Connection>, is_hidden: bool) {

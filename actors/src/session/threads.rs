@@ -1,12 +1,17 @@
-//! The threads that `identify` and `resume` list: those with unread mentions of the user.
+//! The threads that a client is told of when it connects: those with unread mentions of the user, and those that the
+//! user follows.
+
+use std::sync::Arc;
 
 use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
+    error::Refusal,
     ids::{RoomId, UserId},
     push::RoomState,
 };
+use hubbub_storage::facts::Room;
 
 use super::Dependencies;
+use crate::answer::unless_refused;
 
 /// Threads in one answer, the newest: about 30 KB.
 const THREADS_MAX: usize = 100;
@@ -15,13 +20,28 @@ const THREADS_MAX: usize = 100;
 pub(super) async fn with_mentions(deps: &Dependencies, user: UserId) -> Result<Vec<RoomState>, Refusal> {
     let mut rooms = deps.markers.rooms_with_mentions(user);
     rooms.sort_unstable_by(|one, other| other.cmp(one));
-    let mut threads = Vec::new();
+    states(deps, user, rooms).await
+}
+
+/// Those of `threads` that the user may see and has something to read in.
+pub(super) async fn unread(
+    deps: &Dependencies,
+    user: UserId,
+    threads: &[RoomId],
+) -> Result<Vec<RoomState>, Refusal> {
+    let newest = deps.directory.newest(threads).await?;
+    let markers = deps.markers.of_all(user, threads.iter().copied());
+    let all = threads.iter().zip(newest).zip(markers);
+    let unread = all.filter(|((_, newest), (read, _))| newest.for_reader(user) > *read);
+    states(deps, user, unread.map(|((thread, _), _)| *thread).collect()).await
+}
+
+/// The first of `rooms` that are threads which the user may see.
+async fn states(deps: &Dependencies, user: UserId, rooms: Vec<RoomId>) -> Result<Vec<RoomState>, Refusal> {
+    let mut threads: Vec<Arc<Room>> = Vec::new();
     for room in rooms {
-        match deps.directory.access(user, room).await {
-            Ok(access) if access.room.parent.is_some() => threads.push(access.room),
-            Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
-            Ok(_) | Err(_) => {}
-        }
+        let access = unless_refused(deps.directory.access(user, room).await)?;
+        threads.extend(access.map(|access| access.room).filter(|room| room.parent.is_some()));
         if threads.len() == THREADS_MAX {
             break;
         }

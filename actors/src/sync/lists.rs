@@ -11,7 +11,7 @@ use hubbub_protocol::{
     error::Refusal,
     frame::Frame,
     ids::{CommunityId, RoomId, Seq, UserId},
-    sync::ListCursors,
+    sync::{ListCursors, SyncedPreferences},
 };
 use tokio::time::{Instant, sleep, timeout};
 
@@ -34,6 +34,15 @@ const TRIES_MAX: usize = 20;
 const REFRESHED_AT_ONCE: usize = 256;
 /// The pause after a failed read or a full connection, and how late the end of a timeout may be pushed.
 const RETRY_AFTER: Duration = Duration::from_millis(500);
+
+/// A `sync` request.
+#[derive(Debug)]
+pub(crate) struct Question<'a> {
+    pub(crate) re: u32,
+    pub(crate) cursors: &'a ListCursors,
+    /// What its answer has beside lists and badges.
+    pub(crate) preferences: SyncedPreferences,
+}
 
 /// A user's views, with what else has to be read before they can be told.
 struct Loaded {
@@ -100,15 +109,15 @@ impl Shared {
         }
     }
 
-    /// Answers request `re`, and keeps the client up to date from then on.
-    pub(super) async fn follow(&self, client: Client, re: u32, cursors: &ListCursors) -> Result<(), Refusal> {
+    /// Answers `sync`, and keeps the client up to date from then on.
+    pub(super) async fn follow(&self, client: Client, question: Question<'_>) -> Result<(), Refusal> {
         self.changes.watch();
         let threads = self.threads(&self.markers.rooms_with_mentions(client.user)).await?;
         for attempt in 0..TRIES_MAX {
             let loaded = self.load(client.user, &[], attempt == 0).await?;
             let mut state = self.state.lock();
             if !loaded.is_outdated(&state) {
-                self.answer(&mut state, (client, re), cursors, loaded, &threads);
+                self.answer(&mut state, client, question, loaded, &threads);
                 return Ok(());
             }
         }
@@ -118,8 +127,8 @@ impl Shared {
     fn answer(
         &self,
         state: &mut State,
-        (client, re): (Client, u32),
-        cursors: &ListCursors,
+        client: Client,
+        Question { re, cursors, preferences }: Question<'_>,
         loaded: Loaded,
         threads: &[Thread],
     ) {
@@ -144,7 +153,7 @@ impl Shared {
         badges.retain(|one| {
             wants_badges && (one.badge.is_unread() || one.badge.head > Seq(0) && sent.contains(&one.room))
         });
-        connection.reply(Frame::ok(re, &Synced { lists, left, badges: by_room(&badges) }));
+        connection.reply(Frame::ok(re, &Synced { lists, left, badges: by_room(&badges), preferences }));
         self.check_threads(state, user, threads);
     }
 

@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use hubbub_protocol::{
     ids::{CommunityId, RoomId},
-    sync::Badge,
+    sync::{Badge, SyncedPreferences},
 };
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
@@ -22,6 +22,13 @@ pub(super) type Json = Arc<RawValue>;
 
 pub(super) fn json(value: &impl Serialize) -> Json {
     to_raw_value(value).expect("wire types have string keys and no failing parts").into()
+}
+
+/// The cursor that names the contents made of these parts.
+pub(crate) fn cursor_of<'a>(parts: impl IntoIterator<Item = &'a str>) -> String {
+    let mut hash = Sha256::new();
+    parts.into_iter().for_each(|part| hash.update(part));
+    URL_SAFE_NO_PAD.encode(&hash.finalize()[..CURSOR_BYTES])
 }
 
 /// What a community's view has beside its rooms.
@@ -46,10 +53,9 @@ pub(super) struct View {
 impl View {
     pub(super) fn new(parts: Option<CommunityParts>, mut rooms: Vec<(RoomId, Json)>) -> Self {
         rooms.sort_unstable_by_key(|(room, _)| *room);
-        let mut hash = Sha256::new();
         let of_community = parts.iter().flat_map(|parts| [&parts.details, &parts.roles, &parts.categories]);
-        of_community.chain(rooms.iter().map(|(_, room)| room)).for_each(|part| hash.update(part.get()));
-        Self { parts, rooms, cursor: URL_SAFE_NO_PAD.encode(&hash.finalize()[..CURSOR_BYTES]) }
+        let cursor = cursor_of(of_community.chain(rooms.iter().map(|(_, room)| room)).map(|part| part.get()));
+        Self { parts, rooms, cursor }
     }
 
     pub(super) fn community(&self) -> Option<CommunityId> {
@@ -138,6 +144,8 @@ pub(super) struct Synced<'a> {
     pub(super) left: Vec<CommunityId>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) badges: BTreeMap<RoomId, Badge>,
+    #[serde(flatten)]
+    pub(super) preferences: SyncedPreferences,
 }
 
 /// The push that carries a [`Synced`].

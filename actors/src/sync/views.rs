@@ -8,7 +8,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     roles::Category,
     room::RoomKind,
-    sync::{CommunityDetails, ListedRoom},
+    sync::ListedRoom,
     time::Timestamp,
 };
 use hubbub_storage::facts::{Community, Policy, Room};
@@ -17,6 +17,7 @@ use parking_lot::Mutex;
 use super::view::{CommunityParts, Json, View, json};
 use crate::{
     bounded_cache::BoundedCache,
+    briefs::community_brief,
     directory::Directory,
     rights::{MemberContext, in_conversation},
 };
@@ -147,21 +148,11 @@ impl Views {
 
 impl Catalog {
     fn parts(&self, permissions: Permissions) -> CommunityParts {
-        let Community { id, name, description, avatar, owner, public, created_at, .. } = (*self.community).clone();
         let manages = permissions.has(Permissions::MANAGE_ROOM) || permissions.has(Permissions::MANAGE_ROLES);
         let categories: &[Category] = if manages { &self.policy.categories } else { &[] };
         CommunityParts {
-            id,
-            details: json(&CommunityDetails {
-                id,
-                name,
-                description,
-                avatar,
-                owner,
-                public,
-                created_at,
-                permissions,
-            }),
+            id: self.community.id,
+            details: json(&community_brief(&self.community, permissions)),
             roles: self.roles.clone(),
             categories: json(&categories),
         }

@@ -1,6 +1,7 @@
 //! A session that syncs: what it is told of lists and badges, and what it is spared.
 
 pub(crate) mod device;
+mod preferences;
 
 use std::{sync::atomic::Ordering, time::Duration};
 

@@ -149,10 +149,10 @@ async function store(user, room, key, text) {
 }
 
 const REQUESTS = {
-  sync(socket, user, { cursors = {}, hidden }) {
+  sync(socket, user, { cursors = {}, hidden, preferences }) {
     socket.data.hidden = hidden;
     socket.join(user.hasRole ? [COMMUNITY, ROLE] : COMMUNITY);
-    return synced(socket, cursors[COMMUNITY]);
+    return { ...synced(socket, cursors[COMMUNITY]), ...(!preferences && { preferences: { cursor: 'P', me: user.account } }) };
   },
   visibility(socket, user, { hidden }) {
     socket.data.hidden = hidden;
@@ -312,7 +312,6 @@ async function route({ method, url, headers }, body) {
   if (url === '/v1/evening' && !rooms.size) return createCommunity(body);
   const caller = verify(headers.authorization?.slice('Bearer '.length));
   const parts = url.split('/').slice(2);
-  if (url === '/v1/users/@me') return users.get(caller)?.account ?? (await query('names', [caller]))[0];
   if (url.startsWith('/v1/users?ids=')) return { items: await query('names', url.split('=')[1].split(',')) };
   if (method === 'PUT' && url.endsWith('/members/@me')) return query('join', caller);
   if (caller !== OWNER) throw new Error('forbidden');

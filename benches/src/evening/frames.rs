@@ -116,6 +116,9 @@ pub(crate) fn badges(push: &[u8]) -> impl Iterator<Item = (&[u8], [u64; 3])> {
     })
 }
 
+/// The key under which a member keeps the cursor of its preferences, beside those of its lists.
+pub(crate) const PREFERENCES: &str = "preferences";
+
 /// The cursors in the answer to `sync` or in a push, by their key in the next request.
 pub(crate) fn cursors(json: &[u8]) -> Result<Vec<(String, String)>> {
     #[derive(Deserialize)]
@@ -123,16 +126,18 @@ pub(crate) fn cursors(json: &[u8]) -> Result<Vec<(String, String)>> {
         ok: Option<Box<Synced>>,
         #[serde(default)]
         lists: Vec<List>,
+        preferences: Option<List>,
     }
     #[derive(Deserialize)]
     struct List {
         community: Option<String>,
         cursor: String,
     }
-    let synced: Synced = serde_json::from_slice(json)?;
-    let lists = synced.ok.map_or(synced.lists, |answer| answer.lists).into_iter();
+    let mut synced: Synced = serde_json::from_slice(json)?;
+    let Synced { lists, preferences, .. } = synced.ok.take().map_or(synced, |answer| *answer);
     let conversations = || hubbub_protocol::sync::CONVERSATIONS.to_owned();
-    Ok(lists.map(|list| (list.community.unwrap_or_else(conversations), list.cursor)).collect())
+    let lists = lists.into_iter().map(|list| (list.community.unwrap_or_else(conversations), list.cursor));
+    Ok(lists.chain(preferences.map(|of| (PREFERENCES.to_owned(), of.cursor))).collect())
 }
 
 #[cfg(test)]

@@ -7,6 +7,8 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use super::frames::PREFERENCES;
+
 const INTENTS: [&str; 7] = ["messages", "reactions", "members", "typing", "presence", "unread", "sync"];
 /// The old SDK follows no more rooms than this for badges.
 const FOLLOWED_MAX: usize = 1_000;
@@ -49,14 +51,15 @@ impl Page<'_> {
     /// `rooms` are all that the member sees.
     pub(crate) fn open<'r>(&self, token: &str, rooms: impl Iterator<Item = &'r str>) -> Script {
         let mut identify = json!({"token": token, "device": "bench"});
-        let (sync, me) = (self.sync(&BTreeMap::new()), Get("/users/@me".to_owned()));
+        let sync = self.sync(&BTreeMap::new());
         match self.client {
             Client::Sync => {
                 identify["intents"] = json!(INTENTS);
-                vec![vec![Ask("identify", identify), sync], self.enter(), vec![me]]
+                vec![vec![Ask("identify", identify), sync], self.enter()]
             }
-            Client::SocketIo => vec![vec![Ask("identify", identify)], vec![sync], self.enter(), vec![me]],
+            Client::SocketIo => vec![vec![Ask("identify", identify)], vec![sync], self.enter()],
             Client::Unread => {
+                let me = Get("/users/@me".to_owned());
                 let rest = [self.follow(rooms), self.read_community(), vec![List("/dms".to_owned()), me]];
                 vec![vec![Ask("identify", identify)], self.enter(), rest.into_iter().flatten().collect()]
             }
@@ -113,7 +116,9 @@ impl Page<'_> {
     }
 
     fn sync(&self, lists: &BTreeMap<String, String>) -> Request {
-        Ask("sync", json!({"cursors": lists, "hidden": self.open.is_none()}))
+        let mut lists = lists.clone();
+        let preferences = lists.remove(PREFERENCES).unwrap_or_default();
+        Ask("sync", json!({"cursors": lists, "hidden": self.open.is_none(), "preferences": preferences}))
     }
 
     fn enter(&self) -> Vec<Request> {

@@ -277,7 +277,7 @@ fn an_answer_to_nothing_is_ignored() {
 fn every_connection_syncs_from_the_lists_that_the_client_has() {
     let sync_of = |effects: Vec<Effect>| {
         let sync = |effect| match effect {
-            Effect::Send(id, Op::Sync { cursors, hidden }) => Some((id, cursors, hidden)),
+            Effect::Send(id, Op::Sync { cursors, hidden, .. }) => Some((id, cursors, hidden)),
             _ => None,
         };
         effects.into_iter().find_map(sync).expect("a sync")

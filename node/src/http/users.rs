@@ -5,7 +5,7 @@
 //! listed per community.
 
 use axum::{Json, extract::State, http::request::Parts};
-use hubbub_actors::{briefs::user_brief, peers::Fact};
+use hubbub_actors::{briefs::{own_account, user_brief}, peers::Fact};
 use hubbub_protocol::{error::Refusal, ids::UserId, limits::PAGE_MAX, push::Push, rest};
 use hubbub_storage::facts::User;
 use serde::Deserialize;
@@ -27,16 +27,6 @@ pub(super) fn rare_routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(update_me))
 }
 
-fn me_of(user: &User) -> rest::Me {
-    rest::Me {
-        user: user_brief(user),
-        email: user.email.clone(),
-        owner: user.owner,
-        unnamed_on_web: user.unnamed_on_web,
-        invisible: user.invisible,
-    }
-}
-
 async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
     let user = app.store().user(id).await?;
     Ok(user.ok_or_else(|| Refusal::not_found("user"))?)
@@ -51,7 +41,7 @@ async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
     )
 )]
 async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::Me>> {
-    Ok(Json(me_of(&find_user(&app, caller.user).await?)))
+    Ok(Json(own_account(&find_user(&app, caller.user).await?)))
 }
 
 /// Updates the caller's account and notifies their devices. Changing the password requires the current one and
@@ -88,7 +78,7 @@ async fn update_me(
         // The link can be asked for again.
         drop(app.mail.send_confirmation(user.id, language(&parts.headers, None)).await);
     }
-    let me = me_of(&user);
+    let me = own_account(&user);
     if let Ok(Value::Object(changed)) = serde_json::to_value(&me) {
         app.hub.push(user.id, &Push::User { changed });
     }

@@ -62,6 +62,7 @@ fn every_op_reads_back_in_both_formats() {
         Op::Sync {
             cursors: [(None, "c".to_owned()), (Some(room.as_community()), "d".to_owned())].into(),
             hidden: true,
+            preferences: Some("p".to_owned()),
         },
         Op::Visibility { hidden: false },
         Op::Search(Box::new(SearchQuestion {

@@ -73,11 +73,11 @@ impl Op {
                 ("watch", json!({"room": room, "window": [from, to]}))
             }
             Self::Search(question) => ("search", json!(question)),
-            Self::Sync { cursors, hidden } => {
+            Self::Sync { cursors, hidden, preferences } => {
                 let key = |list: Option<CommunityId>| list.map_or(CONVERSATIONS.to_owned(), |id| id.to_string());
                 let cursors: Map<_, _> =
                     cursors.iter().map(|(list, cursor)| (key(*list), cursor.as_str().into())).collect();
-                ("sync", json!({"cursors": cursors, "hidden": hidden.then_some(true)}))
+                ("sync", json!({"cursors": cursors, "hidden": hidden.then_some(true), "preferences": preferences}))
             }
             Self::Visibility { hidden } => ("visibility", json!({"hidden": hidden})),
         }

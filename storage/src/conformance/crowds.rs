@@ -4,6 +4,8 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use hubbub_protocol::{
     ids::{DeviceId, RoomId, Seq, UserId},
+    notification::NotificationLevel,
+    rest::{NotificationSettings, RoomPreference},
     room::RoomKind,
     time::Timestamp,
 };
@@ -20,7 +22,10 @@ use crate::{
     effect::but_for,
     facts::{Invite, Member, Sanction, SanctionKind, Session, User},
     members::Person,
+    notifications::ChosenLevel,
+    preferences::{PreferenceLimits, StoredPreferences},
     read_state::{MentionedRoom, ReadState},
+    threads::Follow,
 };
 
 const fn enters(room: RoomId, user: UserId) -> Effect {
@@ -74,6 +79,45 @@ pub async fn a_read_state_has_the_markers_and_the_mentions_after_them(store: Arc
     apply(&store, &[Effect::RemoveMention { user: None, room: group, seq: Seq(4) }]).await;
     assert_eq!(store.read_states(&[EVE]).await.expect("a read")[&EVE], ReadState::default());
     assert!(store.read_states(&[]).await.expect("a read").is_empty());
+}
+
+pub async fn preferences_of_several_users_are_read_at_once_and_within_limits(store: Arc<dyn Store>) {
+    let threads = [6_000, 6_001, 6_002, 6_003].map(RoomId::from_raw);
+    apply(&store, &threads.map(|thread| puts_thread(thread, "one"))).await;
+    for (thread, following) in threads.into_iter().zip([true, true, true, false]) {
+        store.put_follow(Follow::by_choice(thread, ADA, following, Seq(1))).await.expect("a write");
+    }
+    let level = |room, until| ChosenLevel { user: ADA, room, level: NotificationLevel::All, until };
+    let (lasting, ended) = (level(ROOM, Some(Timestamp(11))), level(OTHER_ROOM, Some(Timestamp(10))));
+    for level in [lasting, ended, ChosenLevel { user: BOB, ..level(ROOM, None) }] {
+        store.put_notification_level(level).await.expect("a write");
+    }
+    let settings = NotificationSettings { keywords: vec!["tide".to_owned()], quiet_hours: None };
+    store.put_notification_settings(ADA, &settings, Timestamp(1)).await.expect("a write");
+    store.set_favourite(ADA, ROOM, true).await.expect("a write");
+    store.set_unread_from(ADA, OTHER_ROOM, Some(Seq(4))).await.expect("a write");
+    for other in [EVE, BOB] {
+        store.set_block(ADA, other, true).await.expect("a write");
+    }
+
+    let read = async |entries| {
+        let limits = PreferenceLimits { entries, threads: 2 };
+        store.preferences(&[EVE, BOB, ADA, BOB], Timestamp(10), limits).await.expect("a read")
+    };
+    let of_ada = StoredPreferences {
+        blocks: vec![BOB, EVE],
+        levels: vec![lasting],
+        notification_settings: settings,
+        rooms: vec![
+            RoomPreference { room: ROOM, favourite: true, unread_from: None },
+            RoomPreference { room: OTHER_ROOM, favourite: false, unread_from: Some(Seq(4)) },
+        ],
+        followed_threads: threads[1..3].to_vec(),
+    };
+    let levels = vec![ChosenLevel { user: BOB, ..level(ROOM, None) }];
+    assert_eq!(read(5).await, [(ADA, of_ada), (BOB, StoredPreferences { levels, ..Default::default() })].into());
+    let cut = read(1).await;
+    assert_eq!((&cut[&ADA].blocks, cut[&ADA].rooms.len(), cut[&BOB].levels.len()), (&vec![BOB], 1, 1));
 }
 
 pub async fn new_markers_only_move_forward_even_if_some_exist(store: Arc<dyn Store>) {

@@ -1,13 +1,35 @@
 //! [`PreferenceStore`] in memory.
 
+use std::collections::HashMap;
+
 use async_trait::async_trait;
 use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
     rest::RoomPreference,
+    time::Timestamp,
 };
 
-use super::MemStore;
-use crate::{PreferenceStore, error::StoreError};
+use super::{MemStore, facts::Facts, threads::followed};
+use crate::{
+    PreferenceStore,
+    error::StoreError,
+    preferences::{PreferenceLimits, StoredPreferences},
+};
+
+fn preferences(facts: &Facts, user: UserId, now: Timestamp, limits: PreferenceLimits) -> StoredPreferences {
+    let blocks = facts.blocks.iter().filter(|(by, _)| *by == user).map(|(_, other)| *other);
+    let levels = facts.notification_levels.values().filter(|level| level.user == user && level.is_active(now));
+    let rooms = facts.room_preferences.iter().filter(|((owner, _), _)| *owner == user).map(|(_, room)| room);
+    let mut threads: Vec<_> = followed(facts, user, None, limits.threads).iter().map(|(room, _)| room.id).collect();
+    threads.sort_unstable();
+    StoredPreferences {
+        blocks: blocks.take(limits.entries).collect(),
+        levels: levels.take(limits.entries).copied().collect(),
+        notification_settings: facts.notification_settings.get(&user).map(|of| of.0.clone()).unwrap_or_default(),
+        rooms: rooms.take(limits.entries).cloned().collect(),
+        followed_threads: threads,
+    }
+}
 
 impl MemStore {
     async fn prefer(
@@ -34,6 +56,17 @@ impl PreferenceStore for MemStore {
         let all = &self.read("room preferences").await?.facts.room_preferences;
         let theirs = all.iter().filter(|((owner, room), _)| *owner == user && Some(*room) > after);
         Ok(theirs.take(limit).map(|(_, preference)| preference.clone()).collect())
+    }
+
+    async fn preferences(
+        &self,
+        users: &[UserId],
+        now: Timestamp,
+        limits: PreferenceLimits,
+    ) -> Result<HashMap<UserId, StoredPreferences>, StoreError> {
+        let facts = &self.read("preferences").await?.facts;
+        let all = users.iter().map(|user| (*user, preferences(facts, *user, now, limits)));
+        Ok(all.filter(|(_, theirs)| *theirs != StoredPreferences::default()).collect())
     }
 
     async fn set_favourite(&self, user: UserId, room: RoomId, favourite: bool) -> Result<(), StoreError> {

@@ -31,6 +31,11 @@ fn page(
     found
 }
 
+pub(super) fn followed(facts: &Facts, user: UserId, after: ThreadCursor, limit: usize) -> Vec<(Room, Timestamp)> {
+    let wanted = |room: &Room, _| facts.follows.get(&(room.id, user)).is_some_and(|follow| follow.following);
+    page(facts, wanted, after, limit)
+}
+
 pub(super) fn put(facts: &mut Facts, follow: Follow) {
     let stored = facts.follows.entry((follow.thread, follow.user)).or_insert(follow);
     if follow.version >= stored.version {
@@ -62,9 +67,7 @@ impl ThreadStore for MemStore {
         after: ThreadCursor,
         limit: usize,
     ) -> Result<Vec<(Room, Timestamp)>, StoreError> {
-        let facts = &self.read("threads").await?.facts;
-        let wanted = |room: &Room, _| facts.follows.get(&(room.id, user)).is_some_and(|follow| follow.following);
-        Ok(page(facts, wanted, after, limit))
+        Ok(followed(&self.read("threads").await?.facts, user, after, limit))
     }
 
     async fn follows(&self, threads: &[RoomId], user: Option<UserId>) -> Result<Vec<Follow>, StoreError> {

@@ -1,18 +1,80 @@
 //! [`PreferenceStore`] for the SQL databases.
 
+use std::collections::{BTreeSet, HashMap};
+
 use async_trait::async_trait;
 use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
+    notification::NotificationLevel,
     rest::RoomPreference,
+    time::Timestamp,
 };
 
 use super::{
-    Database,
+    Database, ListOf,
     columns::Columns,
     limit_of,
+    select::numbers,
     statement::{Statement, Value},
 };
-use crate::{PreferenceStore, error::StoreError};
+use crate::{
+    PreferenceStore,
+    error::StoreError,
+    notifications::ChosenLevel,
+    preferences::{PreferenceLimits, StoredPreferences},
+};
+
+/// The kinds of rows of [`preferences_sql`].
+const BLOCK: i64 = 0;
+const LEVEL: i64 = 1;
+const ROOM: i64 = 2;
+const THREAD: i64 = 3;
+const SETTINGS: i64 = 4;
+
+/// The statement behind [`PreferenceStore::preferences`]. A row has its kind, its user, an id, a number and a text.
+/// The parameters are the users, the time, and the limits for entries and threads.
+fn preferences_sql<D: Database>() -> String {
+    let wanted = D::list(1, ListOf::Numbers);
+    let rows = |kind: i64, columns: &str, table: &str, condition: &str, order: &str| {
+        format!(
+            "SELECT CAST({kind} AS bigint) AS kind, t.user_id, {columns}, \
+             row_number() OVER (PARTITION BY t.user_id ORDER BY {order}) AS place \
+             FROM {wanted} CROSS JOIN {table} t WHERE t.user_id = wanted.value{condition}"
+        )
+    };
+    let active_at = "(SELECT coalesce(r.active_at, r.created_at) FROM room r WHERE r.id = t.room_id)";
+    let lists = [
+        rows(BLOCK, "t.blocked_id AS id, CAST(NULL AS bigint) AS number, '' AS words", "user_block", "", "t.blocked_id"),
+        rows(LEVEL, "t.room_id, t.ends_at, t.level", "notification_level", " AND coalesce(t.ends_at > $2, true)", "t.room_id"),
+        rows(ROOM, "t.room_id, t.unread_from, CASE WHEN t.favourite THEN 'favourite' ELSE '' END", "room_preference", "", "t.room_id"),
+        rows(THREAD, "t.room_id, NULL, ''", "thread_follow", " AND t.following", &format!("{active_at} DESC NULLS LAST, t.room_id DESC")),
+        rows(SETTINGS, "0, NULL, t.body", "notification_settings", "", "t.user_id"),
+    ];
+    format!(
+        "SELECT kind, user_id, id, number, words FROM ({}) found \
+         WHERE place <= CASE kind WHEN {THREAD} THEN $4 ELSE $3 END ORDER BY id",
+        lists.join(" UNION ALL ")
+    )
+}
+
+/// Adds a row of [`preferences_sql`] to the preferences of its user.
+fn add(all: &mut HashMap<UserId, StoredPreferences>, row: &impl Columns) {
+    let (user, room) = (UserId::from_sql(row.number(1)), RoomId::from_sql(row.number(2)));
+    let (theirs, number, words) = (all.entry(user).or_default(), row.maybe_number(3), row.text(4));
+    match row.number(0) {
+        BLOCK => theirs.blocks.push(UserId::from_sql(row.number(2))),
+        LEVEL => {
+            let level = NotificationLevel::from_name(&words).unwrap_or_default();
+            theirs.levels.push(ChosenLevel { user, room, level, until: number.map(Timestamp) });
+        }
+        ROOM => {
+            let (favourite, unread_from) = (!words.is_empty(), number.map(Seq::from_sql));
+            theirs.rooms.push(RoomPreference { room, favourite, unread_from });
+        }
+        THREAD => theirs.followed_threads.push(room),
+        _ => theirs.notification_settings = serde_json::from_str(&words).unwrap_or_default(),
+    }
+}
 
 /// Sets one column, and deletes the row if nothing is left in it.
 async fn set<D: Database>(
@@ -51,6 +113,20 @@ impl<D: Database> PreferenceStore for D {
             unread_from: row.maybe_number(2).map(Seq::from_sql),
         };
         Ok(found.iter().map(of).collect())
+    }
+
+    async fn preferences(
+        &self,
+        users: &[UserId],
+        now: Timestamp,
+        limits: PreferenceLimits,
+    ) -> Result<HashMap<UserId, StoredPreferences>, StoreError> {
+        let users: BTreeSet<i64> = users.iter().map(|user| user.to_sql()).collect();
+        let asked = Statement::of(preferences_sql::<D>()).bind(numbers(users.into_iter())).bind(now.0);
+        let asked = asked.bind(limit_of(limits.entries)).bind(limit_of(limits.threads));
+        let mut all = HashMap::new();
+        self.read("preferences", asked).await?.iter().for_each(|row| add(&mut all, row));
+        Ok(all)
     }
 
     async fn set_favourite(&self, user: UserId, room: RoomId, favourite: bool) -> Result<(), StoreError> {

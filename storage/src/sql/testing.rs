@@ -174,6 +174,8 @@ async fn read_the_facts(store: &impl Store) {
     store.markers(one).await.expect("a read");
     store.mention_counts(one, &[room]).await.expect("a read");
     store.read_states(&[one]).await.expect("a read");
+    let limits = crate::preferences::PreferenceLimits { entries: 5, threads: 5 };
+    store.preferences(&[one], Timestamp(1), limits).await.expect("a read");
     store.memberships(&[one]).await.expect("a read");
     store.persons(&[one]).await.expect("a read");
     store.participants(&[room]).await.expect("a read");

@@ -44,7 +44,7 @@ export default function following({ node, open, isShort }) {
             const requests = await measure(async () => {
                 await page.visit(`/rooms/${room}`);
                 await sees(page, "Welcome aboard.");
-                await until(() => line.requests.some((request) => request.endsWith("/blocks")));
+                await until(() => line.requests.some((request) => request === "watch"));
             });
             // Marking the room as read is the reader's doing.
             assert.ok(
@@ -54,8 +54,9 @@ export default function following({ node, open, isShort }) {
             if (visit === "second")
                 assert.ok(!line.frames.some((frame) => frame.includes("galley")), "a list came again");
             // The rest comes by itself.
-            await until(() => line.requests.includes("watch") && line.requests.includes("GET /v1/users/@me"), 30_000);
+            await until(() => line.requests.some((request) => request.endsWith("/welcome")), 30_000);
             await page.waitForTimeout(SETTLE_MS);
+            assert.ok(!line.requests.some((request) => request.includes("/@me")), line.requests.join(", "));
         }
 
         await say(galley, "Soup is on.");

@@ -4,7 +4,6 @@ import { lazy, useEffect } from "react";
 import { useLocation } from "wouter";
 import { useGreeting } from "@/features/rooms/greet.ts";
 import { RoomContextMenu } from "@/features/rooms/room-context-menu.tsx";
-import { followThreads } from "@/features/threads/follow-threads.ts";
 import { useValue } from "@/lib/client.ts";
 import { shownPictures } from "@/parts/files/shown-picture.ts";
 import { followBlocks } from "@/parts/moderation/blocks.ts";
@@ -31,7 +30,6 @@ export default function Later() {
     useNotifications();
     useEffect(followLevels, []);
     useEffect(followMarks, []);
-    useEffect(followThreads, []);
     useEffect(followNotificationSettings, []);
     useGreeting();
     useUnmarking();

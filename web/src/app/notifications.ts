@@ -4,7 +4,6 @@ import { type NotifyReason, type Push, type RoomEntry, type RoomId, readMessage,
 import { useEffect } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
-import { hurry } from "@/lib/deferred.ts";
 import { levelOf } from "@/lib/notification-levels.ts";
 import { preferences } from "@/lib/preferences.ts";
 import { routes } from "@/lib/routes.ts";
@@ -75,8 +74,6 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     if (told.has(key) || (isLookedAt() && isOpen(id))) return;
     told.add(key);
     for (const old of told) if (told.size > TOLD_MAX) told.delete(old);
-    // Levels and quiet hours may still be waiting to be read.
-    await hurry();
     if (levelOf(id) === "none" || isQuiet(notificationSettings.get()?.quiet_hours, client.serverNow())) return;
     if (await isUndisturbed()) return;
     // A thread, or a room that was joined a moment ago, may not be known yet.

@@ -1,16 +1,13 @@
 /** The pages that take the whole window: the settings of a person and of a community, and the operator's. */
 
-import { lazy, useEffect } from "react";
+import { lazy } from "react";
 import { Route, Switch } from "wouter";
-import { hurry } from "@/lib/deferred.ts";
 
 const Settings = lazy(() => import("@/features/settings/settings.tsx"));
 const CommunitySettings = lazy(() => import("@/features/community/community-settings.tsx"));
 const Operator = lazy(() => import("@/features/operator/operator.tsx"));
 
 export default function SettingsPages() {
-    // These pages show the whole account.
-    useEffect(() => void hurry(), []);
     return (
         <Switch>
             <Route path="/settings/:section?">{({ section }) => <Settings section={section ?? "profile"} />}</Route>

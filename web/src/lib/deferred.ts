@@ -1,8 +1,6 @@
 /**
- * Requests that the first screen does not need, and those that only make up for pushes missed while disconnected.
- *
- * They wait until the person touches the page. What they bring mostly changes by the person's own hand on another
- * device, so a tab that is left alone has no use for it, and a crowd that reconnects does not ask all at once.
+ * Requests that the first screen does not need. They wait until the person touches the page: a tab that is left alone
+ * has little use for them, and a crowd that reconnects does not ask all at once.
  */
 
 /** After an input, the person counts as present for this long. */

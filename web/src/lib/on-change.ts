@@ -4,20 +4,13 @@ import type { Push, UserList } from "@hubbub/sdk";
 import { useEffect, useRef } from "react";
 import { client } from "./client.ts";
 
-/**
- * Calls `read` for each push that `concerns`, and after each connection, since pushes may have been missed. `later` may
- * put off that second kind.
- */
-export function onChange(
-    concerns: (push: Push) => unknown,
-    read: () => unknown,
-    later: (read: () => unknown) => unknown = read,
-): () => void {
+/** Calls `read` for each push that `concerns`, and after each connection, since pushes may have been missed. */
+export function onChange(concerns: (push: Push) => unknown, read: () => unknown): () => void {
     const { connection } = client.state;
     let readSince: number | null = null;
     const readIfNew = () => {
         const { phase, since } = connection.get();
-        if (phase === "ready" && since !== readSince) later(read);
+        if (phase === "ready" && since !== readSince) read();
         readSince = phase === "ready" ? since : null;
     };
     const stops = [connection.subscribe(readIfNew), client.on("push", (push) => void (concerns(push) && read()))];

@@ -16,10 +16,10 @@ use hubbub_protocol::{
     lists::Lists,
     op::{Intents, Op},
     push::Push,
-    sync::{Badge, Synced},
+    sync::{Badge, Synced, SyncedPreferences},
 };
 use parking_lot::Mutex;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::support::World;
 
@@ -43,7 +43,9 @@ impl Line {
             Ok(Push::Read { room, seq }) => self.lists.lock().read(room, seq),
             _ if value["ok"]["lists"].is_array() => {
                 let answer: Synced = serde_json::from_value(value["ok"].clone()).expect("the contract's shape");
-                assert_eq!(serde_json::json!(answer), value["ok"], "no field is unknown to clients");
+                let more: SyncedPreferences = serde_json::from_value(value["ok"].clone()).expect("likewise");
+                let known = [json!(answer), json!(more)].into_iter().filter_map(|part| part.as_object().cloned());
+                assert_eq!(Value::Object(known.flatten().collect()), value["ok"], "no field is unknown to clients");
                 self.lists.lock().apply_answer(answer);
             }
             _ => assert_ne!(value["ev"], "sync", "a push that clients cannot read"),
@@ -123,7 +125,7 @@ impl Device {
     }
 
     async fn sync(&self, hidden: bool) -> Value {
-        let answer = self.ask(Op::Sync { cursors: self.lists().cursors(), hidden }).await;
+        let answer = self.ask(Op::Sync { cursors: self.lists().cursors(), hidden, preferences: None }).await;
         assert!(answer["ok"].is_object(), "{answer}");
         answer["ok"].clone()
     }

@@ -28,7 +28,7 @@ use hubbub_storage::{
     integrations::{Delivery, Integration, IntegrationStore},
     members::{Grants, Person},
     notifications::ChosenLevel,
-    preferences::PreferenceStore,
+    preferences::{PreferenceLimits, PreferenceStore, StoredPreferences},
     push::{PushStore, PushSubscription},
     read_state::ReadState,
     saved::{Saved, SavedStore},
@@ -232,6 +232,7 @@ impl BackupSource for EndlessStore {}
 part! {
     PreferenceStore {}
     room_preferences(UserId, Option<RoomId>, usize) -> Vec<RoomPreference>;
+    preferences(&[UserId], Timestamp, PreferenceLimits) -> HashMap<UserId, StoredPreferences>;
     set_favourite(UserId, RoomId, bool) -> ();
     set_unread_from(UserId, RoomId, Option<Seq>) -> ();
     set_invisible(UserId, bool) -> ();

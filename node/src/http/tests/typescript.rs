@@ -5,6 +5,7 @@ use std::{collections::BTreeSet, fmt::Write as _, fs, path::Path};
 use hubbub_protocol::{
     event::{EventBody, EventKind},
     push::{Push, Resumed, RoomState, Subscribed},
+    sync::SyncedPreferences,
     rest::Sent,
 };
 use serde_json::{Map, Value};
@@ -18,7 +19,7 @@ const RENEW: &str = "HUBBUB_RENEW";
 
 /// The WebSocket's types, other than those it shares with REST.
 #[derive(OpenApi)]
-#[openapi(components(schemas(EventBody, Push, Resumed, RoomState, Sent, Subscribed)))]
+#[openapi(components(schemas(EventBody, Push, Resumed, RoomState, Sent, Subscribed, SyncedPreferences)))]
 struct Socket;
 
 #[test]

@@ -22,8 +22,8 @@ export interface ClientOptions extends ApiOptions {
     /** Work that nobody waits for starts after it. */
     restAfter?: Promise<unknown>;
     /**
-     * Requests that the first screen does not need wait for its result: the rest of the account, presence, the counts of
-     * replies, and the comparison of stored rooms. Asked at the start and after each connection; it must not reject.
+     * Requests that the first screen does not need wait for its result: the counts of replies, and the comparison
+     * of stored rooms. Asked at the start and after each connection; it must not reject.
      */
     defer?: () => Promise<unknown>;
 }

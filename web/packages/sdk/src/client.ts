@@ -28,8 +28,8 @@ import type {
     FieldsOf,
     Hello,
     Identified,
-    Me,
     Op,
+    Preferences,
     Resumed,
     RoomId,
     Seq,
@@ -65,6 +65,8 @@ export class Client extends Emitter<ClientEvents> {
     private readonly pushes: Pushes;
     private readonly threads: LaterThreads;
     private readonly timers: Timers;
+    /** The last ones that the server has sent. */
+    private preferences: Preferences | undefined;
     private isHidden = false;
     /** As this connection was last told. */
     private toldHidden = false;
@@ -75,24 +77,23 @@ export class Client extends Emitter<ClientEvents> {
         const { timers = plainTimers, now = Date.now, storage, storageAfter, restAfter } = options;
         const connection = () => this.connection;
         const isOpen = (room: RoomId) => this.timelines.isOpen(room);
-        const deferred = options.defer?.();
         this.now = now;
         this.timers = timers;
         this.clock = new Clock(now);
         this.api = new Api(options);
         this.state = new State(options.schedule);
         const learned = () => this.keep((cache) => cache.touch("people"));
-        this.people = new People(this.state, this.api, connection, now, timers, learned, deferred);
+        this.people = new People(this.state, this.api, connection, now, timers, learned);
         this.timelines = new Timelines(this.state, this.api, connection, timers, {
             restore: async (room) => (await this.cache)?.restore(room),
             changed: (room, action) => this.changed(room, action),
             moved: () => this.threads.follow(),
         });
-        this.timelines.countsLater = !!deferred;
+        this.timelines.countsLater = !!options.defer;
         this.threads = new LaterThreads(
             this.timelines,
             (Threads) => new Threads(this.api, timers, this.timelines),
-            deferred ?? restAfter,
+            options.defer?.() ?? restAfter,
         );
         this.outbox = new Outbox({
             state: this.state,
@@ -156,7 +157,11 @@ export class Client extends Emitter<ClientEvents> {
             sync: () => {
                 this.toldHidden = this.isHidden;
                 const cursors = this.directory.cursors();
-                return { cursors: this.state.accepts(this.restoredAt) ? cursors : {}, hidden: this.isHidden };
+                return {
+                    cursors: this.state.accepts(this.restoredAt) ? cursors : {},
+                    hidden: this.isHidden,
+                    preferences: this.preferences?.cursor ?? "",
+                };
             },
             ...(device ? { device } : {}),
             ...(makeSocket ? { makeSocket } : {}),
@@ -216,6 +221,7 @@ export class Client extends Emitter<ClientEvents> {
     private forget(): void {
         this.markers.unconfirmed.clear();
         this.changes.forget();
+        this.preferences = undefined;
         this.state.clear();
     }
 
@@ -300,17 +306,9 @@ export class Client extends Emitter<ClientEvents> {
         this.state.me.set({ ...this.state.me.get(), ...answer.user });
         this.keep((cache) => void cache.own(answer.user));
         this.people.learn([answer.user]);
+        this.learnPreferences(synced);
         this.directory.identified(answer, synced);
         this.comeBack({});
-        void Promise.resolve(this.options.defer?.() ?? this.options.restAfter)
-            .then(async () => {
-                if (!this.connection) return;
-                const me = await this.api.call<Me>("GET", "/v1/users/@me");
-                if (this.state.me.get()) this.state.me.set(me);
-            })
-            .catch(() => {
-                // The name is already known; the rest is read in the next session.
-            });
     }
 
     /** Discards the state from before the server was restored from a backup. The new session reloads it. */
@@ -326,8 +324,15 @@ export class Client extends Emitter<ClientEvents> {
     }
 
     private resumed(answer: Resumed, synced: Synced): void {
+        this.learnPreferences(synced);
         this.directory.resumed(answer, synced);
         this.comeBack(answer.rooms ?? {});
+    }
+
+    private learnPreferences({ preferences = this.preferences }: Synced = {}): void {
+        this.preferences = preferences;
+        this.state.preferences.set(preferences ?? null);
+        if (preferences) this.state.me.set(preferences.me);
     }
 
     private comeBack(subscribed: Resumed["rooms"]): void {

@@ -54,13 +54,16 @@ export class Directory {
         for (const [id, { read, mentions }] of Object.entries(markers)) {
             if (this.timelines.isLive(id)) badges[id] ??= [rooms[id]?.head ?? 0, read, mentions];
         }
-        // Without a badge a room has nothing unread, and a thread no mentions.
+        for (const { room, head, read, mentions } of synced.threads ?? []) badges[room] ??= [head, read, mentions];
+        // Without a badge a room or a followed thread has nothing unread, and any other thread no mentions.
+        const followed = this.state.preferences.get()?.followed_threads;
         const cleared = (room: RoomEntry) =>
             badges[room.id] || !isUnread(room)
                 ? room
-                : { ...room, read: room.parent ? room.read : room.head, mentions: 0 };
+                : { ...room, read: room.parent && !followed?.includes(room.id) ? room.read : room.head, mentions: 0 };
         this.state.setRooms([...this.state.rooms.get().values()].map(cleared));
-        if (threads.length) void this.use((reader) => reader.learn(threads));
+        const listed = [...threads, ...(synced.threads ?? [])];
+        if (listed.length) void this.use((reader) => reader.learn(listed));
         this.apply({ ...synced, badges }, true);
     }
 

@@ -35,24 +35,15 @@ export class NotificationLevels {
     constructor(private readonly client: Client) {}
 
     /**
-     * Applies pushes, and reads all levels after each connection, then calls `onRead`. From the second connection on,
-     * `defer` may put that read off. Rooms whose level is `all` get `unread` pushes. Returns a function to stop.
+     * Applies pushes, and takes all levels after each connection, then calls `onRead`. Rooms whose level is `all` get
+     * `unread` pushes. Returns a function to stop.
      */
-    follow(onRead?: () => void, defer?: (read: () => Promise<void>) => void): () => void {
+    follow(onRead?: () => void): () => void {
         const { connection, rooms, notificationLevels } = this.client.state;
         let readSince: number | null = null;
-        let isRead = false;
-        const read = () =>
-            this.read().then(
-                () => {
-                    isRead = true;
-                    onRead?.();
-                },
-                () => {},
-            );
         const readIfNew = () => {
             const { phase, since } = connection.get();
-            if (phase === "ready" && since !== readSince) void (isRead && defer ? defer(read) : read());
+            if (phase === "ready" && since !== readSince) this.read().then(onRead, () => {});
             readSince = phase === "ready" ? since : null;
         };
         const followLoud = () => this.client.timelines.followUnread(this, this.loudRooms());
@@ -118,7 +109,7 @@ export class NotificationLevels {
         clearTimeout(this.nextEnd?.timer);
         const read = () => {
             this.nextEnd = null;
-            this.read().catch(() => {});
+            this.read(true).catch(() => {});
         };
         this.nextEnd = {
             at,
@@ -126,10 +117,10 @@ export class NotificationLevels {
         };
     }
 
-    private read(): Promise<void> {
+    private read(hasEnded = false): Promise<void> {
         const { api, state } = this.client;
         return this.enqueue(
-            () => listNotificationLevels(api),
+            async () => (!hasEnded && state.preferences.get()?.notification_levels) || listNotificationLevels(api),
             (items) => {
                 const levels = new Map([...items.map(({ room, level }) => [room, level] as const), ...this.pushed]);
                 for (const { until } of items) this.readAt(until);

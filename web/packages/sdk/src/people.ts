@@ -41,7 +41,6 @@ export class People {
         private readonly now: () => number,
         private readonly timers: Timers,
         private readonly learned: () => void,
-        private readonly watchAfter?: Promise<unknown>,
     ) {}
 
     /** Looks up a person's name, unless it is known. */
@@ -120,8 +119,7 @@ export class People {
 
     /** If there are too many people, the most recently added ones are kept. */
     watchSoon(): void {
-        this.watchTimer ??= this.timers.set(async () => {
-            await this.watchAfter;
+        this.watchTimer ??= this.timers.set(() => {
             this.watchTimer = null;
             this.isOwed = this.isPaused;
             const users = [...this.watched.keys()].slice(-WATCHED_MAX);

@@ -41,13 +41,18 @@ export class Pushes {
                 break;
             case "user": {
                 // These are signals, not fields of the account.
-                if (push.conversation || /_changed/.test(`${Object.keys(push)}`)) break;
+                if (push.conversation) break;
+                this.state.preferences.set(null);
+                if (/_changed/.test(`${Object.keys(push)}`)) break;
                 const { ev: _, ...changed } = push;
                 const me = this.state.me.get();
                 if (me) this.state.me.set({ ...me, ...changed });
                 if (me) this.people.learn([{ ...me, ...changed }]);
                 break;
             }
+            case "notification_level":
+                this.state.preferences.set(null);
+                break;
             case "sync":
                 this.directory.apply(push);
                 break;

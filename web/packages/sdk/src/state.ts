@@ -7,7 +7,7 @@ import type { Category, Role } from "./gen/server.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";
 import { emptyTimeline, type Timeline } from "./timeline.ts";
-import type { Community, CommunityId, Limits, Me, NotificationLevel, Presence, RoomId, User, UserId } from "./types.ts";
+import type { Community, CommunityId, Limits, Me, NotificationLevel, Preferences, Presence, RoomId, User, UserId } from "./types.ts";
 
 export interface ConnectionState {
     readonly phase: Phase;
@@ -50,6 +50,8 @@ export class State {
     readonly lists: Cell<ReadonlyMap<string, HeldList>>;
     /** The rooms whose level is not the default. Empty unless `NotificationLevels` follows them. */
     readonly notificationLevels: Cell<Readonly<Record<RoomId, NotificationLevel>>>;
+    /** As the connection began with them. Null once a push has told of a change: read the routes then. */
+    readonly preferences: Cell<Preferences | null>;
     readonly timelines: Cells<RoomId, Timeline>;
     readonly access: Cells<RoomId, RoomAccess | null>;
     /** Why a room could not be opened or loaded. */
@@ -87,6 +89,7 @@ export class State {
         this.rooms = cell<ReadonlyMap<RoomId, RoomEntry>>(new Map());
         this.lists = cell<ReadonlyMap<string, HeldList>>(new Map());
         this.notificationLevels = cell({});
+        this.preferences = cell<Preferences | null>(null);
         this.timelines = cells<RoomId, Timeline>(() => emptyTimeline(this.me.get()?.id ?? null));
         this.access = cells<RoomId, RoomAccess | null>(() => null);
         this.failures = cells<RoomId, Refusal | null>(() => null);
@@ -124,6 +127,7 @@ export class State {
         this.rooms.set(new Map());
         this.lists.set(new Map());
         this.notificationLevels.set({});
+        this.preferences.set(null);
         const { timelines, access, failures, users, presence, typing, slowUntil, drafts } = this;
         for (const cells of [timelines, access, failures, users, presence, typing, slowUntil, drafts]) cells.clear();
     }

@@ -164,7 +164,8 @@ export type Identified = AnswerOf<"identify">;
 export type ThreadState = RoomState & { parent?: Room["parent"] };
 export type Resumed = AnswerOf<"resume">;
 /** The generated type has every field, but the server leaves out those that are empty. */
-export type Synced = Partial<server.Synced>;
+export type Synced = Partial<server.Synced & server.SyncedPreferences>;
+export type Preferences = server.Preferences;
 export type Subscribed = AnswerOf<"subscribe">;
 
 /** The fields of `data`, by the `type` of a room's event. */

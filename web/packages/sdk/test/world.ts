@@ -25,6 +25,7 @@ export class World {
     permissions = { c: "3", r: "3", t: "3" };
     /** The thread `t` of message 1. */
     thread = { title: "Tides", head: 0, read: 0, mentions: 0 };
+    preferences = { cursor: "P", me: ME, followed_threads: [] as string[] };
     /** More rooms of the community, and conversations, as `sync` lists them. */
     rooms: Partial<ListedRoom>[] = [];
     conversations: Partial<ListedRoom>[] = [];
@@ -146,6 +147,14 @@ export class World {
         };
     }
 
+    private preferred({ preferences: cursor }: Frame) {
+        const { preferences, thread } = this;
+        return {
+            ...(cursor !== preferences.cursor && { preferences }),
+            threads: preferences.followed_threads.length && thread.head > thread.read ? [this.room("t")] : [],
+        };
+    }
+
     private community() {
         return { id: "c", name: "Sea", permissions: this.permissions.c };
     }
@@ -198,7 +207,7 @@ export class World {
                 this.subscribed.clear();
                 return { ok: { session: "S", user: ME, communities: [], rooms: [], threads } };
             case "sync":
-                return { ok: this.synced(frame.cursors as Record<string, string>) };
+                return { ok: { ...this.synced(frame.cursors as Record<string, string>), ...this.preferred(frame) } };
             case "unsubscribe":
                 this.subscribed.delete(frame.room as string);
                 if (frame.room === "r") this.live.delete(socket);

@@ -2,19 +2,17 @@
 
 import { type NotificationSettings, readNotificationSettings } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
-import { defer } from "@/lib/deferred.ts";
 import { changes, onChange } from "@/lib/on-change.ts";
 import { createStore } from "@/lib/store.ts";
 
 export const notificationSettings = createStore<NotificationSettings | null>(null);
 
+const read = async () =>
+    client.state.preferences.get()?.notification_settings ?? readNotificationSettings(client.api);
+
 /** Returns a function that stops following. */
 export const followNotificationSettings = (): (() => void) =>
-    onChange(
-        changes("notification_settings"),
-        () => readNotificationSettings(client.api).then(notificationSettings.set, () => {}),
-        defer,
-    );
+    onChange(changes("notification_settings"), () => read().then(notificationSettings.set, () => {}));
 
 /** Whether `now` lies within the quiet hours. */
 export function isQuiet(hours: NotificationSettings["quiet_hours"], now: number): boolean {

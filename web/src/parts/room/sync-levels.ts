@@ -2,7 +2,6 @@
 
 import { asRefusal, NotificationLevels, type RoomId } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
-import { defer } from "@/lib/deferred.ts";
 import { LEVELS_COPY, type Level, type Levels, LOCAL_LEVELS, levelOf } from "@/lib/notification-levels.ts";
 import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
@@ -32,7 +31,7 @@ export function followLevels(): () => void {
     const stopFollowing = levels.follow(() => {
         uploadLocal();
         saveCopy();
-    }, defer);
+    });
     return () => {
         stopCopying();
         stopFollowing();

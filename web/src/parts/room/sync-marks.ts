@@ -11,7 +11,6 @@ import {
     setUnreadFrom,
 } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
-import { defer } from "@/lib/deferred.ts";
 import { changes, onChange } from "@/lib/on-change.ts";
 import { MARKS_COPY, type RoomMarks, roomMarks } from "@/lib/room-marks.ts";
 import { save } from "@/lib/storage.ts";
@@ -27,7 +26,8 @@ function show(marks: RoomMarks): void {
 
 async function read(): Promise<void> {
     const asked = ++version;
-    const all = await listRoomPreferences(client.api).catch(() => null);
+    const all =
+        client.state.preferences.get()?.room_preferences ?? (await listRoomPreferences(client.api).catch(() => null));
     if (all && asked === version) show(Object.fromEntries(all.map((mark) => [mark.room, mark])));
 }
 
@@ -57,4 +57,4 @@ export function markRead(room: RoomEntry): void {
 }
 
 /** Returns a function that stops following. */
-export const followMarks = (): (() => void) => onChange(changes("room_preferences"), read, defer);
+export const followMarks = (): (() => void) => onChange(changes("room_preferences"), read);
