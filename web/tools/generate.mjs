@@ -15,6 +15,7 @@ const SERVER_TYPES = {
     CommunityId: "CommunityId",
     Hit: "SearchHit",
     Message: "Message",
+    Preferences: "Preferences",
     Presence: "Presence",
     RoomId: "RoomId",
     RoomState: "RoomState",

@@ -7,7 +7,18 @@ import type { Category, Role } from "./gen/server.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";
 import { emptyTimeline, type Timeline } from "./timeline.ts";
-import type { Community, CommunityId, Limits, Me, NotificationLevel, Preferences, Presence, RoomId, User, UserId } from "./types.ts";
+import type {
+    Community,
+    CommunityId,
+    Limits,
+    Me,
+    NotificationLevel,
+    Preferences,
+    Presence,
+    RoomId,
+    User,
+    UserId,
+} from "./types.ts";
 
 export interface ConnectionState {
     readonly phase: Phase;

@@ -7,8 +7,7 @@ import { createStore } from "@/lib/store.ts";
 
 export const notificationSettings = createStore<NotificationSettings | null>(null);
 
-const read = async () =>
-    client.state.preferences.get()?.notification_settings ?? readNotificationSettings(client.api);
+const read = async () => client.state.preferences.get()?.notification_settings ?? readNotificationSettings(client.api);
 
 /** Returns a function that stops following. */
 export const followNotificationSettings = (): (() => void) =>

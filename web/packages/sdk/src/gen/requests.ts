@@ -308,11 +308,16 @@ export interface Requests {
             cursors?: Record<string, string>;
             /** As in `visibility`. */
             hidden?: boolean;
+            /** Asks for the user's preferences too: the cursor of those that the client holds, or empty. */
+            preferences?: string;
         };
         answer: {
             lists?: Array<server.ListChange>;
             left?: Array<server.CommunityId>;
             badges?: Record<string, Array<number>>;
+            preferences?: server.Preferences;
+            /** The followed threads that are unread. */
+            threads?: Array<server.RoomState>;
         };
     };
     /** Says whether anybody looks at the client. A hidden one gets no `typing` and no `presence`. */

@@ -1830,6 +1830,24 @@ export type PostMessage = {
     text: string;
 };
 
+/** A user's account and choices, as the routes below `/v1/users/@me` have them. A list of more than 1,000 entries is null, and has to be read from its route. */
+export type Preferences = {
+    /** The blocked users. */
+    blocks: UserId[] | null;
+    /** Names these contents. */
+    cursor: string;
+    /** The 25 followed threads that were active last, by id. */
+    followed_threads: RoomId[];
+    /** The account. */
+    me: Me;
+    /** The chosen notification levels. */
+    notification_levels: RoomNotificationLevel[] | null;
+    /** Keywords and quiet hours. */
+    notification_settings: NotificationSettings;
+    /** The rooms that are favourites or marked as unread. */
+    room_preferences: RoomPreference[] | null;
+};
+
 /** The presence of one user, as others see it. */
 export type Presence = {
     /** An emoji beside it. */
@@ -2366,7 +2384,7 @@ export type RoomPreview = {
     private: boolean;
 };
 
-/** A room in the answer to `identify`. */
+/** A room and how far the user has read it, as a client is told when it connects. */
 export type RoomState = {
     /** Its community. */
     community?: CommunityId;
@@ -2904,6 +2922,14 @@ export type Synced = {
     left: CommunityId[];
     /** In the answer every list; in a push those that have changed. */
     lists: ListChange[];
+};
+
+/** What the answer to `sync` also has when the request has the field `preferences`. */
+export type SyncedPreferences = {
+    /** Left out if they are the ones that the request's cursor names. */
+    preferences: Preferences;
+    /** Those of the `followed_threads` that have something to read. */
+    threads: RoomState[];
 };
 
 /** A thread, begun or found. */
