@@ -81,6 +81,11 @@ pub(crate) trait Database: Send + Sync + Debug {
     /// Exposes a list parameter as a table `wanted` with one column, `value`.
     fn list(parameter: usize, of: ListOf) -> String;
 
+    /// What follows a column to say that its value is in a list parameter.
+    fn in_list(parameter: usize, of: ListOf) -> String {
+        format!("IN (SELECT wanted.value FROM {})", Self::list(parameter, of))
+    }
+
     /// The hint after a table name that forces this index, for databases that need one.
     fn by_index(_index: &str) -> String {
         String::new()

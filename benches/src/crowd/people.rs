@@ -57,7 +57,8 @@ pub(super) async fn open(
             let session = sessions.identify(probe.clone(), 1, caller, String::new(), intents).await;
             let session = session.map_err(|code| anyhow!("a session was refused: {code:?}"))?;
             probe.answered.notified().await;
-            let sync = Op::Sync { cursors: ListCursors::new(), hidden: room.is_none(), preferences: Some(String::new()) };
+            let sync =
+                Op::Sync { cursors: ListCursors::new(), hidden: room.is_none(), preferences: Some(String::new()) };
             for op in
                 [sync].into_iter().chain(room.map(|room| Op::Subscribe { room, after: None, mode: Mode::Live }))
             {

@@ -23,8 +23,8 @@ use crate::{
 /// Work that a server puts off, such as writing read markers, belongs to the phase that caused it.
 const AFTERMATH: Duration = Duration::from_secs(1);
 /// Every kind of statement since the reset, the costliest first, on a line each.
-const STATEMENTS: &str = r"SELECT calls, round(total_exec_time), left(regexp_replace(query, '\s+', ' ', 'g'), 200)
-    FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%' ORDER BY total_exec_time DESC";
+const STATEMENTS: &str = r"SELECT calls, round(total_plan_time + total_exec_time), left(regexp_replace(query, '\s+', ' ', 'g'), 200)
+    FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%' ORDER BY 2 DESC";
 
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Statement {

@@ -35,7 +35,7 @@ const READS_MAX: u32 = 12;
 type Bound = Query<'static, Postgres, PgArguments>;
 
 fn bound(statement: &Statement) -> Bound {
-    let query = sqlx::query(AssertSqlSafe(statement.sql.clone().into_owned()));
+    let query = sqlx::query(AssertSqlSafe(statement.sql.clone().into_owned())).persistent(statement.is_cached);
     statement.values.iter().cloned().fold(query, bind)
 }
 
@@ -49,6 +49,13 @@ fn bind(query: Bound, value: Value) -> Bound {
         Value::Texts(texts) => {
             query.bind(texts.iter().map(|text| stored_text(text).into_owned()).collect::<Vec<_>>())
         }
+    }
+}
+
+fn array(parameter: usize, of: ListOf) -> String {
+    match of {
+        ListOf::Numbers => format!("${parameter}::bigint[]"),
+        ListOf::Texts => format!("${parameter}::text[]"),
     }
 }
 
@@ -185,11 +192,12 @@ impl Database for PostgresStore {
     );
 
     fn list(parameter: usize, of: ListOf) -> String {
-        let kind = match of {
-            ListOf::Numbers => "bigint",
-            ListOf::Texts => "text",
-        };
-        format!("unnest(${parameter}::{kind}[]) AS wanted(value)")
+        format!("unnest({}) AS wanted(value)", array(parameter, of))
+    }
+
+    // Unlike a subquery, this is no join, which stale statistics can turn into a loop over the list for each row.
+    fn in_list(parameter: usize, of: ListOf) -> String {
+        format!("= ANY({})", array(parameter, of))
     }
 
     fn pairs(parameter: usize) -> String {

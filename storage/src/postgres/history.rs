@@ -221,7 +221,7 @@ impl PostgresStore {
             return Ok(Vec::new());
         }
         let seqs = Value::Numbers(seqs.iter().map(|seq| seq.to_sql()).collect());
-        let rows = self.read("messages", Statement::of(AT).bind(room.to_sql()).bind(seqs)).await?;
+        let rows = self.read("messages", Statement::of(AT).uncached().bind(room.to_sql()).bind(seqs)).await?;
         Parts::of(&rows)?.messages()
     }
 
@@ -273,9 +273,10 @@ impl PostgresStore {
     }
 }
 
-/// The statement for a page of messages.
+/// The statement for a page of messages. It is not cached, or each connection would spend 100 ms on a generic plan for
+/// all partitions, only to find it too costly to use.
 pub(super) fn page(room: RoomId, window: Window, limit: usize) -> Statement {
-    let page = Statement::of(PAGE).bind(room.to_sql());
+    let page = Statement::of(PAGE).uncached().bind(room.to_sql());
     bounds(window, limit_of(limit)).into_iter().fold(page, Statement::bind)
 }
 

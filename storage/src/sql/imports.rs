@@ -1,4 +1,7 @@
 //! [`ImportStore`] for the SQL databases.
+//!
+//! An import fills the table faster than PostgreSQL gathers statistics, and without them a join or a list reads every row
+//! of the community. Each key is therefore looked up by a scalar subquery.
 
 use std::collections::HashMap;
 
@@ -16,15 +19,19 @@ impl<D: Database> ImportStore for D {
         kind: ImportKind,
         exts: &[String],
     ) -> Result<HashMap<String, (u64, Seq)>, StoreError> {
+        // `$2` is a subquery so that the planner cannot choose the partial index, which lacks `ext`.
+        let of_name =
+            "FROM imported WHERE community_id = $1 AND kind = (SELECT CAST($2 AS bigint)) AND ext = wanted.value";
         let sql = format!(
-            "SELECT ext, id, seq FROM imported WHERE community_id = $1 AND kind = $2 \
-             AND ext IN (SELECT wanted.value FROM {})",
+            "SELECT wanted.value, (SELECT id {of_name}), (SELECT seq {of_name}) FROM {}",
             D::list(3, ListOf::Texts)
         );
         let names = Statement::of(sql).bind(community.to_sql()).bind(i64::from(kind as u8)).bind(exts);
         let found = self.read("names of an archive", names).await?;
-        let name = |row: &D::Row| (row.text(0), (row.number(1).cast_unsigned(), Seq::from_sql(row.number(2))));
-        Ok(found.iter().map(name).collect())
+        let name = |row: &D::Row| {
+            Some((row.text(0), (row.maybe_number(1)?.cast_unsigned(), Seq::from_sql(row.number(2)))))
+        };
+        Ok(found.iter().filter_map(name).collect())
     }
 
     async fn imported_names(
@@ -33,15 +40,16 @@ impl<D: Database> ImportStore for D {
         kind: ImportKind,
         ids: &[u64],
     ) -> Result<HashMap<u64, String>, StoreError> {
+        // `max` of a plain column could be planned as a walk along the primary key.
         let sql = format!(
-            "SELECT id, ext FROM imported WHERE community_id = $1 AND kind = $2 AND kind <> 1 \
-             AND id IN (SELECT wanted.value FROM {})",
+            "SELECT wanted.value, (SELECT max(ext || '') FROM imported WHERE community_id = $1 AND kind = $2 AND kind <> 1 \
+             AND id = wanted.value) FROM {}",
             D::list(3, ListOf::Numbers)
         );
         let names = Statement::of(sql).bind(community.to_sql()).bind(i64::from(kind as u8));
         let ids = numbers(ids.iter().map(|id| id.cast_signed()));
         let found = self.read("names of an archive", names.bind(ids)).await?;
-        Ok(found.iter().map(|row| (row.number(0).cast_unsigned(), row.text(1))).collect())
+        Ok(found.iter().filter_map(|row| Some((row.number(0).cast_unsigned(), row.maybe_text(1)?))).collect())
     }
 
     async fn all_imported(

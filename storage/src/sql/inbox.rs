@@ -25,16 +25,16 @@ use crate::{
 };
 
 /// Selects the rows of a group; see [`grouped`].
-const THESE: &str =
-    "WHERE room_id = $1 AND seq = $2 AND cause = $3 AND recipient IN (SELECT wanted.value FROM {list})";
+const THESE: &str = "WHERE room_id = $1 AND seq = $2 AND cause = $3 AND recipient {in_list}";
 
 /// One statement for each run of notifications that differ only in their recipient, with the first of the run.
-/// `$1` to `$3` are the room, the seq and the cause, and `{list}` stands for the recipients, which are `$4`.
+/// `$1` to `$3` are the room, the seq and the cause, and `{list}` and `{in_list}` refer to the recipients, `$4`.
 fn grouped<'a, D: Database>(
     all: &'a [Notification],
     sql: &str,
 ) -> impl Iterator<Item = (Statement, &'a Notification)> + use<'a, D> {
-    let sql = sql.replace("{list}", &D::list(4, ListOf::Numbers));
+    let sql =
+        sql.replace("{list}", &D::list(4, ListOf::Numbers)).replace("{in_list}", &D::in_list(4, ListOf::Numbers));
     all.chunk_by(|one, other| *other == Notification { recipient: other.recipient, ..*one }).map(move |run| {
         let first = &run[0];
         let statement = Statement::of(sql.clone()).bind(first.room.to_sql()).bind(first.seq.to_sql());

@@ -25,7 +25,7 @@ fn add_uses(code: &str, uses: u32, now: Timestamp) -> Statement {
 #[async_trait]
 impl<D: Database> InviteStore for D {
     async fn invites_by_code(&self, codes: &[String]) -> Result<Vec<Invite>, StoreError> {
-        let sql = format!("invite WHERE code IN (SELECT wanted.value FROM {})", D::list(1, ListOf::Texts));
+        let sql = format!("invite WHERE code {}", D::in_list(1, ListOf::Texts));
         let found = self.read("an invite", selecting(rows::INVITE, Statement::of(sql).bind(codes))).await?;
         Ok(found.iter().map(rows::invite).collect())
     }

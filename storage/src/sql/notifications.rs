@@ -61,7 +61,7 @@ impl<D: Database> NotificationStore for D {
 
     async fn levels_of(&self, users: &[UserId], rooms: &[RoomId]) -> Result<Vec<ChosenLevel>, StoreError> {
         let theirs = among::<D>("notification_level WHERE user_id", users.iter().map(|user| user.to_sql()));
-        let there = format!(" AND room_id IN (SELECT wanted.value FROM {})", D::list(2, ListOf::Numbers));
+        let there = format!(" AND room_id {}", D::in_list(2, ListOf::Numbers));
         levels(self, theirs.then(&there).bind(numbers(rooms.iter().map(|room| room.to_sql())))).await
     }
 

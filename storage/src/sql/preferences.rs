@@ -44,15 +44,39 @@ fn preferences_sql<D: Database>() -> String {
     };
     let active_at = "(SELECT coalesce(r.active_at, r.created_at) FROM room r WHERE r.id = t.room_id)";
     let lists = [
-        rows(BLOCK, "t.blocked_id AS id, CAST(NULL AS bigint) AS number, '' AS words", "user_block", "", "t.blocked_id"),
-        rows(LEVEL, "t.room_id, t.ends_at, t.level", "notification_level", " AND coalesce(t.ends_at > $2, true)", "t.room_id"),
-        rows(ROOM, "t.room_id, t.unread_from, CASE WHEN t.favourite THEN 'favourite' ELSE '' END", "room_preference", "", "t.room_id"),
-        rows(THREAD, "t.room_id, NULL, ''", "thread_follow", " AND t.following", &format!("{active_at} DESC NULLS LAST, t.room_id DESC")),
+        rows(
+            BLOCK,
+            "t.blocked_id AS id, CAST(NULL AS bigint) AS number, '' AS words",
+            "user_block",
+            "",
+            "t.blocked_id",
+        ),
+        rows(
+            LEVEL,
+            "t.room_id, t.ends_at, t.level",
+            "notification_level",
+            " AND coalesce(t.ends_at > $2, true)",
+            "t.room_id",
+        ),
+        rows(
+            ROOM,
+            "t.room_id, t.unread_from, CASE WHEN t.favourite THEN 'favourite' ELSE '' END",
+            "room_preference",
+            "",
+            "t.room_id",
+        ),
+        rows(
+            THREAD,
+            "t.room_id, NULL, ''",
+            "thread_follow",
+            " AND t.following",
+            &format!("{active_at} DESC NULLS LAST, t.room_id DESC"),
+        ),
         rows(SETTINGS, "0, NULL, t.body", "notification_settings", "", "t.user_id"),
     ];
     format!(
         "SELECT kind, user_id, id, number, words FROM ({}) found \
-         WHERE place <= CASE kind WHEN {THREAD} THEN $4 ELSE $3 END ORDER BY id",
+         WHERE place <= CASE kind WHEN {THREAD} THEN CAST($4 AS bigint) ELSE $3 END ORDER BY id",
         lists.join(" UNION ALL ")
     )
 }

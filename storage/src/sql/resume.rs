@@ -12,23 +12,19 @@ use super::{
 };
 use crate::{error::StoreError, facts::ResumeState, resume::ResumeStore};
 
-/// Rows per `INSERT`, largest first, so that only three statements are ever prepared. Larger ones would not help:
-/// the SQLite driver looks up parameter names one by one.
-const RESUME_ROWS: [usize; 3] = [64, 8, 1];
+/// Rows per `INSERT`. More would not help: the SQLite driver looks up parameter names one by one.
+const RESUME_ROWS: usize = 64;
 
 fn put_resume_states(states: &[ResumeState]) -> Vec<Statement> {
     // One statement cannot upsert the same row twice.
     let newest: BTreeMap<SessionId, &ResumeState> = states.iter().map(|state| (state.session, state)).collect();
     let newest: Vec<&ResumeState> = newest.into_values().collect();
-    let (mut rest, mut statements) = (newest.as_slice(), Vec::new());
-    for rows in RESUME_ROWS {
-        while rest.len() >= rows {
-            let (some, after) = rest.split_at(rows);
-            statements.push(put_some_resume_states(some));
-            rest = after;
-        }
-    }
-    statements
+    let put = |some: &[&ResumeState]| match some.len() {
+        1 | RESUME_ROWS => put_some_resume_states(some),
+        // A statement for every other size would crowd out the cached ones.
+        _ => put_some_resume_states(some).uncached(),
+    };
+    newest.chunks(RESUME_ROWS).map(put).collect()
 }
 
 fn put_some_resume_states(states: &[&ResumeState]) -> Statement {

@@ -50,8 +50,7 @@ pub(super) fn from(sql: &'static str) -> Statement {
 
 /// Restricts the column that `sql` ends with to `ids`.
 pub(super) fn among<D: Database>(sql: &str, ids: impl Iterator<Item = i64>) -> Statement {
-    let list = D::list(1, ListOf::Numbers);
-    Statement::of(format!("{sql} IN (SELECT wanted.value FROM {list})")).bind(numbers(ids))
+    Statement::of(format!("{sql} {}", D::in_list(1, ListOf::Numbers))).bind(numbers(ids))
 }
 
 pub(super) fn after_of(after: Option<UserId>) -> i64 {

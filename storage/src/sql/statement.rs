@@ -12,6 +12,8 @@ pub(crate) struct Statement {
     pub(crate) values: Vec<Value>,
     /// What is taken when the statement violates a unique index; a failure of the database's if `None`.
     pub(crate) taken: Option<&'static str>,
+    /// Whether the connection keeps it prepared for the next time.
+    pub(crate) is_cached: bool,
 }
 
 /// What is bound to a parameter.
@@ -27,7 +29,7 @@ pub(crate) enum Value {
 
 impl Statement {
     pub(crate) fn of(sql: impl Into<Cow<'static, str>>) -> Self {
-        Self { sql: sql.into(), values: Vec::new(), taken: None }
+        Self { sql: sql.into(), values: Vec::new(), taken: None, is_cached: true }
     }
 
     /// Binds the next parameter.
@@ -39,6 +41,12 @@ impl Statement {
     /// The same with more text.
     pub(crate) fn then(mut self, sql: &str) -> Self {
         self.sql.to_mut().push_str(sql);
+        self
+    }
+
+    /// The same, prepared anew each time.
+    pub(crate) fn uncached(mut self) -> Self {
+        self.is_cached = false;
         self
     }
 

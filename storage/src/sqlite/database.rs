@@ -20,7 +20,8 @@ use crate::{
 type Bound = Query<'static, Sqlite, SqliteArguments>;
 
 fn bound(statement: Statement) -> Bound {
-    statement.values.into_iter().fold(sqlx::query(AssertSqlSafe(statement.sql.into_owned())), bind)
+    let query = sqlx::query(AssertSqlSafe(statement.sql.into_owned())).persistent(statement.is_cached);
+    statement.values.into_iter().fold(query, bind)
 }
 
 /// Lists are bound as JSON, so that one statement serves lists of every length.

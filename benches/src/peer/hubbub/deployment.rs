@@ -80,6 +80,8 @@ pub(crate) fn count_statements(database: &postgres::Server) {
     database.stop();
     database.start_again();
     database.sql("CREATE EXTENSION pg_stat_statements");
+    database.sql("ALTER SYSTEM SET pg_stat_statements.track_planning = on");
+    database.sql("SELECT pg_reload_conf()");
 }
 
 impl Deployment {

@@ -4,13 +4,15 @@
 //! Tables are filled first, because a full scan is the cheapest plan for a small one. Full scans are also disabled,
 //! so a plan that still has one lacks a usable index. An index scan without a condition is a full scan in disguise.
 
-use hubbub_protocol::ids::NodeId;
+use hubbub_protocol::ids::{CommunityId, NodeId};
 use serde_json::Value;
 use sqlx::{AssertSqlSafe, Executor as _, PgConnection, Row};
 
 use super::{EPOCH, SHARD, messages};
 use crate::{
     Effect, LogStore, ReadStateStore,
+    effect::ImportKind,
+    imports::ImportStore as _,
     postgres::{PostgresConfig, PostgresStore, testing::Database},
     sql::testing::{ADA, ROOM, Statements, run_all},
 };
@@ -169,4 +171,26 @@ async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_parti
         assert!(partitions.len() <= most, "{statement}\nlooks at {} partitions", partitions.len());
     }
     ReadStateStore::markers(&store, ADA).await.expect("the store still serves");
+}
+
+/// An import of 30,000 lines into a new database ran into the statement timeout.
+#[tokio::test]
+async fn imported_names_are_found_by_their_whole_key_in_a_table_without_statistics() {
+    let statements = Statements::listen();
+    let database = Database::fresh().await;
+    let options = database.url.options().clone();
+    let store = PostgresStore::open_with(&database.url, PostgresConfig::default(), options);
+    let (store, community) = (store.await.expect("a fresh store opens"), CommunityId::from_raw(1));
+    store.imported(community, ImportKind::User, &["ada".to_owned()]).await.expect("a read");
+    store.imported_names(community, ImportKind::User, &[1]).await.expect("a read");
+
+    let mut connection = database.connect().await;
+    let lookups: Vec<String> =
+        statements.planned().into_iter().filter(|sql| sql.contains("FROM imported WHERE")).collect();
+    assert_eq!(lookups.len(), 2);
+    for statement in lookups {
+        let plan = format!("{:#}", plan(&mut connection, &statement).await);
+        let conditions: Vec<&str> = plan.lines().filter(|line| line.contains("Index Cond")).collect();
+        assert!(!conditions.is_empty() && conditions.iter().all(|line| line.contains("wanted.value")), "{plan}");
+    }
 }

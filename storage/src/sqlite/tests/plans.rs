@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// What may be read whole: a list bound to the statement, and what a statement made itself.
-const READ_WHOLE: [&str; 5] = ["json_each", "wanted", "newest", "who", "CONSTANT ROW"];
+const READ_WHOLE: [&str; 7] = ["json_each", "wanted", "newest", "who", "found", "(subquery", "CONSTANT ROW"];
 /// A step that goes through a room from its first event on.
 const WHOLE_ROOM: &str = "SEARCH message USING PRIMARY KEY (room_id=?)";
 /// The statements that may: a count for operators, the newest seq, for which SQLite looks at the end of the room alone,
