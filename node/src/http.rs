@@ -120,7 +120,7 @@ impl Modify for Security {
 )]
 struct Api;
 
-/// The routes that neither a page load nor a message calls: administration, settings, joining and signing in.
+/// The routes that no page load, message or join calls: administration, settings and signing in.
 ///
 /// This function and those that it calls are `#[inline]`, so that their handlers are compiled in the crate of the
 /// command line, which release builds do not optimise (docs/decisions/0015-build-time.md).
@@ -132,7 +132,6 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(communities::rare_routes())
         .merge(rooms::rare_routes())
         .merge(directory::routes())
-        .merge(invites::routes())
         .merge(automod::routes())
         .merge(blocks::routes())
         .merge(overwrites::routes())
@@ -184,6 +183,7 @@ fn routes(rare: OpenApiRouter<App>) -> (Router<App>, utoipa::openapi::OpenApi) {
         .merge(auth::routes())
         .merge(users::routes())
         .merge(communities::routes())
+        .merge(invites::routes())
         .merge(rooms::routes())
         .merge(messages::routes())
         .merge(events::routes())

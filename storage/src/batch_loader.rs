@@ -30,6 +30,8 @@ use crate::error::StoreError;
 const KEYS_MAX: usize = 1_000;
 /// A batch is read once no new key has arrived for this long.
 const QUIET_FOR: Duration = Duration::from_millis(3);
+/// The same in a [patient](BatchLoader::patient) loader.
+const PATIENT_QUIET_FOR: Duration = Duration::from_millis(8);
 /// From this many keys on it is a rush; a rush comes in waves, so its quiet period is longer.
 const RUSH_KEYS: usize = 300;
 const RUSH_QUIET_FOR: Duration = Duration::from_millis(15);
@@ -61,7 +63,8 @@ struct Inner<K, V> {
     read: Box<Read<K, V>>,
     queue: Mutex<Queue<K, V>>,
     reads: AtomicU64,
-    is_eager: bool,
+    /// Zero in an eager loader.
+    quiet_for: Duration,
 }
 
 struct Queue<K, V> {
@@ -87,7 +90,15 @@ where
     pub fn new(
         read: impl Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync + 'static,
     ) -> Self {
-        Self::with(Box::new(read), false)
+        Self::with(Box::new(read), QUIET_FOR)
+    }
+
+    /// A loader that waits a little longer for more keys. For the reads of a client that connects: a cluster divides
+    /// a storm of those among its nodes, each of which would otherwise read a few keys at a time.
+    pub fn patient(
+        read: impl Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync + 'static,
+    ) -> Self {
+        Self::with(Box::new(read), PATIENT_QUIET_FOR)
     }
 
     /// A loader that never waits for more keys: a batch is what arrived during the previous one. For the steps of a
@@ -95,12 +106,12 @@ where
     pub fn eager(
         read: impl Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync + 'static,
     ) -> Self {
-        Self::with(Box::new(read), true)
+        Self::with(Box::new(read), Duration::ZERO)
     }
 
-    fn with(read: Box<Read<K, V>>, is_eager: bool) -> Self {
+    fn with(read: Box<Read<K, V>>, quiet_for: Duration) -> Self {
         let queue = Queue { waiters: HashMap::new(), reading: false, requests: 0 };
-        Self(Arc::new(Inner { read, queue: Mutex::new(queue), reads: AtomicU64::new(0), is_eager }))
+        Self(Arc::new(Inner { read, queue: Mutex::new(queue), reads: AtomicU64::new(0), quiet_for }))
     }
 
     /// The value of `key`, if there is one.
@@ -178,7 +189,7 @@ where
                 Ok(found) => send_values(batch, found),
                 Err(error) => send_error(batch, &BatchLoadError::Store(Arc::new(error))),
             }
-            if !this.is_eager {
+            if !this.quiet_for.is_zero() {
                 this.wait_for_more(requests >= STORM_REQUESTS).await;
             }
         }
@@ -205,7 +216,7 @@ where
         let start = Instant::now();
         let mut waiting = self.queue.lock().waiters.len();
         while (waiting > 0 || expects_more) && waiting < KEYS_MAX && start.elapsed() < WAIT_MAX {
-            tokio::time::sleep(if waiting < RUSH_KEYS { QUIET_FOR } else { RUSH_QUIET_FOR }).await;
+            tokio::time::sleep(if waiting < RUSH_KEYS { self.quiet_for } else { RUSH_QUIET_FOR }).await;
             let now = self.queue.lock().waiters.len();
             if now == waiting {
                 return;
@@ -305,6 +316,22 @@ mod tests {
             reply.await.expect("a task").expect("a value");
         }
         assert!(loader.reads() <= 45, "{} reads in 4 s", loader.reads());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_patient_loader_batches_keys_that_arrive_milliseconds_apart() {
+        let loader = Arc::new(BatchLoader::patient(|keys: Vec<u32>| {
+            tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
+        }));
+        let mut asked = tokio::task::JoinSet::new();
+        for key in 0..400 {
+            let loader = loader.clone();
+            asked.spawn(async move { loader.get(key).await.expect("a value") });
+            // The first two overlap; the others would each find a plain loader idle.
+            tokio::time::sleep(Duration::from_millis(if key == 0 { 1 } else { 7 })).await;
+        }
+        asked.join_all().await;
+        assert!(loader.reads() <= 35, "{} reads in 2.8 s", loader.reads());
     }
 
     #[tokio::test(start_paused = true)]

@@ -24,7 +24,7 @@ pub(crate) struct PreferenceLoader(BatchLoader<UserId, Arc<Preferences>>);
 
 impl PreferenceLoader {
     pub(crate) fn new(env: Arc<Env>) -> Self {
-        Self(BatchLoader::new(move |users| read(env.clone(), users).boxed()))
+        Self(BatchLoader::patient(move |users| read(env.clone(), users).boxed()))
     }
 
     pub(super) async fn get(&self, user: UserId) -> Result<Arc<Preferences>, Refusal> {

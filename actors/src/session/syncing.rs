@@ -10,7 +10,11 @@ use hubbub_protocol::{
 };
 
 use super::{state::SessionState, threads};
-use crate::{answer::busy, connection::Connection, sync::{Client, Question}};
+use crate::{
+    answer::busy,
+    connection::Connection,
+    sync::{Client, Question},
+};
 
 impl SessionState {
     /// Answers request `re`, unless it is refused.

@@ -61,7 +61,7 @@ impl SessionStatuses {
     #[must_use]
     pub fn new(store: Arc<dyn Store>, access_ttl: Duration) -> Self {
         Self {
-            read: BatchLoader::new(move |sids| {
+            read: BatchLoader::patient(move |sids| {
                 let store = store.clone();
                 async move { store.signed_in(&sids).await }.boxed()
             }),

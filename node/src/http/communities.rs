@@ -20,7 +20,12 @@ use super::{
 use crate::state::App;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(mine)).routes(routes!(get)).routes(routes!(members)).routes(routes!(member))
+    OpenApiRouter::new()
+        .routes(routes!(mine))
+        .routes(routes!(get))
+        .routes(routes!(members))
+        .routes(routes!(member))
+        .routes(routes!(join_or_own, remove_member))
 }
 
 #[inline]
@@ -29,7 +34,6 @@ pub(super) fn rare_routes() -> OpenApiRouter<App> {
         .routes(routes!(create))
         .routes(routes!(update, delete))
         .routes(routes!(hand_over))
-        .routes(routes!(join_or_own, remove_member))
         .routes(routes!(log))
 }
 

@@ -21,7 +21,6 @@ const ALPHABET: &[u8] = b"23456789abcdefghijkmnpqrstuvwxyz";
 /// Length of a code: 12 × 5 bits are beyond guessing at any rate a node answers.
 const CODE_CHARS: usize = 12;
 
-#[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(create, list)).routes(routes!(revoke)).routes(routes!(preview, accept))
 }

@@ -5,7 +5,10 @@
 //! listed per community.
 
 use axum::{Json, extract::State, http::request::Parts};
-use hubbub_actors::{briefs::{own_account, user_brief}, peers::Fact};
+use hubbub_actors::{
+    briefs::{own_account, user_brief},
+    peers::Fact,
+};
 use hubbub_protocol::{error::Refusal, ids::UserId, limits::PAGE_MAX, push::Push, rest};
 use hubbub_storage::facts::User;
 use serde::Deserialize;

@@ -5,8 +5,8 @@ use std::{collections::BTreeSet, fmt::Write as _, fs, path::Path};
 use hubbub_protocol::{
     event::{EventBody, EventKind},
     push::{Push, Resumed, RoomState, Subscribed},
-    sync::SyncedPreferences,
     rest::Sent,
+    sync::SyncedPreferences,
 };
 use serde_json::{Map, Value};
 use utoipa::OpenApi;
