@@ -22,6 +22,7 @@ mod gather;
 mod job;
 mod load;
 mod pace;
+mod recent;
 mod task;
 
 use std::{
@@ -33,16 +34,17 @@ use std::{
 };
 
 use futures_util::future::join_all;
-use hubbub_protocol::{ids::Epoch, ports::Placement, shard::ShardId};
-use hubbub_storage::{Store, StoreError};
+use hubbub_protocol::{ids::Epoch, shard::ShardId};
+use hubbub_storage::StoreError;
 use tokio::sync::{Notify, mpsc, oneshot};
 
 pub use self::job::{APPENDER_QUEUE_MAX, Append};
+pub(crate) use self::recent::RecentEvents;
 use self::{
     job::{BetweenBatches, Job, LINGER_APPENDS},
     task::Task,
 };
-use crate::{env::Env, meter::Meters};
+use crate::env::Env;
 
 /// A handle to an appender.
 #[derive(Debug, Clone)]
@@ -57,13 +59,13 @@ pub struct Appender {
 impl Appender {
     /// Starts the appender's task; it ends when the last handle is gone and all is settled.
     #[must_use]
-    pub fn start(store: Arc<dyn Store>, placement: Arc<dyn Placement>, meters: Arc<Meters>) -> Self {
+    fn start(env: &Env, recent: Arc<RecentEvents>) -> Self {
         let (jobs, queue) = mpsc::channel(APPENDER_QUEUE_MAX);
         let (appended, batches) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicU64::new(0)));
         let commit_now = Arc::new(Notify::new());
         let appender =
             Self { jobs, commit_now: commit_now.clone(), appended: appended.clone(), batches: batches.clone() };
-        tokio::spawn(Task::new(store, placement, appended, batches, meters).run(queue, commit_now));
+        tokio::spawn(Task::new(env, appended, batches, recent).run(queue, commit_now));
         appender
     }
 
@@ -151,29 +153,33 @@ pub type ShardsToRelease = BTreeMap<ShardId, Option<Epoch>>;
 
 /// The appenders of a node: each serves the shards whose numbers leave the same remainder.
 #[derive(Debug)]
-pub struct Appenders(Vec<Appender>);
+pub struct Appenders {
+    all: Vec<Appender>,
+    pub(crate) recent: Arc<RecentEvents>,
+}
 
 impl Appenders {
     /// Starts as many as the configuration says.
     #[must_use]
     pub fn start(env: &Env) -> Self {
-        let start = |_| Appender::start(env.store.clone(), env.ports.placement.clone(), env.meters.clone());
-        Self((0..env.config.appenders.max(1)).map(start).collect())
+        let recent = Arc::<RecentEvents>::default();
+        let all = (0..env.config.appenders.max(1)).map(|_| Appender::start(env, recent.clone())).collect();
+        Self { all, recent }
     }
 
     fn number(&self, shard: ShardId) -> usize {
-        usize::try_from(shard.0).unwrap_or(0) % self.0.len()
+        usize::try_from(shard.0).unwrap_or(0) % self.all.len()
     }
 
     /// The appender of a shard.
     #[must_use]
     pub fn of(&self, shard: ShardId) -> &Appender {
-        &self.0[self.number(shard)]
+        &self.all[self.number(shard)]
     }
 
     /// Waits until everything handed in before is settled, in all of them.
     pub async fn barrier(&self) {
-        for appender in &self.0 {
+        for appender in &self.all {
             appender.barrier().await;
         }
     }
@@ -184,7 +190,7 @@ impl Appenders {
             let its = shards.iter().filter(|(shard, _)| self.number(**shard) == number);
             its.map(|(shard, newer)| (*shard, *newer)).collect()
         };
-        let parts = self.0.iter().enumerate().map(|(number, appender)| (appender, of(number)));
+        let parts = self.all.iter().enumerate().map(|(number, appender)| (appender, of(number)));
         let released: Vec<_> = parts
             .filter(|(_, shards)| !shards.is_empty())
             .map(|(appender, shards)| appender.release(shards))
@@ -195,12 +201,12 @@ impl Appenders {
     /// How many appends wait.
     #[must_use]
     pub fn waiting(&self) -> usize {
-        self.0.iter().map(Appender::waiting).sum()
+        self.all.iter().map(Appender::waiting).sum()
     }
 
     /// Events appended and batches committed since the start.
     #[must_use]
     pub fn counts(&self) -> (u64, u64) {
-        self.0.iter().map(Appender::counts).fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1))
+        self.all.iter().map(Appender::counts).fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1))
     }
 }

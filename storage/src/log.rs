@@ -16,7 +16,7 @@ use hubbub_protocol::{
 };
 
 use crate::{
-    append::{AppendBatch, AppendOutcome},
+    append::{AppendBatch, AppendOutcome, NewEvent},
     error::StoreError,
     info::{Durability, StoreInfo},
     pool::PoolStatus,
@@ -55,6 +55,13 @@ pub struct StoredEvent {
     /// The encoded push as it was appended; once its message is deleted, without the text
     /// ([`hubbub_protocol::event::redaction`]).
     pub push: Bytes,
+}
+
+impl From<&NewEvent> for StoredEvent {
+    fn from(event: &NewEvent) -> Self {
+        let NewEvent { room, seq, shard_seq, kind, by, ts, .. } = *event;
+        Self { room, seq, shard_seq, kind, by, ts, push: event.push.clone() }
+    }
 }
 
 /// A room's newest message that is neither deleted nor imported, with the data needed to tell whether a user has

@@ -26,8 +26,9 @@ use super::{
     job::{Append, BetweenBatches, Job, LINGER_APPENDS},
     load::Load,
     pace::Pace,
+    recent::RecentEvents,
 };
-use crate::meter::Meters;
+use crate::{env::Env, meter::Meters};
 
 /// Pause between two tries to learn what became of a batch.
 const RESOLVE_PAUSE: Duration = Duration::from_millis(100);
@@ -50,17 +51,18 @@ pub(super) struct Task {
     appended: Arc<AtomicU64>,
     batches: Arc<AtomicU64>,
     meters: Arc<Meters>,
+    recent: Arc<RecentEvents>,
 }
 
 impl Task {
     pub(super) fn new(
-        store: Arc<dyn Store>,
-        placement: Arc<dyn Placement>,
+        env: &Env,
         appended: Arc<AtomicU64>,
         batches: Arc<AtomicU64>,
-        meters: Arc<Meters>,
+        recent: Arc<RecentEvents>,
     ) -> Self {
-        Self { store, placement, fences: HashMap::new(), appended, batches, meters }
+        let (store, placement, meters) = (env.store.clone(), env.ports.placement.clone(), env.meters.clone());
+        Self { store, placement, fences: HashMap::new(), appended, batches, meters, recent }
     }
 
     pub(super) async fn run(mut self, mut queue: mpsc::Receiver<Job>, commit_now: Arc<Notify>) {
@@ -255,6 +257,7 @@ impl Task {
                 if let Some(fence) = self.fences.get_mut(&part.shard) {
                     fence.head = part.new_head();
                 }
+                self.recent.add(part);
                 return true;
             }
             AppendOutcome::Conflict { head } if head == part.old_head => {}

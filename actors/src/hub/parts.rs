@@ -244,6 +244,7 @@ pub(super) fn notifications(parts: &Parts) -> Notifications {
         notifier: parts.notifier.clone(),
         member_lists: parts.member_lists.clone(),
         rooms: parts.rooms.clone(),
+        recent: parts.appenders.recent.clone(),
         backlog: notifications::Backlog::default(),
         keywords: tokio::sync::Mutex::default(),
     })

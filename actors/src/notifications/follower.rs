@@ -68,7 +68,10 @@ impl Follower {
             let (mut events, mut reached) = (Vec::new(), BTreeMap::new());
             while let Some(shard) = shards.next_if(|_| events.len() < PAGE) {
                 let Some(position) = self.positions.get(&shard) else { continue };
-                let page = deps.env.store.feed(shard, *position, PAGE).await.or_unavailable()?;
+                let page = match deps.recent.take(shard, *position) {
+                    Some(events) => events,
+                    None => deps.env.store.feed(shard, *position, PAGE).await.or_unavailable()?,
+                };
                 reached.extend(page.last().map(|last| (shard, last.shard_seq)));
                 self.behind.extend((page.len() == PAGE).then_some(shard));
                 events.extend(page);

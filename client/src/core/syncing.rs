@@ -20,7 +20,10 @@ impl Core {
         if self.intents.has(Intents::SYNC) {
             let id = self.next_id();
             self.pending.insert(id, PendingRequest::Sync);
-            effects.push(Effect::Send(id, Op::Sync { cursors: self.syncing.lists.cursors(), hidden, preferences: None }));
+            effects.push(Effect::Send(
+                id,
+                Op::Sync { cursors: self.syncing.lists.cursors(), hidden, preferences: None },
+            ));
         } else if hidden {
             effects.push(self.send_unanswered(Op::Visibility { hidden }));
         }

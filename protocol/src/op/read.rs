@@ -82,7 +82,11 @@ impl Op {
             }
             "watch" => Self::Watch(watched(fields)?),
             "search" => Self::Search(Box::new(searched(fields)?)),
-            "sync" => Self::Sync { cursors: list_cursors(fields)?, hidden: fields.flag("hidden")?, preferences: fields.maybe_text("preferences")? },
+            "sync" => Self::Sync {
+                cursors: list_cursors(fields)?,
+                hidden: fields.flag("hidden")?,
+                preferences: fields.maybe_text("preferences")?,
+            },
             "visibility" => Self::Visibility { hidden: fields.flag("hidden")? },
             other => {
                 let other: String = other.chars().take(32).collect();

@@ -52,16 +52,7 @@ impl RoomLog {
             self.keys.insert((event.by, key), seq);
             self.keyed.insert(seq, (event.by, key));
         }
-        let stored = StoredEvent {
-            room: event.room,
-            seq,
-            shard_seq: event.shard_seq,
-            kind: event.kind,
-            by: event.by,
-            ts: event.ts,
-            push: event.push.clone(),
-        };
-        self.events.insert(seq, stored);
+        self.events.insert(seq, StoredEvent::from(event));
     }
 
     /// Replaces the title in the `thread.created` of a message, if it is `from`.
