@@ -111,8 +111,11 @@ export const withoutConnection = (journey) =>
             const page = await journey.visit(between).open("yuki", { path: room.path });
             await page.getByRole("button", { name: /^Members \(/ }).waitFor();
             await page.getByRole("button", { name: "Rich text" }).click();
-            await page.locator("#composer [contenteditable=true]").waitFor();
+            // The editor takes the focus after it appears, which would close the menu.
+            await page.locator("#composer [contenteditable=true]:focus").waitFor();
             await article(page, "Rope").click({ button: "right" });
+            // The menu's script must have arrived before the connections are cut.
+            await page.getByRole("menuitem", { name: "Start a thread" }).waitFor();
             between.trouble = { socket: "refuse" };
             between.cut();
             await page.getByRole("menuitem", { name: "Start a thread" }).click();
