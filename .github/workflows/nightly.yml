@@ -15,15 +15,19 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command:
-          - fuzz/run
-          - cargo build --workspace --bins --locked && tests/api
-          - tests/deps advisories
-    # `tests/api` creates a network namespace.
+        part: [journeys, browsers, api, fuzz, deps]
+    # The script installs what it needs from Debian's packages, as root, and `tests/api` creates a network namespace.
     container:
       image: rust:1.95-trixie
       options: --privileged
     steps:
       - uses: actions/checkout@v4
-      - run: apt-get update && apt-get install --yes iproute2 python3-venv
-      - run: ${{ matrix.command }}
+      # The checkout belongs to another user than that of the container.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: tests/heavy ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: pictures-${{ matrix.part }}
+          path: /tmp/journey-*
+          if-no-files-found: ignore

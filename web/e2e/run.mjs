@@ -1,10 +1,10 @@
 /**
- * `node e2e/run.mjs [--short] [--browser NAME] [JOURNEY...]`: runs the named journeys against a real node, or all.
- * In `firefox` and `webkit` the default is the main journeys.
+ * `node e2e/run.mjs [--short | --heavy] [--browser NAME] [JOURNEY...]`: runs the named journeys against a real node, or
+ * a set of them, or all. `tests/run` runs the short set, and `tests/heavy` all that this leaves out.
  *
- * They share one node with a small community, and one browser in which every person has a profile of their own.
- * HUBBUB_BIN names the program, HUBBUB_WEB_DIST the built client that a debug build serves. A failed journey leaves
- * pictures of its pages in a temporary folder.
+ * Each journey gets a new node with a small community; with `--short` they share one, which saves a minute. Every
+ * person has a browser profile of their own. HUBBUB_BIN names the program, HUBBUB_WEB_DIST the built client that a
+ * debug build serves. A failed journey leaves pictures of its pages in a temporary folder.
  */
 
 import { readdir } from "node:fs/promises";
@@ -14,7 +14,7 @@ import { openBrowser } from "./browser.mjs";
 import { makeCommunity } from "./community.mjs";
 import { startNode } from "./node.mjs";
 
-/** The journeys of `tests/run`: the most fragile features, in under a minute. */
+/** The journeys of `tests/run`: the most fragile features. */
 const SHORT = [
     "files",
     "moving",
@@ -46,55 +46,88 @@ const SHORT = [
     "sanctions",
     "accessible",
 ];
-/** The journeys that run in every browser. */
+/** Only these are told `isShort`. They leave steps out then, so the heavy set has them too. */
+const ABRIDGED = ["following", "accessible"];
+/** The journeys that run in every browser. Outside Chromium, only the first is in the short set. */
 const MAIN = ["talking", "threads", "links"];
 
 const folder = fileURLToPath(new URL("journeys/", import.meta.url));
 const all = (await readdir(folder)).map((file) => file.replace(/\.mjs$/, "")).sort();
-const options = { short: { type: "boolean" }, browser: { type: "string", default: "chromium" } };
-const { values, positionals } = parseArgs({ options, allowPositionals: true });
-const unknown = positionals.find((name) => !all.includes(name));
-if (unknown) {
-    console.error(`there is no journey ${unknown}, only ${all.join(", ")}`);
-    process.exit(2);
-}
-const usual = values.browser === "chromium" ? (values.short ? SHORT : all) : values.short ? MAIN.slice(0, 1) : MAIN;
-const chosen = positionals.length ? positionals : usual;
+const { values, positionals } = parseArgs({
+    options: {
+        short: { type: "boolean", default: false },
+        heavy: { type: "boolean", default: false },
+        browser: { type: "string", default: "chromium" },
+    },
+    allowPositionals: true,
+});
+if (values.short && values.heavy) refuse("--short and --heavy exclude each other");
+const chosen = positionals.length ? positionals : chosenSet();
+const unknown = chosen.find((name) => !all.includes(name));
+if (unknown) refuse(`there is no journey ${unknown}, only ${all.join(", ")}`);
 
 const begun = performance.now();
-const [node, browser] = await Promise.all([startNode(), openBrowser(values.browser)]);
+const failed = [];
+const browser = await openBrowser(values.browser);
 try {
-    const community = await makeCommunity(node);
-    console.log(`a node with a community after ${seconds(begun)}`);
-    for (const name of chosen) {
-        const { default: journey } = await import(`./journeys/${name}.mjs`);
-        const start = performance.now();
-        const visited = [];
-        /** Returns the browser sessions for a node, since a journey may start its own node. */
-        const visit = (place) => {
-            visited.push(browser.peopleOf(place));
-            return visited.at(-1);
-        };
-        try {
-            await journey({ node, community, visit, isShort: values.short ?? false, ...visit(node) });
-            for (const people of visited) people.assertNoComplaints();
-            console.log(`ok - ${name} (${seconds(start)})`);
-        } catch (error) {
-            process.exitCode = 1;
-            console.error(`FAILED - ${name} (${seconds(start)})`);
-            console.error(error);
-            for (const people of visited) {
-                console.error(`pictures in ${await people.takePictures(name)}`);
-                for (const complaint of people.complaints) console.error(`  ${complaint}`);
-            }
-        }
-        for (const people of visited) await people.leave();
-        // A failed journey may have left the node stopped.
-        if (!node.isUp()) await node.restart();
-    }
+    for (const names of values.short ? [chosen] : chosen.map((name) => [name])) await runOnNewNode(names);
 } finally {
     await browser.close();
-    await node.stop();
+}
+console.log(`${chosen.length - failed.length} of ${chosen.length} journeys passed in ${seconds(begun)}`);
+if (failed.length) {
+    console.error(`failed: ${failed.join(" ")}`);
+    process.exitCode = 1;
+}
+
+function chosenSet() {
+    const [possible, short] = values.browser === "chromium" ? [all, SHORT] : [MAIN, MAIN.slice(0, 1)];
+    if (values.short) return short;
+    return values.heavy ? possible.filter((name) => !short.includes(name) || ABRIDGED.includes(name)) : possible;
+}
+
+async function runOnNewNode(names) {
+    const node = await startNode();
+    try {
+        const community = await makeCommunity(node);
+        for (const name of names) {
+            // A failed journey may have left the node stopped.
+            if (!node.isUp()) await node.restart();
+            await run(name, node, community);
+        }
+    } finally {
+        await node.stop();
+    }
+}
+
+async function run(name, node, community) {
+    const { default: journey } = await import(`./journeys/${name}.mjs`);
+    const start = performance.now();
+    const visited = [];
+    /** Returns the browser sessions for a node, since a journey may start its own node. */
+    const visit = (place) => {
+        visited.push(browser.peopleOf(place));
+        return visited.at(-1);
+    };
+    try {
+        await journey({ node, community, visit, isShort: values.short && ABRIDGED.includes(name), ...visit(node) });
+        for (const people of visited) people.assertNoComplaints();
+        console.log(`ok - ${name} (${seconds(start)})`);
+    } catch (error) {
+        failed.push(name);
+        console.error(`FAILED - ${name} (${seconds(start)})`);
+        console.error(error);
+        for (const people of visited) {
+            console.error(`pictures in ${await people.takePictures(name)}`);
+            for (const complaint of people.complaints) console.error(`  ${complaint}`);
+        }
+    }
+    for (const people of visited) await people.leave();
+}
+
+function refuse(reason) {
+    console.error(reason);
+    process.exit(2);
 }
 
 function seconds(since) {
