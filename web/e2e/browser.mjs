@@ -4,10 +4,7 @@ import assert from "node:assert/strict";
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { call, PASSWORD } from "./node.mjs";
-
-/** Longest wait for a state. A busy machine may need more. */
-const waitMs = Number(process.env.HUBBUB_WAIT_MS ?? 15_000);
+import { call, PASSWORD, WAIT_MS } from "./node.mjs";
 
 /** Starts `chromium`, `firefox` or `webkit`. Only in Chromium can a page be a phone with a finger, or offline. */
 export async function openBrowser(name = "chromium") {
@@ -23,7 +20,7 @@ function peopleOf(browser, node) {
     /** A page of somebody who is signed in; without a name, of a stranger. */
     async function open(name, { path = "/", ...options } = {}) {
         const note = (text) => complaints.push(`${name ?? "a stranger"}: ${text}`);
-        const page = await browser.open({ url: node.url, note, waitMs, ...options });
+        const page = await browser.open({ url: node.url, note, waitMs: WAIT_MS, ...options });
         pages.push(page);
         if (name) await signIn(page, name);
         await page.goto(node.url + path);

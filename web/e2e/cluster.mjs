@@ -7,11 +7,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { freePort, PROGRAM, startNode } from "./node.mjs";
+import { freePort, PROGRAM, startNode, WAIT_MS } from "./node.mjs";
 
 const run = promisify(execFile);
 const POSTGRES = fileURLToPath(new URL("../../tests/postgres", import.meta.url));
 const NODES = 3;
+/** Longest wait for a state after a node is lost: the others have to notice that, and to take over its rooms. */
+export const FAILOVER_MS = 4 * WAIT_MS;
 
 /** `settings` are variables for all nodes; `port` is that of the common address. */
 export async function startCluster({ settings = {}, port } = {}) {
@@ -30,10 +32,22 @@ export async function startCluster({ settings = {}, port } = {}) {
         nodes.push(await startNode({ data, env }));
         return JSON.parse(told.stdout);
     }
-    const seed = `127.0.0.1:${await freePort()}`;
-    const { token } = await add("init", "--advertise", seed);
-    while (nodes.length < NODES) {
-        await add("join", "--token", token, "--seed", seed, "--advertise", `127.0.0.1:${await freePort()}`);
+    async function stopAll() {
+        // Asked to end, they would look for others to hand their rooms to.
+        await Promise.all(nodes.map((node) => node.kill().then(node.stop)));
+        await run(POSTGRES, ["stop", database, "immediate"]);
+        await rm(folder, { recursive: true, force: true });
+    }
+    try {
+        const seed = `127.0.0.1:${await freePort()}`;
+        const { token } = await add("init", "--advertise", seed);
+        while (nodes.length < NODES) {
+            await add("join", "--token", token, "--seed", seed, "--advertise", `127.0.0.1:${await freePort()}`);
+        }
+    } catch (error) {
+        // Nodes that still run would keep the whole run from ending.
+        await stopAll();
+        throw error;
     }
     // Who founded a cluster is needed until others vote as well, so people are led to the youngest member.
     const front = await standBefore(nodes.toReversed(), port ?? (await freePort()));
@@ -50,10 +64,7 @@ export async function startCluster({ settings = {}, port } = {}) {
         },
         async stop() {
             front.close();
-            // Asked to end, they would look for others to hand their rooms to.
-            await Promise.all(nodes.map((node) => node.kill().then(node.stop)));
-            await run(POSTGRES, ["stop", database, "immediate"]);
-            await rm(folder, { recursive: true, force: true });
+            await stopAll();
         },
     };
 }

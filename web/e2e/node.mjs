@@ -8,6 +8,8 @@ import { join } from "node:path";
 
 export const PASSWORD = "a long enough one";
 export const PROGRAM = process.env.HUBBUB_BIN ?? "../target/debug/hubbub";
+/** Longest wait for a state. A busy machine may need more. */
+export const WAIT_MS = Number(process.env.HUBBUB_WAIT_MS ?? 15_000);
 
 /**
  * Starts a node in a temporary directory, or in `data` where a command has prepared one. `stop` ends it and removes what
@@ -37,6 +39,7 @@ export async function startNode({ binary = PROGRAM, port, data, args = [], env =
     const isUp = () => running.child.exitCode === null && running.child.signalCode === null;
     const end = (signal) =>
         new Promise((resolve) => {
+            if (!isUp()) return resolve();
             running.child.on("exit", resolve);
             running.child.kill(signal);
         });
@@ -53,7 +56,7 @@ export async function startNode({ binary = PROGRAM, port, data, args = [], env =
             await running.ready;
         },
         async stop() {
-            if (isUp()) await end("SIGTERM");
+            await end("SIGTERM");
             await rm(folder, { recursive: true, force: true });
         },
     };
@@ -71,7 +74,7 @@ export async function freePort() {
     }
 }
 
-export async function until(look, ms = 10_000) {
+export async function until(look, ms = WAIT_MS) {
     for (const end = Date.now() + ms; Date.now() < end; ) {
         const found = await look();
         if (found) return found;

@@ -20,17 +20,6 @@ export async function toEnd(page) {
     await sees(page, "forgiven");
 }
 
-/** Scrolls back until something is in view: other journeys may have written below it. */
-export async function upTo(page, wanted) {
-    const log = page.getByRole("main").getByRole("log");
-    await page.getByRole("article").first().waitFor();
-    for (let turn = 0; turn < 20 && !(await wanted.first().isVisible()); turn++) {
-        await log.press("PageUp");
-        await page.waitForTimeout(200);
-    }
-    await wanted.first().waitFor();
-}
-
 export const pane = (page) => page.getByRole("complementary");
 /** A room in the list, with what its link says of news: "tides, unread". */
 export const roomLink = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });

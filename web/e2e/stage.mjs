@@ -87,3 +87,20 @@ export async function holdableSocket(page) {
 
 export const hasCaret = (page, within) =>
     page.waitForFunction((it) => document.activeElement.matches(`${it} :is(textarea, [contenteditable=true])`), within);
+
+/** All that a page has stored, as text. */
+export const stored = (page) =>
+    page.evaluate(
+        () =>
+            new Promise((resolve) => {
+                indexedDB.open("hubbub").onsuccess = ({ target: { result: database } }) => {
+                    database.transaction("kept").objectStore("kept").getAll().onsuccess = ({ target }) => {
+                        database.close();
+                        resolve(JSON.stringify([target.result, { ...localStorage }]));
+                    };
+                };
+            }),
+    );
+
+/** Waits until a page has stored this text, which it does up to a second after a change. */
+export const hasStored = (page, text) => until(async () => (await stored(page)).includes(text));

@@ -5,7 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { button } from "../club.mjs";
-import { startCluster } from "../cluster.mjs";
+import { FAILOVER_MS, startCluster } from "../cluster.mjs";
 import { startMailbox } from "../mailbox.mjs";
 import { call, command, freePort, PASSWORD, until } from "../node.mjs";
 import { SECRET, startProvider } from "../provider.mjs";
@@ -32,6 +32,7 @@ async function mailedLinks([one, two, three], mailbox, olga) {
     const direct = await as(three, olga, "POST", "/v1/dms", { users: [greta.user.id] });
     await as(three, olga, "POST", `/v1/rooms/${direct.id}/messages`, { text: "Just for you" });
     assert.ok((await mailbox.next(GRETA)).text.includes("Just for you"));
+    // Nothing marks that no other node will send it, so this waits for longer than a digest is held back.
     await sleep(3000);
     assert.deepEqual(mailbox.mails, [], "three nodes send one digest");
 
@@ -106,6 +107,7 @@ export default async function clusterSignIn({ visit }) {
         await pia.getByRole("link", { name: "Continue with Company" }).click();
         await pia.getByLabel("Who").fill("pia");
         await cluster.loseNode();
+        pia.context().setDefaultTimeout(FAILOVER_MS);
         await pia.keyboard.press("Enter");
         await pia.getByRole("main").getByText("pia Example").first().waitFor();
         const there = await pia.context().newPage();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
-import { startCluster } from "../cluster.mjs";
+import { FAILOVER_MS, startCluster } from "../cluster.mjs";
 import { call, freePort, PASSWORD, until } from "../node.mjs";
 
 /** Enough rooms for every node to have some. */
@@ -53,7 +53,7 @@ export default async function clusterWebhooks() {
                     body: JSON.stringify({ text }),
                     headers: { "idempotency-key": text },
                 };
-                await until(async () => (await fetch(two.url + path, request)).ok, 30_000);
+                await until(async () => (await fetch(two.url + path, request)).ok, FAILOVER_MS);
             }
         };
 

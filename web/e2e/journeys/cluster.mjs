@@ -1,7 +1,7 @@
 /** The node that people are connected to is lost for good: they go on over another one, and no word is missing. */
 
 import assert from "node:assert/strict";
-import { startCluster } from "../cluster.mjs";
+import { FAILOVER_MS, startCluster } from "../cluster.mjs";
 import { makeCommunity } from "../community.mjs";
 import { orderOf, sees, toEnd, write } from "../room.mjs";
 
@@ -18,6 +18,7 @@ export default async function cluster({ visit }) {
         await sees(yuki, "Which machine are we on?");
 
         await nodes.loseNode();
+        for (const page of pages) page.setDefaultTimeout(FAILOVER_MS);
         await write(yuki, "The one that smokes.");
         await write(ana, "Then we take another.");
         const texts = ["Which machine are we on?", "The one that smokes.", "Then we take another."];

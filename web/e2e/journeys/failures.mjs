@@ -1,11 +1,12 @@
 /** What goes wrong between a page and its server, or in the browser, is said in one sentence, and the rest goes on. */
 
 import { standBetween } from "../between.mjs";
-import { PASSWORD, until } from "../node.mjs";
+import { freePort, PASSWORD, until } from "../node.mjs";
 import { article, composer, sees, write } from "../room.mjs";
+import { hasStored } from "../stage.mjs";
 
 export default async function failures({ node, visit, community: { rooms } }) {
-    const between = await standBetween(node, Number(new URL(node.url).port) + 1);
+    const between = await standBetween(node, await freePort());
     const { open } = visit(between);
     const path = `/rooms/${rooms["boat-shed"]}`;
     try {
@@ -85,8 +86,7 @@ async function signedOutAtNight(page, between) {
     await sees(page, "The drill is back");
     await composer(page).fill("a long letter");
     const browser = await page.context().newCDPSession(page);
-    // The draft is written down a second later.
-    await page.waitForTimeout(1_500);
+    await hasStored(page, "a long letter");
     await browser.send("Page.setWebLifecycleState", { state: "frozen" });
     const account = { name: "tomas", password: PASSWORD };
     const headers = { "content-type": "application/json" };

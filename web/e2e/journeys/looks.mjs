@@ -32,7 +32,7 @@ export default async function looks({ node, open, community }) {
     await until(async () => (await ending()) === "none");
     const width = (await link.boundingBox()).width;
     await page.goto(`${node.url}/rooms/${group.id}`);
-    await until(async () => (await link.boundingBox()).width === width);
+    await until(async () => (await link.boundingBox())?.width === width);
 
     // A group shows two of its people, in the list and where it begins.
     for (const place of [roomLink(page, /Maren/), page.getByRole("log")]) {
@@ -56,6 +56,4 @@ export default async function looks({ node, open, community }) {
     await node.kill();
     await page.getByRole("status").getByRole("button", { name: "Try again" }).waitFor();
     assert.deepEqual(await title.boundingBox(), before);
-    await node.restart();
-    await ask("DELETE", `/v1/communities/${community.community.id}/members/@me`);
 }

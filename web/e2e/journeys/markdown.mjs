@@ -37,8 +37,4 @@ export default async function markdown({ node, open, community: { community, peo
     assert.equal(await sizeOf(":shipit:"), usual);
     assert.ok((await sizeOf("Ropes")) > (await sizeOf("Tides")), "a heading has the size that was written");
     assert.equal(await styleOf(article(page, "Hey").getByRole("button", { name: /^@Yuki/ }), "paddingLeft"), "0px");
-
-    // Other journeys count the rooms.
-    await page.close();
-    await call(node.url, people.ana.token, "DELETE", `/v1/rooms/${room.id}`);
 }

@@ -2,10 +2,11 @@
 
 import assert from "node:assert/strict";
 import { makeCommunity } from "../community.mjs";
-import { startNode } from "../node.mjs";
+import { startNode, until } from "../node.mjs";
 import { chooseFrom, composer, sees } from "../room.mjs";
 
-const HEARTBEAT_MS = 1_000;
+/** Short, but longer than a busy machine lets a page wait. */
+const HEARTBEAT_MS = 2_000;
 
 export default async function plainHttp({ visit }) {
     const node = await startNode({ args: ["--heartbeat-ms", String(HEARTBEAT_MS)] });
@@ -42,15 +43,20 @@ export default async function plainHttp({ visit }) {
 async function stayHidden(page) {
     await page.addInitScript(() => {
         const { setTimeout: set, setInterval: repeat } = window;
-        const least = (ms) => (performance.now() > 4_000 ? Math.max(ms, 60_000) : ms);
+        const least = (ms) => (window.isThrottled ? Math.max(ms, 60_000) : ms);
         window.setTimeout = (run, ms = 0, ...more) => set(run, least(ms), ...more);
         window.setInterval = (run, ms, ...more) => repeat(run, Math.max(ms, 60_000), ...more);
     });
     const closed = [];
-    page.on("websocket", (socket) => socket.on("close", () => closed.push(socket)));
+    page.on("websocket", (socket) => socket.on("close", () => closed.push(socket.url())));
     await page.reload();
     await sees(page, "Good morning!");
-    await page.waitForFunction(() => performance.now() > 4_000);
-    await new Promise((resolve) => setTimeout(resolve, 4 * HEARTBEAT_MS));
+    // The worker that keeps the time starts a few seconds after the page, long before a browser would throttle it.
+    await until(() => page.workers().some((worker) => worker.url().includes("ticker")));
+    await page.evaluate(() => {
+        window.isThrottled = true;
+    });
+    // A timer that was set before still runs in time, and covers the first of these.
+    await new Promise((resolve) => setTimeout(resolve, 5 * HEARTBEAT_MS));
     assert.deepEqual(closed, []);
 }

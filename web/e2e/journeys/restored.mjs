@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { call, PASSWORD, PROGRAM, startNode } from "../node.mjs";
 import { article, composer, holds, orderOf, sees } from "../room.mjs";
+import { hasStored } from "../stage.mjs";
 
 const hubbub = async (data, ...words) =>
     JSON.parse((await promisify(execFile)(PROGRAM, ["--data-dir", data, ...words, "--json"])).stdout);
@@ -31,7 +32,7 @@ export default async function restored({ visit }) {
         await say("Lost one.", "Lost two.");
         for (const page of [staying, leaving]) await sees(page, "Lost two.");
         await composer(staying).fill("A draft.");
-        // Long enough for the page to have begun to keep its look, and to have stored the room.
+        await hasStored(leaving, "Lost two.");
         await leaving.waitForFunction(() => navigator.serviceWorker.controller !== null);
         await leaving.goto("about:blank");
 

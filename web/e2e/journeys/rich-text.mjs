@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { article, composer, holds, sees, toEnd } from "../room.mjs";
+import { hasStored } from "../stage.mjs";
 
 export default async function richText({ open, community: { rooms } }) {
     const path = `/rooms/${rooms.general}`;
@@ -26,7 +27,7 @@ export default async function richText({ open, community: { rooms } }) {
     await keys.type("5 * 3 stays");
 
     // The draft is Markdown, and outlives the page once it is written down.
-    await sol.waitForTimeout(1_500);
+    await hasStored(sol, "3 stays");
     await sol.reload();
     await field.locator("li", { hasText: "low at 12" }).waitFor();
     await way.click();

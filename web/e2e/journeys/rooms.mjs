@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { until } from "../node.mjs";
 import { chooseFrom, roomLink, sees, write } from "../room.mjs";
-import { delayRequests } from "../stage.mjs";
+import { holdBack } from "../stage.mjs";
 
 export default async function rooms({ open, as, community: { community } }) {
     const settings = `/communities/${community.id}/settings/rooms`;
@@ -13,10 +13,11 @@ export default async function rooms({ open, as, community: { community } }) {
     assert.equal(await tomas.getByRole("link", { name: "Ownership" }).count(), 0);
     await tomas.getByRole("link", { name: "Back to chat" }).click();
 
-    await delayRequests(ana, "**/assets/new-room-dialog-*.js", 500);
+    const release = await holdBack(ana, "**/assets/new-room-dialog-*.js");
     await ana.getByRole("button", { name: "New room" }).click();
     // What is typed while the dialog is on its way is for it.
     await ana.keyboard.type("tides\n");
+    release();
     const dialog = ana.getByRole("dialog");
     await dialog.getByText("There is one with this name already.").waitFor();
     await dialog.getByLabel("Name").fill("lost-and-found");

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { call, until } from "../node.mjs";
 import { article, roomLink, sees } from "../room.mjs";
+import { hasStored, stored } from "../stage.mjs";
 
 export default async function sync({ node, open, community: { community, people, rooms } }) {
     const as = (name, method, path, body) => call(node.url, people[name].token, method, path, body);
@@ -23,18 +24,18 @@ export default async function sync({ node, open, community: { community, people,
     const tea = (page, pressed) => article(page, "Two flags").getByRole("button", { name: /🍵/, pressed });
     await tea(sol, false).waitFor();
     await until(() => sol.evaluate(keepsAllParts), 45_000);
-    await until(async () => (await sol.evaluate(stored)).includes("4711"));
+    await hasStored(sol, "4711");
     const browser = sol.context();
     await browser.setOffline(true);
     await tea(sol, false).click();
-    await until(async () => (await sol.evaluate(stored)).includes('"op":"react"'));
+    await hasStored(sol, '"op":"react"');
     await sol.reload();
     const second = await browser.newPage();
     await second.goto(node.url + path);
     for (const page of [sol, second]) await tea(page, true).waitFor();
     await browser.setOffline(false);
     await tea(yuki, true).filter({ hasText: "2" }).waitFor();
-    await until(async () => !(await sol.evaluate(stored)).includes('"op":"react"'));
+    await until(async () => !(await stored(sol)).includes('"op":"react"'));
     const { items } = await as("ana", "GET", `/v1${path}/events?after=${secret.seq}`);
     assert.equal(items.filter(({ by }) => by === people.sol.id).length, 1);
 
@@ -44,7 +45,7 @@ export default async function sync({ node, open, community: { community, people,
     sol = await browser.newPage();
     await sol.goto(`${node.url}/rooms/${rooms.tides}`);
     await sees(sol, "High water");
-    await until(async () => !(await sol.evaluate(stored)).includes("4711"), 30_000);
+    await until(async () => !(await stored(sol)).includes("4711"), 30_000);
 
     // Safari clears a site's storage after a week, and leaves its cookies.
     await sol.goto(`${node.url}/appearance.js`);
@@ -66,16 +67,4 @@ export default async function sync({ node, open, community: { community, people,
 async function keepsAllParts() {
     const parts = await (await fetch("/parts.json")).json();
     return navigator.serviceWorker.controller !== null && !!(await caches.match(parts.at(-1), { ignoreVary: true }));
-}
-
-/** In the page: all that it has stored, as text. */
-function stored() {
-    return new Promise((resolve) => {
-        indexedDB.open("hubbub").onsuccess = ({ target: { result: database } }) => {
-            database.transaction("kept").objectStore("kept").getAll().onsuccess = ({ target }) => {
-                database.close();
-                resolve(JSON.stringify([target.result, { ...localStorage }]));
-            };
-        };
-    });
 }

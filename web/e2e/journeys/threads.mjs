@@ -1,29 +1,42 @@
 /** What stands beside a room: threads and pins. */
 
-import { act, article, choose, pane, upTo, write } from "../room.mjs";
+import { inOwnCommunity } from "../club.mjs";
+import { act, article, choose, pane, sees, write } from "../room.mjs";
 
-export default async function threads({ open, community: { rooms } }) {
-    const path = `/rooms/${rooms.general}`;
-    const [priya, tomas] = await Promise.all([open("priya", { path }), open("tomas", { path })]);
+export default function threads({ node, open }) {
+    return inOwnCommunity(node, ["thea", "timo", "tove"], async ({ room, as }) => {
+        const say = (name, text, where = room) => as(name, "POST", `/v1/rooms/${where}/messages`, { text });
+        const rule = await say("thea", "Dinghies on the left.");
+        await as("thea", "PUT", `/v1/rooms/${room}/pins/${rule.seq}`);
+        const script = await say("tove", "This script reads the gauge.");
+        const thread = await as("timo", "POST", `/v1/rooms/${room}/messages/${script.seq}/thread`, {});
+        await say("timo", "Which pin is the sensor on?", thread.room);
+        await say("tove", "17, with the resistor from the locked drawer.", thread.room);
+        await say("timo", "I opened it.", thread.room);
+        await say("thea", "You are forgiven if you bring cake.");
 
-    const replies = (page, count) => page.getByRole("link", { name: count });
-    await upTo(priya, replies(priya, /3 replies/));
-    await replies(priya, /3 replies/).click();
-    await pane(priya).getByText("I opened it.").waitFor();
-    await write(priya, "Now it is everybody's drawer.", pane(priya).getByRole("textbox"));
-    await upTo(tomas, replies(tomas, /4 replies/));
+        const path = `/rooms/${room}`;
+        const [tove, timo] = await Promise.all([open("tove", { path }), open("timo", { path })]);
+        const replies = (page, root, count) => article(page, root).getByRole("link", { name: count });
 
-    await upTo(tomas, article(tomas, "forgiven"));
-    await act(tomas, "forgiven", "Open thread");
-    await write(tomas, "Which cake?", pane(tomas).getByRole("textbox"));
-    await replies(priya, /1 reply/).click();
-    await pane(priya).getByText("Which cake?").waitFor();
-    await pane(priya).getByRole("button", { name: "Close" }).click();
-    await pane(priya).waitFor({ state: "detached" });
+        // Seen before the reply is written, so that the new count cannot have come with the page.
+        await replies(timo, "reads the gauge", /3 replies/).waitFor();
+        await replies(tove, "reads the gauge", /3 replies/).click();
+        await pane(tove).getByText("I opened it.").waitFor();
+        await write(tove, "Now it is everybody's drawer.", pane(tove).getByRole("textbox"));
+        await replies(timo, "reads the gauge", /4 replies/).waitFor();
 
-    const ana = await open("ana", { path: `${path}/pins` });
-    await pane(ana).getByText("dinghies on the left").waitFor();
-    await upTo(ana, article(ana, "forgiven"));
-    await choose(ana, "forgiven", "Pin");
-    await pane(ana).getByText("forgiven").waitFor();
+        await act(timo, "forgiven", "Open thread");
+        await write(timo, "Which cake?", pane(timo).getByRole("textbox"));
+        await replies(tove, "forgiven", /1 reply/).click();
+        await pane(tove).getByText("Which cake?").waitFor();
+        await pane(tove).getByRole("button", { name: "Close" }).click();
+        await pane(tove).waitFor({ state: "detached" });
+
+        const thea = await open("thea", { path: `${path}/pins` });
+        await pane(thea).getByText("Dinghies on the left.").waitFor();
+        await sees(thea, "forgiven");
+        await choose(thea, "forgiven", "Pin");
+        await pane(thea).getByText("forgiven").waitFor();
+    });
 }

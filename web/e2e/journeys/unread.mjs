@@ -7,10 +7,10 @@ export default async function unread({ node, open, community: { rooms } }) {
     const sol = await open("sol", { path: `/rooms/${rooms.general}` });
     await toEnd(sol);
     const phone = await open("sol", { phone: true });
-    // Earlier journeys may have left something to read.
-    const before = await sol.evaluate(() => Number(/^\((\d+)\)/.exec(document.title)?.[1] ?? 0));
     const shows = (page, count) =>
         page.waitForFunction((count) => Number(/^\((\d+)\)/.exec(document.title)?.[1] ?? 0) === count, count);
+    // #general has a mention too, which is read by now.
+    await shows(sol, 0);
     const maren = await open("maren", { path: `/rooms/${rooms.tides}` });
     await sees(maren, "High water");
 
@@ -22,7 +22,7 @@ export default async function unread({ node, open, community: { rooms } }) {
     await composer(maren).press("Enter");
     for (const page of [sol, phone]) {
         await roomLink(page, /^tides.*1 mention/).waitFor();
-        await shows(page, before + 1);
+        await shows(page, 1);
     }
 
     // The line stands above what is new, also once it is read.
@@ -30,7 +30,7 @@ export default async function unread({ node, open, community: { rooms } }) {
     await sees(sol, "could you look?");
     await sol.getByRole("main").getByText("New", { exact: true }).waitFor();
     for (const page of [sol, phone]) {
-        await shows(page, before);
+        await shows(page, 0);
         await roomLink(page, /^tides$/).waitFor();
     }
 

@@ -1,14 +1,12 @@
 /** The writing tools: suggestions for names and emoji, formats, the preview, and saved drafts. */
 
-import assert from "node:assert/strict";
-import { article, composer, toEnd } from "../room.mjs";
-import { delayRequests } from "../stage.mjs";
+import { article, composer, holds, toEnd } from "../room.mjs";
+import { blankPage, holdBack } from "../stage.mjs";
 
 export default async function writing({ open, community: { rooms } }) {
     const page = await open("maren", { path: `/rooms/${rooms.general}` });
     await toEnd(page);
     const field = composer(page);
-    const holds = async (text) => assert.equal(await field.inputValue(), text);
     const chooses = async (letters, key) => {
         await field.pressSequentially(letters);
         await page.getByRole("option").first().waitFor();
@@ -18,24 +16,24 @@ export default async function writing({ open, community: { rooms } }) {
     await chooses("Thank you @yu", "Enter");
     await chooses(":tada", "Tab");
     await chooses("see #boat", "Enter");
-    await holds("Thank you @yuki 🎉 see #boat-shed ");
+    await holds(field, "Thank you @yuki 🎉 see #boat-shed ");
     await page.getByRole("button", { name: "Preview" }).click();
     await page.locator("[data-composer]").getByRole("button", { name: "@Yuki Tanaka" }).waitFor();
     await page.getByRole("button", { name: "Preview" }).click();
     await field.press("Enter");
     await article(page, "Thank you @Yuki Tanaka 🎉 see #boat-shed").getByRole("link", { name: "#boat-shed" }).waitFor();
-    await holds("");
+    await holds(field, "");
 
     await field.fill("high water");
     await field.selectText();
     await field.press("ControlOrMeta+b");
-    await holds("**high water**");
+    await holds(field, "**high water**");
     await field.press("ControlOrMeta+z");
     await field.press("End");
     await field.press("Shift+Enter");
     await field.pressSequentially("- boots");
     await field.press("Shift+Enter");
-    await holds("high water\n- boots\n- ");
+    await holds(field, "high water\n- boots\n- ");
 
     // The browser may abort the database writes of a page that is unloading.
     await page.evaluate(() => {
@@ -53,13 +51,14 @@ export default async function writing({ open, community: { rooms } }) {
     await field.pressSequentially("b".repeat(11));
     await page.getByText("1 character too many").waitFor();
     await field.press("Enter");
-    await holds("a".repeat(7_990) + "b".repeat(11));
+    await holds(field, "a".repeat(7_990) + "b".repeat(11));
 
     // Each Enter sends its own message, even while most of the page is still loading.
-    const early = await open("priya", { path: "/appearance.js" });
-    await delayRequests(early, "**/assets/soon-*.js", 1_500);
-    await early.goto(new URL(`/rooms/${rooms.general}`, early.url()).href);
+    const early = await blankPage(open, "priya");
+    const release = await holdBack(early, "**/assets/soon-*.js");
+    await early.visit(`/rooms/${rooms.general}`);
     await composer(early).pressSequentially("The kayak is back.\nIt needs a wash.\nWho ");
+    release();
     for (const text of [/The kayak is back\.$/, /It needs a wash\.$/]) await article(early, text).first().waitFor();
-    assert.equal(await composer(early).inputValue(), "Who ");
+    await holds(composer(early), "Who ");
 }
