@@ -18,7 +18,7 @@ export function CommunityMenu({ id }: { id: string }) {
     const may = useRights({ community: id });
     const [, navigate] = useLocation();
     useLevels();
-    const reports = useReports(id).value?.items.length ?? 0;
+    const reports = useReports(id, { isDeferred: true }).value?.items.length ?? 0;
     if (!community) return null;
     const { name } = community;
     const waiting = text("reports.waiting", { count: reports });

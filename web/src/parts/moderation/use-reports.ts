@@ -8,12 +8,17 @@ import { type Paged, usePaged } from "@/lib/use-paged.ts";
 /** A flood of reports causes one read in this time. */
 const GATHER_MS = 500;
 
-/** The open reports of a community, read again when one arrives. Empty for people who may not see them. */
-export function useReports(id: CommunityId): Paged<ModerationReport> {
+/**
+ * The open reports of a community, read again when one arrives. Empty for people who may not see them.
+ * `isDeferred` is for a view that only counts them.
+ */
+export function useReports(id: CommunityId, { isDeferred = false } = {}): Paged<ModerationReport> {
     const isModerator = useRights({ community: id })("manageMessages");
-    const reports = usePaged<ModerationReport>(`${id} ${isModerator}`, async (cursor) =>
-        isModerator ? deferred().then(() => listReports(client.api, id, cursor)) : { items: [], next: null },
-    );
+    const reports = usePaged<ModerationReport>(`${id} ${isModerator}`, async (cursor) => {
+        if (!isModerator) return { items: [], next: null };
+        if (isDeferred) await deferred();
+        return listReports(client.api, id, cursor);
+    });
     const { reload } = reports;
     useEffect(() => {
         let timer: ReturnType<typeof setTimeout> | undefined;

@@ -1,5 +1,5 @@
 import { fireEvent, screen, waitFor } from "@testing-library/preact";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { click, node, page, show, textsOf, type, user } from "@/testing/views.ts";
 import SanctionDialog from "../../../parts/moderation/sanction-dialog.tsx";
 import { bitOf } from "../../../parts/roles/rights.ts";
@@ -35,6 +35,17 @@ test("a ban is lifted with a reason", async () => {
     await click("button", "Lift");
     await screen.findByText("Nobody is banned.");
     expect(lifted[0]?.query).toEqual({ reason: "Appeal" });
+});
+
+// The queue waited with the deferred requests, for minutes if the page was reached without pointer or keys.
+test("the reports are read at once on a page that nobody has touched", async () => {
+    node.on(`GET ${C}/reports`, () => page([]));
+    node.list.details = { permissions: String(bitOf("administrator")) };
+    const { rerender } = await show(<div />);
+    const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 60_000);
+    onTestFinished(() => clock.mockRestore());
+    rerender(<CommunitySettings id="c" section="reports" />);
+    await screen.findByText("No reports are waiting.");
 });
 
 test("a new report appears as plain text without a reload, and leaves the queue when dismissed", async () => {
