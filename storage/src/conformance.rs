@@ -25,6 +25,7 @@ pub mod history;
 pub mod inbox;
 pub mod integrations;
 pub mod invites;
+pub mod jobs;
 pub mod keys;
 pub mod markers;
 pub mod member_search;
@@ -97,6 +98,13 @@ macro_rules! conformance_tests {
                 pins_are_listed_oldest_pin_first,
                 deleted_messages_are_not_counted,
                 counts_keep_up_with_a_room_that_grows,
+            ;
+            jobs:
+                a_job_is_added_once_and_changed_only_by_who_knows_its_version,
+                a_backlog_counts_what_is_due_and_what_was_given_up,
+                nodes_that_lease_together_get_different_rows,
+                a_lock_is_taken_once_and_a_rate_limit_counts_each_request,
+                a_digest_is_due_until_its_job_is_added,
             ;
             deleted:
                 a_deleted_message_is_told_by_no_event,

@@ -1,5 +1,5 @@
 //! What people and nodes prove themselves with, apart from passwords: second factors, identities at other providers,
-//! confirmed addresses, certificates. The node defines each kind and its body; an account's are erased with it.
+//! certificates. The node defines each kind and its body; an account's are erased with it.
 
 use std::fmt::Debug;
 
@@ -40,6 +40,17 @@ impl Credential {
     }
 }
 
+/// One part of a transaction on credentials.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CredentialChange {
+    /// Creates a credential, whose name must be free.
+    Add(Credential),
+    /// Creates or replaces a credential.
+    Put(Credential),
+    /// Deletes the credential with this kind and name, if it exists.
+    Delete(&'static str, String),
+}
+
 /// Credentials.
 #[async_trait]
 pub trait CredentialStore: Send + Sync + Debug {
@@ -55,8 +66,11 @@ pub trait CredentialStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<Credential>, StoreError>;
 
-    /// Creates or replaces a credential.
-    async fn put_credential(&self, credential: &Credential) -> Result<(), StoreError>;
+    /// Makes all changes, or none.
+    ///
+    /// # Errors
+    /// [`StoreError::Taken`] if the name of an added credential is taken.
+    async fn change_credentials(&self, changes: &[CredentialChange]) -> Result<(), StoreError>;
 
     /// Creates a credential, unless one of its name is valid at `now`. Returns whether it did.
     async fn add_credential(&self, credential: &Credential, now: Timestamp) -> Result<bool, StoreError>;
@@ -64,9 +78,6 @@ pub trait CredentialStore: Send + Sync + Debug {
     /// Replaces a credential if its body is still `before`. Returns whether it did.
     async fn replace_credential(&self, credential: &Credential, before: &str) -> Result<bool, StoreError>;
 
-    /// Deletes a credential. Returns whether it existed.
-    async fn delete_credential(&self, kind: &str, name: &str) -> Result<bool, StoreError>;
-
     /// Deletes up to `limit` credentials that have ended at `now`. Returns how many.
-    async fn forget_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError>;
+    async fn prune_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError>;
 }

@@ -18,6 +18,7 @@ use crate::{
     facts::{Community, Invite, Member, Room, User},
     files::FileEffect,
     integrations::Integration,
+    jobs::Job,
     moderation::ModerationEffect,
 };
 
@@ -145,6 +146,8 @@ pub enum Effect {
     PutIntegration(Box<Integration>),
     /// Deletes a webhook with its deliveries, or a bot.
     DeleteIntegration(EntryId),
+    /// Adds a job, unless one with its kind and key is stored.
+    AddJob(Box<Job>),
     /// Forgets a name in an archive.
     DeleteImported {
         /// The community it was imported into.

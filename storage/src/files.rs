@@ -162,8 +162,8 @@ pub trait FileStore: Send + Sync + Debug {
     /// Up to `limit` uses of a file, by room and seq.
     async fn file_uses(&self, id: FileId, limit: usize) -> Result<Vec<FileUse>, StoreError>;
 
-    /// Up to `limit` uses whose log has not told the file's state yet.
-    async fn stale_file_uses(&self, limit: usize) -> Result<Vec<FileUse>, StoreError>;
+    /// Up to `limit` uses after `after` whose log has not told the file's state yet, by file, room and seq.
+    async fn stale_file_uses(&self, after: Option<FileUse>, limit: usize) -> Result<Vec<FileUse>, StoreError>;
 
     /// The bytes of a user's files that are not rejected, and how many of them are still being uploaded.
     async fn file_bytes_of_user(&self, user: UserId) -> Result<(u64, u64), StoreError>;

@@ -10,7 +10,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use crate::{Effect, error::StoreError, threads::Follow};
+use crate::{Effect, error::StoreError, jobs::Lease, threads::Follow};
 
 /// The decision that a message concerns somebody.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -111,17 +111,15 @@ pub trait InboxStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<Notification>, StoreError>;
 
-    /// The notifications that are due later than `after` and by `now`, oldest first, at most `limit`.
-    async fn due_pushes(
-        &self,
-        after: Option<Timestamp>,
-        now: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<Notification>, StoreError>;
+    /// When the first notification is to be pushed that is due later than `after`.
+    async fn next_push_at(&self, after: Timestamp) -> Result<Option<Timestamp>, StoreError>;
+
+    /// Leases notifications that are due to be pushed, and returns them in any order.
+    async fn lease_pushes(&self, lease: Lease) -> Result<Vec<Notification>, StoreError>;
 
     /// Sets the time of the next push of these notifications. Without one, those that no inbox lists are removed.
     async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), StoreError>;
 
     /// Removes up to `limit` notifications from before `before`, and returns how many.
-    async fn forget_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError>;
+    async fn prune_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError>;
 }

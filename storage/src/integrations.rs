@@ -16,7 +16,7 @@ use hubbub_protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::error::StoreError;
+use crate::{error::StoreError, jobs::Lease};
 
 /// A webhook or a bot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -136,13 +136,8 @@ pub trait IntegrationStore: Send + Sync + Debug {
         positions: &[(ShardId, ShardSeq)],
     ) -> Result<(), StoreError>;
 
-    /// Takes up to `limit` deliveries that are due at `now`, by id. Nobody else gets them before `until`.
-    async fn lease_deliveries(
-        &self,
-        now: Timestamp,
-        until: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<Delivery>, StoreError>;
+    /// Leases deliveries that are due, and returns them by id.
+    async fn lease_deliveries(&self, lease: Lease) -> Result<Vec<Delivery>, StoreError>;
 
     /// Stores the attempts, the next time and the result of deliveries.
     async fn update_deliveries(&self, deliveries: &[Delivery]) -> Result<(), StoreError>;
@@ -159,5 +154,5 @@ pub trait IntegrationStore: Send + Sync + Debug {
     async fn pending_deliveries(&self, webhook: EntryId) -> Result<u64, StoreError>;
 
     /// Deletes up to `limit` finished deliveries of events before `before`. Returns how many.
-    async fn forget_deliveries(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError>;
+    async fn prune_deliveries(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError>;
 }

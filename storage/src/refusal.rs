@@ -34,6 +34,21 @@ impl FailureLog {
 
 static FAILURES: Mutex<FailureLog> = Mutex::new(FailureLog { last: None, left_out: 0 });
 
+/// Turns a failure of the store into a refusal.
+pub trait OrUnavailable<T> {
+    /// See [`store_refusal`].
+    ///
+    /// # Errors
+    /// `unavailable`, and `conflict` for a name that is taken.
+    fn or_unavailable(self) -> Result<T, Refusal>;
+}
+
+impl<T> OrUnavailable<T> for Result<T, StoreError> {
+    fn or_unavailable(self) -> Result<T, Refusal> {
+        self.map_err(|error| store_refusal(&error))
+    }
+}
+
 /// Converts a store failure into the refusal sent to clients. Also logs it, since it is handled here.
 #[must_use]
 pub fn store_refusal(error: &StoreError) -> Refusal {

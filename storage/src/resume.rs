@@ -19,5 +19,5 @@ pub trait ResumeStore: Send + Sync + Debug {
     /// The stored states of `sessions`, in any order.
     async fn resume_states(&self, sessions: &[SessionId]) -> Result<Vec<ResumeState>, StoreError>;
     /// Deletes the states saved before `before`. Returns how many.
-    async fn forget_resume_states(&self, before: Timestamp) -> Result<u64, StoreError>;
+    async fn prune_resume_states(&self, before: Timestamp) -> Result<u64, StoreError>;
 }

@@ -8,7 +8,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use crate::error::StoreError;
+use crate::{error::StoreError, jobs::Lease};
 
 /// A saved message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,8 +37,8 @@ pub trait SavedStore: Send + Sync + Debug {
     /// Removes a saved message with its reminder.
     async fn delete_saved(&self, user: UserId, room: RoomId, seq: Seq) -> Result<(), StoreError>;
 
-    /// Those whose reminder is due at `now` and has not been given, oldest first, at most `limit`.
-    async fn due_reminders(&self, now: Timestamp, limit: usize) -> Result<Vec<Saved>, StoreError>;
+    /// Leases reminders that are due and have not been given, and returns them in any order.
+    async fn lease_reminders(&self, lease: Lease) -> Result<Vec<Saved>, StoreError>;
 
     /// Records that a reminder was given, unless it has been moved since.
     async fn finish_reminder(&self, saved: Saved) -> Result<(), StoreError>;

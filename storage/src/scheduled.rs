@@ -9,7 +9,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use crate::error::StoreError;
+use crate::{error::StoreError, jobs::Lease};
 
 /// A scheduled message.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct Scheduled {
     pub user: UserId,
     /// The message.
     pub message: ScheduledMessage,
-    /// The time of the next attempt; none after a failure.
+    /// The time of the next attempt, or the end of its lease; none after a failure.
     pub due_at: Option<Timestamp>,
 }
 
@@ -34,6 +34,6 @@ pub trait ScheduledStore: Send + Sync + Debug {
     /// Removes a scheduled message.
     async fn delete_scheduled(&self, user: UserId, key: MessageKey) -> Result<(), StoreError>;
 
-    /// Those that are due at `now`, oldest first, at most `limit`.
-    async fn due_scheduled(&self, now: Timestamp, limit: usize) -> Result<Vec<Scheduled>, StoreError>;
+    /// Leases messages that are due, and returns them in any order.
+    async fn lease_scheduled(&self, lease: Lease) -> Result<Vec<Scheduled>, StoreError>;
 }

@@ -12,8 +12,10 @@ pub trait SecretStore: Send + Sync + Debug {
     /// The secret `name`, which is set to `fresh` if it does not exist. Atomic, so two nodes that start together get the
     /// same secret.
     async fn secret_or(&self, name: &str, fresh: &[u8]) -> Result<Vec<u8>, StoreError>;
+    /// Creates or replaces the secret `name`.
+    async fn put_secret(&self, name: &str, bytes: &[u8]) -> Result<(), StoreError>;
     /// The secret `name`, if it exists.
     async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError>;
     /// Deletes the secret `name`. Returns whether it existed.
-    async fn forget_secret(&self, name: &str) -> Result<bool, StoreError>;
+    async fn delete_secret(&self, name: &str) -> Result<bool, StoreError>;
 }

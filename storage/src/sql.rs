@@ -19,6 +19,10 @@ mod imports;
 mod inbox;
 mod integrations;
 mod invites;
+mod job_effects;
+mod jobs;
+mod locks;
+mod mail;
 mod members;
 mod moderation;
 mod moderation_effects;
@@ -77,6 +81,9 @@ pub(crate) trait Database: Send + Sync + Debug {
 
     /// A table and a condition, whose rows have the `room_id` of every message that user `$1` wrote at `$2` or later.
     const WRITTEN_SINCE: &'static str;
+
+    /// What follows a query to lock its rows, and leave out those that others have locked.
+    const SKIP_LOCKED: &'static str = "";
 
     /// Exposes a list parameter as a table `wanted` with one column, `value`.
     fn list(parameter: usize, of: ListOf) -> String;

@@ -1,12 +1,12 @@
 //! All subjects combined: everything a node needs from its database.
 
 use crate::{
-    ClaimStore, CredentialStore, InboxStore, IntegrationStore, PreferenceStore, PushStore, SavedStore,
-    ScheduledStore, SecurityLogStore, ThreadStore, accounts::AccountStore, blocks::BlockStore,
-    communities::CommunityStore, effect::EffectStore, files::FileStore, imports::ImportStore, invites::InviteStore,
-    log::LogStore, members::MemberStore, moderation::ModerationStore, notifications::NotificationStore,
-    read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore, secrets::SecretStore,
-    sessions::SessionStore, transfer::backup::BackupSource,
+    ClaimStore, CredentialStore, InboxStore, IntegrationStore, JobStore, LockStore, MailStore, PreferenceStore,
+    PushStore, SavedStore, ScheduledStore, SecurityLogStore, ThreadStore, accounts::AccountStore,
+    blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore, imports::ImportStore,
+    invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
+    notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore,
+    secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
 };
 
 /// A store that keeps both the log and the facts, in one database.
@@ -25,7 +25,10 @@ pub trait Store:
     + ImportStore
     + IntegrationStore
     + InviteStore
+    + JobStore
+    + LockStore
     + LogStore
+    + MailStore
     + MemberStore
     + ModerationStore
     + NotificationStore
@@ -56,7 +59,10 @@ impl<T> Store for T where
         + ImportStore
         + IntegrationStore
         + InviteStore
+        + JobStore
+        + LockStore
         + LogStore
+        + MailStore
         + MemberStore
         + ModerationStore
         + NotificationStore

@@ -168,8 +168,8 @@ pub async fn nodes_that_start_together_end_with_one_secret(store: Arc<dyn Store>
     let other = store.secret_or("mail", b"").await.expect("a write");
     assert_eq!(other, b"");
 
-    assert!(store.forget_secret("signing").await.expect("a write"));
-    assert!(!store.forget_secret("signing").await.expect("a write"));
+    assert!(store.delete_secret("signing").await.expect("a write"));
+    assert!(!store.delete_secret("signing").await.expect("a write"));
     let fresh = store.secret_or("signing", b"new").await.expect("a write");
     assert_eq!(fresh, b"new");
 }

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     Effect, Store,
-    credentials::{Credential, SECOND_FACTOR},
+    credentials::{Credential, CredentialChange, SECOND_FACTOR},
     error::StoreError,
     facts::{Member, User},
     security_log::SecurityEntry,
@@ -35,7 +35,7 @@ pub async fn a_credential_is_added_once_replaced_once_and_forgotten_at_its_end(s
     assert_eq!(store.credentials("k", Some(ADA), "", 10).await.expect("a read"), [first, lasting.clone()]);
     assert_eq!(store.credentials("k", Some(BOB), "", 10).await.expect("a read"), []);
     assert_eq!(store.credentials("k", None, "a", 10).await.expect("a read"), [lasting]);
-    assert_eq!(store.forget_credentials(Timestamp(10), 10).await.expect("a write"), 1);
+    assert_eq!(store.prune_credentials(Timestamp(10), 10).await.expect("a write"), 1);
     apply(&store, &[Effect::EraseUser(ADA)]).await;
     assert_eq!(store.credential("k", "b").await.expect("a read"), None);
 }
@@ -49,10 +49,16 @@ pub async fn a_member_has_a_second_factor_while_its_credential_exists(store: Arc
     .await;
     assert_eq!(store.users_by_email("ada@lab.EXAMPLE", 10).await.expect("a read"), [ada]);
     let has = async || store.member(OWLS, ADA).await.expect("a read").expect("a member").has_second_factor;
-    store.put_credential(&credential(SECOND_FACTOR, &ADA.to_string(), "", None)).await.expect("a write");
+    let add = [
+        CredentialChange::Put(credential(SECOND_FACTOR, &ADA.to_string(), "", None)),
+        CredentialChange::Add(credential("passkey", "a", "", None)),
+    ];
+    store.change_credentials(&add).await.expect("a write");
     assert!(has().await);
-    assert!(store.delete_credential(SECOND_FACTOR, &ADA.to_string()).await.expect("a write"));
+    store.change_credentials(&[CredentialChange::Delete(SECOND_FACTOR, ADA.to_string())]).await.expect("a write");
     assert!(!has().await);
+    assert!(matches!(store.change_credentials(&add).await, Err(StoreError::Taken { .. })));
+    assert!(!has().await, "nothing is stored of a transaction that fails");
 }
 
 pub async fn a_number_of_the_security_log_is_given_once(store: Arc<dyn Store>) {

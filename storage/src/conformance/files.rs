@@ -83,7 +83,7 @@ pub async fn a_file_stays_and_counts_while_a_message_has_it(store: Arc<dyn Store
 pub async fn a_use_is_stale_until_its_room_has_told_the_state_of_its_file(store: Arc<dyn Store>) {
     let mut file = added(&store, 5, FileState::Scanning).await;
     let (first, late) = (used(&file, 1, ADA), used(&file, 2, ADA));
-    let stale = async || store.stale_file_uses(9).await.expect("a read");
+    let stale = async || store.stale_file_uses(None, 9).await.expect("a read");
     apply(&store, &[Effect::File(FileEffect::Attach(first))]).await;
     assert_eq!(stale().await, []);
     file.attachment.state = FileState::Ready;

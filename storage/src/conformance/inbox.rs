@@ -20,6 +20,7 @@ use crate::{
     Effect, Store,
     facts::Session,
     inbox::{Decisions, Deferred, Notification},
+    jobs::Lease,
     notifications::ChosenLevel,
     push::PushSubscription,
 };
@@ -55,8 +56,8 @@ pub async fn decisions_are_stored_once_with_their_position(store: Arc<dyn Store>
         .await
         .expect("a write");
     assert_eq!(store.inbox(&[BOB], None, 9).await.expect("a read"), []);
-    assert_eq!(store.forget_notifications(Timestamp(3), 1).await.expect("a write"), 1);
-    assert_eq!(store.forget_notifications(Timestamp(3), 9).await.expect("a write"), 1);
+    assert_eq!(store.prune_notifications(Timestamp(3), 1).await.expect("a write"), 1);
+    assert_eq!(store.prune_notifications(Timestamp(3), 9).await.expect("a write"), 1);
     apply(&store, &[Effect::DeleteRoom(ROOM)]).await;
     assert_eq!(store.inbox(&[ADA], None, 9).await.expect("a read"), []);
 }
@@ -78,11 +79,14 @@ pub async fn a_deferred_event_is_kept_until_it_is_finished(store: Arc<dyn Store>
 pub async fn a_push_is_due_until_it_is_postponed_or_finished(store: Arc<dyn Store>) {
     let added = vec![about(ADA, 1, Cause::Mention), about(ADA, 2, Cause::Dm), about(ADA, 3, Cause::Dm)];
     store.record_decisions(&Decisions { added: added.clone(), ..Decisions::default() }).await.expect("a write");
-    assert_eq!(store.due_pushes(None, Timestamp(2), 9).await.expect("a read"), added[..2]);
-    assert_eq!(store.due_pushes(Some(Timestamp(1)), Timestamp(2), 9).await.expect("a read"), added[1..2]);
+    assert_eq!(store.next_push_at(Timestamp(1)).await.expect("a read"), Some(Timestamp(2)));
+    let (lease, push_at) = (Lease::new(Timestamp(2), 5, 9), Some(Timestamp(7)));
+    let later = store.lease_pushes(Lease { after: Timestamp(1), ..lease }).await.expect("a write");
+    assert_eq!(later, [Notification { push_at, ..added[1] }]);
+    assert_eq!(store.lease_pushes(lease).await.expect("a write"), [Notification { push_at, ..added[0] }]);
     store.set_push_at(&added[..2], None).await.expect("a write");
     store.set_push_at(&added[2..], Some(Timestamp(9))).await.expect("a write");
-    assert_eq!(store.due_pushes(None, Timestamp(8), 9).await.expect("a read"), []);
+    assert_eq!(store.lease_pushes(Lease::new(Timestamp(8), 5, 9)).await.expect("a read"), []);
     let left =
         [Notification { push_at: None, ..added[0] }, Notification { push_at: Some(Timestamp(9)), ..added[2] }];
     assert_eq!(store.notifications_about(ROOM, Seq(0), Seq(9), 9).await.expect("a read"), left);

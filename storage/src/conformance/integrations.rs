@@ -16,6 +16,7 @@ use super::{
 use crate::{
     Effect, Store,
     integrations::{Delivery, Integration, IntegrationKind, Outgoing},
+    jobs::Lease,
 };
 
 /// Two nodes that follow one shard for a moment add one delivery, and one of them sends it.
@@ -50,7 +51,7 @@ pub async fn a_delivery_is_added_once_leased_once_and_forgotten_when_finished(st
     assert_eq!(store.webhook_positions().await.expect("a read"), [(ShardId(3), ShardSeq(7))].into());
     assert_eq!(store.deliveries(id, None, 9).await.expect("a read"), [delivery(2, 2), delivery(1, 1)]);
     let leased = async |now, limit| {
-        store.lease_deliveries(Timestamp(now), Timestamp(20), limit).await.expect("a write").len()
+        store.lease_deliveries(Lease::new(Timestamp(now), 20 - now, limit)).await.expect("a write").len()
     };
     assert_eq!([leased(9, 9).await, leased(10, 1).await, leased(10, 9).await, leased(19, 9).await], [0, 1, 1, 0]);
 
@@ -58,7 +59,7 @@ pub async fn a_delivery_is_added_once_leased_once_and_forgotten_when_finished(st
         Delivery { attempts: 10, due_at: None, status: Some(500), error: Some("no".into()), ..delivery(1, 1) };
     store.update_deliveries(std::slice::from_ref(&failed)).await.expect("a write");
     assert_eq!(store.deliveries(id, Some(EntryId::from_raw(2)), 9).await.expect("a read"), [failed]);
-    assert_eq!(store.forget_deliveries(Timestamp(3), 9).await.expect("a write"), 1);
+    assert_eq!(store.prune_deliveries(Timestamp(3), 9).await.expect("a write"), 1);
     assert_eq!(store.pending_deliveries(id).await.expect("a read"), 1);
     apply(&store, &[Effect::DeleteCommunity(OWLS)]).await;
     assert_eq!((store.integration(id).await.expect("a read"), leased(99, 9).await), (None, 0));

@@ -17,6 +17,7 @@ use crate::{
     Effect, Store,
     facts::{Room, User},
     inbox::Decisions,
+    jobs::Lease,
     saved::Saved,
     scheduled::Scheduled,
     threads::{Follow, ThreadFilter},
@@ -84,12 +85,12 @@ pub async fn a_reminder_is_due_until_it_is_given_and_again_when_it_is_moved(stor
     let saved = Saved { user: ADA, room: ROOM, seq: Seq(1), saved_at: Timestamp(1), remind_at: Some(Timestamp(5)) };
     let moved = Saved { remind_at: Some(Timestamp(7)), ..saved };
     store.put_saved(saved).await.expect("a write");
-    assert_eq!(store.due_reminders(Timestamp(4), 9).await.expect("a read"), []);
+    assert_eq!(store.lease_reminders(Lease::new(Timestamp(4), 0, 9)).await.expect("a read"), []);
     store.put_saved(Saved { saved_at: Timestamp(2), ..moved }).await.expect("a write");
     store.finish_reminder(saved).await.expect("a write");
-    assert_eq!(store.due_reminders(Timestamp(7), 9).await.expect("a read"), [moved]);
+    assert_eq!(store.lease_reminders(Lease::new(Timestamp(7), 0, 9)).await.expect("a read"), [moved]);
     store.finish_reminder(moved).await.expect("a write");
-    assert_eq!(store.due_reminders(Timestamp(7), 9).await.expect("a read"), []);
+    assert_eq!(store.lease_reminders(Lease::new(Timestamp(7), 0, 9)).await.expect("a read"), []);
     assert_eq!(store.saved_messages(ADA).await.expect("a read"), [moved]);
     store.delete_saved(ADA, ROOM, Seq(1)).await.expect("a write");
     assert_eq!(store.saved_messages(ADA).await.expect("a read"), []);
@@ -100,13 +101,13 @@ pub async fn a_scheduled_message_is_replaced_by_its_key(store: Arc<dyn Store>) {
         ScheduledMessage { key: key(1), room: ROOM, text: "hi".into(), send_at: Timestamp(5), failure: None };
     let waiting = Scheduled { user: ADA, message: message.clone(), due_at: Some(Timestamp(5)) };
     store.put_scheduled(&waiting).await.expect("a write");
-    assert_eq!(store.due_scheduled(Timestamp(4), 9).await.expect("a read"), []);
-    assert_eq!(store.due_scheduled(Timestamp(5), 9).await.expect("a read"), [waiting]);
+    assert_eq!(store.lease_scheduled(Lease::new(Timestamp(4), 0, 9)).await.expect("a read"), []);
+    assert_eq!(store.lease_scheduled(Lease::new(Timestamp(5), 0, 9)).await.expect("a read"), [waiting]);
     let failed =
         Scheduled { user: ADA, message: ScheduledMessage { failure: Some("no".into()), ..message }, due_at: None };
     store.put_scheduled(&failed).await.expect("a write");
     store.delete_scheduled(BOB, key(1)).await.expect("a write");
-    assert_eq!(store.due_scheduled(Timestamp(9), 9).await.expect("a read"), []);
+    assert_eq!(store.lease_scheduled(Lease::new(Timestamp(9), 0, 9)).await.expect("a read"), []);
     assert_eq!(store.scheduled_messages(ADA).await.expect("a read"), [failed]);
     store.delete_scheduled(ADA, key(1)).await.expect("a write");
     assert_eq!(store.scheduled_messages(ADA).await.expect("a read"), []);

@@ -170,7 +170,7 @@ pub async fn what_a_session_resumes_from_is_replaced_and_forgotten(store: Arc<dy
     assert!(store.resume_states(&[]).await.expect("a read").is_empty());
 
     let forget = async |before| {
-        let forgotten = store.forget_resume_states(Timestamp(before)).await;
+        let forgotten = store.prune_resume_states(Timestamp(before)).await;
         forgotten.expect("a write")
     };
     assert_eq!(forget(20).await, 0);

@@ -5,7 +5,7 @@ use hubbub_protocol::{ids::UserId, time::Timestamp};
 
 use super::{MemStore, facts::Facts};
 use crate::{
-    credentials::{Credential, CredentialStore, SECOND_FACTOR},
+    credentials::{Credential, CredentialChange, CredentialStore, SECOND_FACTOR},
     error::StoreError,
 };
 
@@ -15,7 +15,7 @@ impl Facts {
         self.credentials.contains_key(&(SECOND_FACTOR.to_owned(), user.to_string()))
     }
 
-    fn set_credential(&mut self, kind: &str, name: &str, new: Option<&Credential>) -> bool {
+    fn set_credential(&mut self, kind: &str, name: &str, new: Option<&Credential>) {
         let key = (kind.to_owned(), name.to_owned());
         let old = match new {
             Some(new) => self.credentials.insert(key, new.clone()),
@@ -25,7 +25,6 @@ impl Facts {
             let own = self.members.values_mut().filter(|member| member.user == user);
             own.for_each(|member| member.has_second_factor = new.is_some());
         }
-        old.is_some()
     }
 
     fn put_credential_if(&mut self, new: &Credential, wanted: impl Fn(Option<&Credential>) -> bool) -> bool {
@@ -56,8 +55,20 @@ impl CredentialStore for MemStore {
         Ok(all.values().filter(is_wanted).take(limit).cloned().collect())
     }
 
-    async fn put_credential(&self, credential: &Credential) -> Result<(), StoreError> {
-        self.write("a credential").await?.facts.put_credential_if(credential, |_| true);
+    async fn change_credentials(&self, changes: &[CredentialChange]) -> Result<(), StoreError> {
+        let facts = &mut self.write("credentials").await?.facts;
+        let is_taken = |one: &Credential| facts.credentials.contains_key(&(one.kind.clone(), one.name.clone()));
+        if changes.iter().any(|change| matches!(change, CredentialChange::Add(one) if is_taken(one))) {
+            return Err(StoreError::Taken { what: "the credential's name" });
+        }
+        for change in changes {
+            match change {
+                CredentialChange::Add(one) | CredentialChange::Put(one) => {
+                    facts.set_credential(&one.kind, &one.name, Some(one));
+                }
+                CredentialChange::Delete(kind, name) => facts.set_credential(kind, name, None),
+            }
+        }
         Ok(())
     }
 
@@ -71,11 +82,7 @@ impl CredentialStore for MemStore {
         Ok(facts.put_credential_if(credential, |old| old.is_some_and(|old| old.body == before)))
     }
 
-    async fn delete_credential(&self, kind: &str, name: &str) -> Result<bool, StoreError> {
-        Ok(self.write("a credential").await?.facts.set_credential(kind, name, None))
-    }
-
-    async fn forget_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError> {
+    async fn prune_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError> {
         let all = &mut self.write("credentials").await?.facts.credentials;
         Ok(all.extract_if(.., |_, one| !one.is_valid(now)).take(limit).count() as u64)
     }

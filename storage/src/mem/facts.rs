@@ -25,6 +25,8 @@ use crate::{
     facts::{Community, Invite, Member, ResumeState, Room, SanctionKind, Session, User},
     inbox::{Deferred, Notification},
     integrations::{Delivery, Integration},
+    jobs::Job,
+    mail::MailAddress,
     moderation::ModerationEffect,
     notifications::ChosenLevel,
     push::PushSubscription,
@@ -85,6 +87,10 @@ pub(super) struct Facts {
     pub(super) deliveries: BTreeMap<EntryId, Delivery>,
     pub(super) webhook_positions: BTreeMap<ShardId, ShardSeq>,
     pub(super) credentials: BTreeMap<(String, String), Credential>,
+    pub(super) jobs: BTreeMap<EntryId, Job>,
+    pub(super) locks: BTreeMap<String, Timestamp>,
+    pub(super) rate_limits: BTreeMap<String, Timestamp>,
+    pub(super) mail_addresses: BTreeMap<UserId, MailAddress>,
     pub(super) security_log: BTreeMap<u64, SecurityEntry>,
 }
 
@@ -157,6 +163,7 @@ impl Facts {
             Effect::File(effect) => self.files.apply(*effect),
             Effect::PutClaim(claim) => self.set_claim(claim.person.user, Some(claim)),
             Effect::DeleteClaim(person) => self.set_claim(*person, None),
+            Effect::AddJob(job) => self.add_job(job),
             Effect::EraseUser(user) => self.erase_user(*user),
             Effect::PutIntegration(integration) => {
                 _ = self.integrations.insert(integration.id, (**integration).clone())
@@ -231,9 +238,21 @@ impl Facts {
         self.users.entry(person).and_modify(|user| user.claimed_by = claim.map(|claim| claim.user));
     }
 
+    pub(super) fn add_job(&mut self, job: &Job) {
+        if self.job_by_key(&job.kind, &job.key).is_none() {
+            self.jobs.entry(job.id).or_insert_with(|| job.clone());
+        }
+    }
+
+    pub(super) fn job_by_key(&self, kind: &str, key: &str) -> Option<&Job> {
+        self.jobs.values().find(|job| job.kind == kind && job.key == key)
+    }
+
     fn erase_user(&mut self, user: UserId) {
         self.credentials.retain(|_, one| one.user != Some(user));
         self.password_hashes.remove(&user);
+        self.mail_addresses.remove(&user);
+        self.jobs.retain(|_, job| job.user != Some(user));
         self.push_subscriptions
             .retain(|device, _| self.sessions.get(device).is_none_or(|session| session.user != user));
         self.sessions.retain(|_, session| session.user != user);

@@ -112,12 +112,17 @@ impl FileStore for MemStore {
         Ok(all.uses.values().filter(|used| used.file == id).take(limit).copied().collect())
     }
 
-    async fn stale_file_uses(&self, limit: usize) -> Result<Vec<FileUse>, StoreError> {
+    async fn stale_file_uses(&self, after: Option<FileUse>, limit: usize) -> Result<Vec<FileUse>, StoreError> {
         let all = &self.read("the uses of files").await?.facts.files;
         let is_stale = |used: &&FileUse| {
             !used.state.is_ready() && all.files.get(&used.file).is_some_and(|file| file.state() != used.state)
         };
-        Ok(all.uses.values().filter(is_stale).take(limit).copied().collect())
+        let place = |used: FileUse| (used.file, used.room, used.seq);
+        let mut stale: Vec<FileUse> = all.uses.values().filter(is_stale).copied().collect();
+        stale.retain(|used| Some(place(*used)) > after.map(place));
+        stale.sort_by_key(|used| place(*used));
+        stale.truncate(limit);
+        Ok(stale)
     }
 
     async fn file_bytes_of_user(&self, user: UserId) -> Result<(u64, u64), StoreError> {

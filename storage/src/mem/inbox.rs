@@ -9,11 +9,12 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{MemStore, threads};
+use super::{MemStore, jobs, threads};
 use crate::{
     InboxStore,
     error::StoreError,
     inbox::{Decisions, Deferred, InboxPlace, Notification},
+    jobs::Lease,
 };
 
 fn raise<K: Ord + Copy, V: Ord + Copy>(stored: &mut BTreeMap<K, V>, values: &BTreeMap<K, V>) {
@@ -81,21 +82,14 @@ impl InboxStore for MemStore {
         Ok(found)
     }
 
-    async fn due_pushes(
-        &self,
-        after: Option<Timestamp>,
-        now: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<Notification>, StoreError> {
+    async fn next_push_at(&self, after: Timestamp) -> Result<Option<Timestamp>, StoreError> {
         let all = &self.read("notifications").await?.facts.notifications;
-        let mut due: Vec<Notification> = all
-            .values()
-            .filter(|one| one.push_at > after && one.push_at.is_some_and(|at| at <= now))
-            .copied()
-            .collect();
-        due.sort_by_key(|one| one.push_at);
-        due.truncate(limit);
-        Ok(due)
+        Ok(all.values().filter_map(|one| one.push_at).filter(|at| *at > after).min())
+    }
+
+    async fn lease_pushes(&self, lease: Lease) -> Result<Vec<Notification>, StoreError> {
+        let all = &mut self.write("notifications").await?.facts.notifications;
+        Ok(jobs::lease(all.values_mut(), |one| &mut one.push_at, lease))
     }
 
     async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), StoreError> {
@@ -110,7 +104,7 @@ impl InboxStore for MemStore {
         Ok(())
     }
 
-    async fn forget_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
+    async fn prune_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
         let all = &mut self.write("notifications").await?.facts.notifications;
         Ok(all.extract_if(.., |_, one| one.ts < before).take(limit).count() as u64)
     }

@@ -9,11 +9,12 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::MemStore;
+use super::{MemStore, jobs};
 use crate::{
     IntegrationStore,
     error::StoreError,
     integrations::{Delivery, Integration},
+    jobs::Lease,
 };
 
 #[async_trait]
@@ -56,20 +57,11 @@ impl IntegrationStore for MemStore {
         Ok(())
     }
 
-    async fn lease_deliveries(
-        &self,
-        now: Timestamp,
-        until: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<Delivery>, StoreError> {
+    async fn lease_deliveries(&self, lease: Lease) -> Result<Vec<Delivery>, StoreError> {
         let all = &mut self.write("deliveries").await?.facts.deliveries;
-        let mut due: Vec<&mut Delivery> =
-            all.values_mut().filter(|one| one.due_at.is_some_and(|at| at <= now)).collect();
-        due.sort_by_key(|one| one.due_at);
-        due.truncate(limit);
-        due.sort_by_key(|one| one.id);
-        due.iter_mut().for_each(|one| one.due_at = Some(until));
-        Ok(due.into_iter().map(|one| one.clone()).collect())
+        let mut leased = jobs::lease(all.values_mut(), |delivery| &mut delivery.due_at, lease);
+        leased.sort_by_key(|delivery| delivery.id);
+        Ok(leased)
     }
 
     async fn update_deliveries(&self, deliveries: &[Delivery]) -> Result<(), StoreError> {
@@ -97,7 +89,7 @@ impl IntegrationStore for MemStore {
         Ok(all.values().filter(|one| one.webhook == webhook && one.due_at.is_some()).count() as u64)
     }
 
-    async fn forget_deliveries(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
+    async fn prune_deliveries(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
         let all = &mut self.write("deliveries").await?.facts.deliveries;
         Ok(all.extract_if(.., |_, one| one.created_at < before && one.due_at.is_none()).take(limit).count() as u64)
     }

@@ -19,7 +19,7 @@ impl ResumeStore for MemStore {
         Ok(distinct(sessions).filter_map(|session| facts.resume_states.get(session)).cloned().collect())
     }
 
-    async fn forget_resume_states(&self, before: Timestamp) -> Result<u64, StoreError> {
+    async fn prune_resume_states(&self, before: Timestamp) -> Result<u64, StoreError> {
         let kept = &mut self.write("resume states").await?.facts.resume_states;
         let known = kept.len();
         kept.retain(|_, state| state.saved_at >= before);

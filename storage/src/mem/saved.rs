@@ -1,13 +1,10 @@
 //! [`SavedStore`] in memory.
 
 use async_trait::async_trait;
-use hubbub_protocol::{
-    ids::{RoomId, Seq, UserId},
-    time::Timestamp,
-};
+use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
-use super::MemStore;
-use crate::{SavedStore, error::StoreError, saved::Saved};
+use super::{MemStore, jobs};
+use crate::{SavedStore, error::StoreError, jobs::Lease, saved::Saved};
 
 #[async_trait]
 impl SavedStore for MemStore {
@@ -28,19 +25,15 @@ impl SavedStore for MemStore {
         Ok(())
     }
 
-    async fn due_reminders(&self, now: Timestamp, limit: usize) -> Result<Vec<Saved>, StoreError> {
-        let all = &self.read("saved messages").await?.facts.saved;
-        let mut due: Vec<Saved> =
-            all.values().filter(|(_, at)| at.is_some_and(|at| at <= now)).map(|(saved, _)| *saved).collect();
-        due.sort_by_key(|saved| saved.remind_at);
-        due.truncate(limit);
-        Ok(due)
+    async fn lease_reminders(&self, lease: Lease) -> Result<Vec<Saved>, StoreError> {
+        let all = &mut self.write("saved messages").await?.facts.saved;
+        Ok(jobs::lease(all.values_mut(), |(_, due_at)| due_at, lease).into_iter().map(|(saved, _)| saved).collect())
     }
 
     async fn finish_reminder(&self, saved: Saved) -> Result<(), StoreError> {
         let all = &mut self.write("a reminder").await?.facts.saved;
-        if let Some((_, due_at)) = all.get_mut(&(saved.user, saved.room, saved.seq)) {
-            due_at.take_if(|at| Some(*at) == saved.remind_at);
+        if let Some((stored, due_at)) = all.get_mut(&(saved.user, saved.room, saved.seq)) {
+            due_at.take_if(|_| stored.remind_at == saved.remind_at);
         }
         Ok(())
     }

@@ -1,13 +1,10 @@
 //! [`ScheduledStore`] in memory.
 
 use async_trait::async_trait;
-use hubbub_protocol::{
-    ids::{MessageKey, UserId},
-    time::Timestamp,
-};
+use hubbub_protocol::ids::{MessageKey, UserId};
 
-use super::MemStore;
-use crate::{ScheduledStore, error::StoreError, scheduled::Scheduled};
+use super::{MemStore, jobs};
+use crate::{ScheduledStore, error::StoreError, jobs::Lease, scheduled::Scheduled};
 
 #[async_trait]
 impl ScheduledStore for MemStore {
@@ -27,12 +24,8 @@ impl ScheduledStore for MemStore {
         Ok(())
     }
 
-    async fn due_scheduled(&self, now: Timestamp, limit: usize) -> Result<Vec<Scheduled>, StoreError> {
-        let all = &self.read("scheduled messages").await?.facts.scheduled;
-        let mut due: Vec<Scheduled> =
-            all.values().filter(|one| one.due_at.is_some_and(|at| at <= now)).cloned().collect();
-        due.sort_by_key(|scheduled| scheduled.due_at);
-        due.truncate(limit);
-        Ok(due)
+    async fn lease_scheduled(&self, lease: Lease) -> Result<Vec<Scheduled>, StoreError> {
+        let all = &mut self.write("scheduled messages").await?.facts.scheduled;
+        Ok(jobs::lease(all.values_mut(), |scheduled| &mut scheduled.due_at, lease))
     }
 }

@@ -13,11 +13,16 @@ impl SecretStore for MemStore {
         Ok(kept.clone())
     }
 
+    async fn put_secret(&self, name: &str, bytes: &[u8]) -> Result<(), StoreError> {
+        self.write("a secret").await?.facts.secrets.insert(name.to_owned(), bytes.to_vec());
+        Ok(())
+    }
+
     async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
         Ok(self.read("a secret").await?.facts.secrets.get(name).cloned())
     }
 
-    async fn forget_secret(&self, name: &str) -> Result<bool, StoreError> {
+    async fn delete_secret(&self, name: &str) -> Result<bool, StoreError> {
         let secrets = &mut self.write("a secret").await?.facts.secrets;
         Ok(secrets.remove(name).is_some())
     }

@@ -183,6 +183,8 @@ pub(super) async fn read_with_permit(
 impl Database for PostgresStore {
     type Row = PgRow;
 
+    const SKIP_LOCKED: &'static str = " FOR UPDATE SKIP LOCKED";
+
     const WRITTEN_SINCE: &'static str = "message WHERE sender = $1 AND ts >= $2 AND kind = 1";
 
     // A row takes 4.5 µs instead of 11 µs.

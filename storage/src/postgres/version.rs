@@ -18,6 +18,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0009_claims_webhooks.sql"),
     include_str!("schema/0010_credentials.sql"),
     include_str!("schema/0011_crowds.sql"),
+    include_str!("schema/0012_jobs.sql"),
 ];
 
 /// The schema this program writes.

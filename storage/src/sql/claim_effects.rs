@@ -32,6 +32,8 @@ pub(super) fn erase_user(user: UserId) -> Vec<Statement> {
     let texts = [
         "DELETE FROM user_password WHERE user_id = $1",
         "DELETE FROM credential WHERE user_id = $1",
+        "DELETE FROM mail_address WHERE user_id = $1",
+        "DELETE FROM job WHERE user_id = $1",
         "DELETE FROM session WHERE user_id = $1",
         "DELETE FROM resume_state WHERE user_id = $1",
         "DELETE FROM push_subscription WHERE user_id = $1",

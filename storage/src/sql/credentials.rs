@@ -11,14 +11,13 @@ use super::{
     statement::Statement,
 };
 use crate::{
-    credentials::{Credential, CredentialStore},
+    credentials::{Credential, CredentialChange, CredentialStore},
     error::StoreError,
 };
 
 const COLUMNS: &str = "kind, name, user_id, body, expires_at";
-const PUT: &str = "INSERT INTO credential (kind, name, user_id, body, expires_at) VALUES ($1, $2, $3, $4, $5) \
-    ON CONFLICT (kind, name) DO UPDATE SET user_id = excluded.user_id, body = excluded.body, \
-    expires_at = excluded.expires_at";
+const INSERT: &str = "INSERT INTO credential (kind, name, user_id, body, expires_at) VALUES ($1, $2, $3, $4, $5)";
+const OR_REPLACE: &str = " ON CONFLICT (kind, name) DO UPDATE SET user_id = $3, body = $4, expires_at = $5";
 
 fn with_columns(sql: &'static str, one: &Credential) -> Statement {
     let statement = from(sql).bind(one.kind.as_str()).bind(one.name.as_str()).bind(one.user.map(UserId::to_sql));
@@ -67,14 +66,20 @@ impl<D: Database> CredentialStore for D {
         read(self, page).await
     }
 
-    async fn put_credential(&self, credential: &Credential) -> Result<(), StoreError> {
-        change(self, with_columns(PUT, credential)).await.map(drop)
+    async fn change_credentials(&self, changes: &[CredentialChange]) -> Result<(), StoreError> {
+        let statement = |change: &CredentialChange| match change {
+            CredentialChange::Add(one) => with_columns(INSERT, one).or_taken("the credential's name"),
+            CredentialChange::Put(one) => with_columns(INSERT, one).then(OR_REPLACE),
+            CredentialChange::Delete(kind, name) => {
+                from("DELETE FROM credential WHERE kind = $1 AND name = $2").bind(*kind).bind(name.as_str())
+            }
+        };
+        self.write("credentials", changes.iter().map(statement).collect()).await.map(drop)
     }
 
     async fn add_credential(&self, credential: &Credential, now: Timestamp) -> Result<bool, StoreError> {
-        Ok(change(self, with_columns(PUT, credential).then(" WHERE credential.expires_at <= $6").bind(now.0))
-            .await?
-            > 0)
+        let add = with_columns(INSERT, credential).then(OR_REPLACE).then(" WHERE credential.expires_at <= $6");
+        Ok(change(self, add.bind(now.0)).await? > 0)
     }
 
     async fn replace_credential(&self, credential: &Credential, before: &str) -> Result<bool, StoreError> {
@@ -82,12 +87,7 @@ impl<D: Database> CredentialStore for D {
         Ok(change(self, with_columns(sql, credential).bind(before)).await? > 0)
     }
 
-    async fn delete_credential(&self, kind: &str, name: &str) -> Result<bool, StoreError> {
-        Ok(change(self, from("DELETE FROM credential WHERE kind = $1 AND name = $2").bind(kind).bind(name)).await?
-            > 0)
-    }
-
-    async fn forget_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError> {
+    async fn prune_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError> {
         let sql = "DELETE FROM credential WHERE expires_at <= $1 AND (kind, name) IN \
                    (SELECT kind, name FROM credential WHERE expires_at <= $1 ORDER BY expires_at LIMIT $2)";
         change(self, from(sql).bind(now.0).bind(limit_of(limit))).await

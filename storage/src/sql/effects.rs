@@ -5,7 +5,7 @@ use hubbub_protocol::{
     room::{Parent, THREAD_NAME},
 };
 
-use super::{claim_effects, file_effects, moderation_effects, rows, statement::Statement};
+use super::{claim_effects, file_effects, job_effects, moderation_effects, rows, statement::Statement};
 use crate::{
     effect::Effect,
     facts::{Community, Invite, Member, Room, User},
@@ -29,6 +29,7 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
         Effect::PutClaim(claim) => return claim_effects::put_claim(claim),
         Effect::DeleteClaim(person) => return claim_effects::delete_claim(*person),
         Effect::EraseUser(user) => return claim_effects::erase_user(*user),
+        Effect::AddJob(job) => job_effects::add(job),
         Effect::PutIntegration(integration) => put_integration(integration),
         Effect::DeleteIntegration(id) => {
             let texts =

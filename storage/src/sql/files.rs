@@ -191,12 +191,14 @@ impl<D: Database> FileStore for D {
         uses(self, about(sql, id).bind(limit_of(limit))).await
     }
 
-    async fn stale_file_uses(&self, limit: usize) -> Result<Vec<FileUse>, StoreError> {
+    async fn stale_file_uses(&self, after: Option<FileUse>, limit: usize) -> Result<Vec<FileUse>, StoreError> {
         let sql = format!(
-            "file_use u{} WHERE u.state <> 'ready' AND u.state <> (SELECT state FROM file WHERE id = u.file_id) LIMIT $1",
+            "file_use u{} WHERE u.state <> 'ready' AND u.state <> (SELECT state FROM file WHERE id = u.file_id) \
+             AND (u.file_id, u.room_id, u.seq) > ($1, $2, $3) ORDER BY u.file_id, u.room_id, u.seq LIMIT $4",
             D::by_index("file_use_pending")
         );
-        uses(self, Statement::of(sql).bind(limit_of(limit))).await
+        let (file, room, seq) = after.map_or((0, 0, 0), |at| (at.file.to_sql(), at.room.to_sql(), at.seq.to_sql()));
+        uses(self, Statement::of(sql).bind(file).bind(room).bind(seq).bind(limit_of(limit))).await
     }
 
     async fn file_bytes_of_user(&self, user: UserId) -> Result<(u64, u64), StoreError> {

@@ -13,6 +13,7 @@ use hubbub_protocol::{
 use super::{
     Database, ListOf,
     columns::Columns,
+    jobs::PUSHES,
     limit_of,
     select::{among, from, numbers, selecting},
     statement::Statement,
@@ -22,6 +23,7 @@ use crate::{
     InboxStore,
     error::StoreError,
     inbox::{Decisions, Deferred, InboxPlace, Notification},
+    jobs::Lease,
 };
 
 /// Selects the rows of a group; see [`grouped`].
@@ -42,21 +44,23 @@ fn grouped<'a, D: Database>(
     })
 }
 
+const COLUMNS: &str = "recipient, room_id, seq, cause, event_seq, sender, ts, push_at";
+
+fn notification(row: &impl Columns) -> Option<Notification> {
+    Some(Notification {
+        recipient: UserId::from_sql(row.number(0)),
+        room: RoomId::from_sql(row.number(1)),
+        seq: Seq::from_sql(row.number(2)),
+        cause: Cause::from_number(row.number(3))?,
+        event_seq: Seq::from_sql(row.number(4)),
+        by: UserId::from_sql(row.number(5)),
+        ts: Timestamp(row.number(6)),
+        push_at: row.maybe_number(7).map(Timestamp),
+    })
+}
+
 async fn read<D: Database>(database: &D, from: Statement) -> Result<Vec<Notification>, StoreError> {
-    let columns = "recipient, room_id, seq, cause, event_seq, sender, ts, push_at";
-    let of = |row: &D::Row| {
-        Some(Notification {
-            recipient: UserId::from_sql(row.number(0)),
-            room: RoomId::from_sql(row.number(1)),
-            seq: Seq::from_sql(row.number(2)),
-            cause: Cause::from_number(row.number(3))?,
-            event_seq: Seq::from_sql(row.number(4)),
-            by: UserId::from_sql(row.number(5)),
-            ts: Timestamp(row.number(6)),
-            push_at: row.maybe_number(7).map(Timestamp),
-        })
-    };
-    Ok(database.read("notifications", selecting(columns, from)).await?.iter().filter_map(of).collect())
+    Ok(database.read("notifications", selecting(COLUMNS, from)).await?.iter().filter_map(notification).collect())
 }
 
 #[async_trait]
@@ -153,14 +157,13 @@ impl<D: Database> InboxStore for D {
         read(self, page.bind(limit_of(limit))).await
     }
 
-    async fn due_pushes(
-        &self,
-        after: Option<Timestamp>,
-        now: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<Notification>, StoreError> {
-        let due = from("notification WHERE push_at > $1 AND push_at <= $2 ORDER BY push_at LIMIT $3");
-        read(self, due.bind(after.map_or(i64::MIN, |after| after.0)).bind(now.0).bind(limit_of(limit))).await
+    async fn next_push_at(&self, after: Timestamp) -> Result<Option<Timestamp>, StoreError> {
+        let next = from("SELECT push_at FROM notification WHERE push_at > $1 ORDER BY push_at LIMIT 1");
+        Ok(self.read("notifications", next.bind(after.0)).await?.first().map(|row| Timestamp(row.number(0))))
+    }
+
+    async fn lease_pushes(&self, lease: Lease) -> Result<Vec<Notification>, StoreError> {
+        Ok(PUSHES.lease(self, COLUMNS, lease).await?.iter().filter_map(notification).collect())
     }
 
     async fn set_push_at(&self, notifications: &[Notification], at: Option<Timestamp>) -> Result<(), StoreError> {
@@ -173,7 +176,7 @@ impl<D: Database> InboxStore for D {
         if all.is_empty() { Ok(()) } else { self.write("notifications", all).await.map(drop) }
     }
 
-    async fn forget_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
+    async fn prune_notifications(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
         let sql = "DELETE FROM notification WHERE (room_id, seq, recipient, cause) IN \
                    (SELECT room_id, seq, recipient, cause FROM notification WHERE ts < $1 ORDER BY ts LIMIT $2)";
         Ok(self

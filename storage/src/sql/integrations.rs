@@ -12,14 +12,16 @@ use hubbub_protocol::{
 use super::{
     Database,
     columns::Columns,
+    jobs::DELIVERIES,
     limit_of,
-    select::{among, count, from, selecting},
+    select::{count, from, selecting},
     statement::Statement,
 };
 use crate::{
     IntegrationStore,
     error::StoreError,
     integrations::{Delivery, Integration},
+    jobs::Lease,
 };
 
 const DELIVERY: &str = "id, webhook_id, room_id, seq, event, created_at, attempts, due_at, status, error";
@@ -98,25 +100,9 @@ impl<D: Database> IntegrationStore for D {
         self.write("deliveries", statements.collect()).await.map(drop)
     }
 
-    async fn lease_deliveries(
-        &self,
-        now: Timestamp,
-        until: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<Delivery>, StoreError> {
-        // Most calls find nothing, and then need no write.
-        let due = from("SELECT id FROM webhook_delivery WHERE due_at <= $1 ORDER BY due_at, id LIMIT $2");
-        let due = self.read("deliveries", due.bind(now.0).bind(limit_of(limit))).await?;
-        if due.is_empty() {
-            return Ok(Vec::new());
-        }
-        let lease = among::<D>(
-            "UPDATE webhook_delivery SET due_at = $3 WHERE due_at <= $2 AND id",
-            due.iter().map(|row| row.number(0)),
-        );
-        let lease = lease.then(&format!(" RETURNING {DELIVERY}")).bind(now.0).bind(until.0);
+    async fn lease_deliveries(&self, lease: Lease) -> Result<Vec<Delivery>, StoreError> {
         let mut leased: Vec<Delivery> =
-            self.write("deliveries", vec![lease]).await?.rows.iter().map(delivery).collect();
+            DELIVERIES.lease(self, DELIVERY, lease).await?.iter().map(delivery).collect();
         leased.sort_by_key(|delivery| delivery.id);
         Ok(leased)
     }
@@ -144,7 +130,7 @@ impl<D: Database> IntegrationStore for D {
         count(self, from(sql).bind(webhook.to_sql())).await
     }
 
-    async fn forget_deliveries(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
+    async fn prune_deliveries(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
         let sql = "DELETE FROM webhook_delivery WHERE id IN \
                    (SELECT id FROM webhook_delivery WHERE created_at < $1 AND due_at IS NULL LIMIT $2)";
         Ok(self.write("deliveries", vec![from(sql).bind(before.0).bind(limit_of(limit))]).await?.affected)

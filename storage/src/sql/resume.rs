@@ -55,7 +55,7 @@ impl<D: Database> ResumeStore for D {
         Ok(found.iter().map(rows::resume_state).collect())
     }
 
-    async fn forget_resume_states(&self, before: Timestamp) -> Result<u64, StoreError> {
+    async fn prune_resume_states(&self, before: Timestamp) -> Result<u64, StoreError> {
         let forget = from("DELETE FROM resume_state WHERE saved_at < $1").bind(before.0);
         Ok(self.write("resume states", vec![forget]).await?.affected)
     }

@@ -10,39 +10,34 @@ use hubbub_protocol::{
 use super::{
     Database,
     columns::Columns,
-    limit_of,
+    jobs::SCHEDULED,
     select::{from, selecting},
     statement::Statement,
 };
-use crate::{ScheduledStore, error::StoreError, scheduled::Scheduled};
+use crate::{ScheduledStore, error::StoreError, jobs::Lease, scheduled::Scheduled};
 
 fn about(sql: &'static str, user: UserId, key: MessageKey) -> Statement {
     Statement::of(sql).bind(user.to_sql()).bind(key.0.to_string().as_str())
 }
 
-async fn read<D: Database>(database: &D, from: Statement) -> Result<Vec<Scheduled>, StoreError> {
-    let columns = "user_id, message_key, room_id, body, send_at, due_at, failure";
-    let scheduled = |row: &D::Row| {
-        let message = ScheduledMessage {
-            key: MessageKey(row.text(1).parse().ok()?),
-            room: RoomId::from_sql(row.number(2)),
-            text: row.text(3),
-            send_at: Timestamp(row.number(4)),
-            failure: row.maybe_text(6),
-        };
-        Some(Scheduled {
-            user: UserId::from_sql(row.number(0)),
-            message,
-            due_at: row.maybe_number(5).map(Timestamp),
-        })
+const COLUMNS: &str = "user_id, message_key, room_id, body, send_at, due_at, failure";
+
+fn scheduled(row: &impl Columns) -> Option<Scheduled> {
+    let message = ScheduledMessage {
+        key: MessageKey(row.text(1).parse().ok()?),
+        room: RoomId::from_sql(row.number(2)),
+        text: row.text(3),
+        send_at: Timestamp(row.number(4)),
+        failure: row.maybe_text(6),
     };
-    Ok(database.read("scheduled messages", selecting(columns, from)).await?.iter().filter_map(scheduled).collect())
+    Some(Scheduled { user: UserId::from_sql(row.number(0)), message, due_at: row.maybe_number(5).map(Timestamp) })
 }
 
 #[async_trait]
 impl<D: Database> ScheduledStore for D {
     async fn scheduled_messages(&self, user: UserId) -> Result<Vec<Scheduled>, StoreError> {
-        read(self, from("scheduled_message WHERE user_id = $1").bind(user.to_sql())).await
+        let own = selecting(COLUMNS, from("scheduled_message WHERE user_id = $1").bind(user.to_sql()));
+        Ok(self.read("scheduled messages", own).await?.iter().filter_map(scheduled).collect())
     }
 
     async fn put_scheduled(&self, scheduled: &Scheduled) -> Result<(), StoreError> {
@@ -61,11 +56,7 @@ impl<D: Database> ScheduledStore for D {
         self.write("a scheduled message", vec![about(sql, user, key)]).await.map(drop)
     }
 
-    async fn due_scheduled(&self, now: Timestamp, limit: usize) -> Result<Vec<Scheduled>, StoreError> {
-        read(
-            self,
-            from("scheduled_message WHERE due_at <= $1 ORDER BY due_at LIMIT $2").bind(now.0).bind(limit_of(limit)),
-        )
-        .await
+    async fn lease_scheduled(&self, lease: Lease) -> Result<Vec<Scheduled>, StoreError> {
+        Ok(SCHEDULED.lease(self, COLUMNS, lease).await?.iter().filter_map(scheduled).collect())
     }
 }

@@ -18,12 +18,18 @@ impl<D: Database> SecretStore for D {
         Ok(written.rows.first().map(|row| row.bytes(0).to_vec()).unwrap_or_default())
     }
 
+    async fn put_secret(&self, name: &str, bytes: &[u8]) -> Result<(), StoreError> {
+        let put =
+            from("INSERT INTO secret (name, bytes) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET bytes = $2");
+        self.write("a secret", vec![put.bind(name).bind(bytes)]).await.map(drop)
+    }
+
     async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
         let found = self.read("a secret", from("SELECT bytes FROM secret WHERE name = $1").bind(name)).await?;
         Ok(found.first().map(|row| row.bytes(0).to_vec()))
     }
 
-    async fn forget_secret(&self, name: &str) -> Result<bool, StoreError> {
+    async fn delete_secret(&self, name: &str) -> Result<bool, StoreError> {
         let forget = from("DELETE FROM secret WHERE name = $1").bind(name);
         Ok(self.write("a secret", vec![forget]).await?.affected > 0)
     }

@@ -66,9 +66,13 @@ async fn notify(store: &impl Store) {
     store.followed_threads(ADA, None, 9).await.expect("a read");
     store.notifications_about(ROOM, Seq(1), Seq(1), 9).await.expect("a read");
     store.inbox(&[ADA], None, 9).await.expect("a read");
-    store.due_pushes(None, now, 9).await.expect("a read");
-    store.due_reminders(now, 9).await.expect("a read");
-    store.due_scheduled(now, 9).await.expect("a read");
+    let lease = crate::jobs::Lease::new(now, 1, 9);
+    store.next_push_at(now).await.expect("a read");
+    store.due_job_kinds(&["mail".to_owned()], now).await.expect("a read");
+    store.due_digests(now, 9).await.expect("a read");
+    store.lease_pushes(lease).await.expect("a read");
+    store.lease_reminders(lease).await.expect("a read");
+    store.lease_scheduled(lease).await.expect("a read");
     store.room_preferences(ADA, None, 9).await.expect("a read");
 }
 
@@ -244,6 +248,27 @@ async fn change_the_facts(store: &impl Store) {
     store.end_session(DeviceId::from_raw(1), now).await.expect("a write");
     store.use_invite("a", now).await.expect("a write");
     store.give_back_invite("a").await.expect("a write");
-    store.forget_resume_states(now).await.expect("a write");
-    store.forget_secret("a").await.expect("a write");
+    store.prune_resume_states(now).await.expect("a write");
+    store.delete_secret("a").await.expect("a write");
+}
+
+/// Credentials as b9a0415 stored them, with a lock, a rate limit and a mail address among them.
+pub(crate) const OLD_CREDENTIALS: &str = r#"INSERT INTO credential VALUES
+    ('once', 'a lock', NULL, 'null', 50),
+    ('guesses', 'ADA', 101, '1800000300000', 1800003000000),
+    ('address', 'ADA', 101,
+     '{"address":"zoë@lab.example","language":"de","digests":false,"digested_at":"2027-01-15T08:00:00.123Z"}', NULL),
+    ('totp', 'ADA', 101, '{}', NULL)"#;
+
+/// Checks where an upgrade has put [`OLD_CREDENTIALS`].
+pub(crate) async fn check_old_credentials(store: &dyn crate::Store) {
+    assert!(!store.try_lock("a lock", Timestamp(49), Timestamp(60)).await.expect("a write"));
+    assert_eq!(store.rate_limit("second factor ADA").await.expect("a read"), Timestamp(1_800_000_300_000));
+    let [address, language] = ["zoë@lab.example", "de"].map(str::to_owned);
+    let digested_at = Timestamp(1_800_000_000_123);
+    let expected = crate::mail::MailAddress { user: ADA, address, language, digests: false, digested_at };
+    assert_eq!(store.mail_address(ADA).await.expect("a read"), Some(expected));
+    for (kind, count) in [("once", 0), ("guesses", 0), ("address", 0), ("totp", 1)] {
+        assert_eq!(store.credentials(kind, None, "", 9).await.expect("a read").len(), count, "{kind}");
+    }
 }

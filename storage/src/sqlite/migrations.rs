@@ -15,6 +15,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0011_claims_webhooks.sql"),
     include_str!("schema/0012_credentials.sql"),
     include_str!("schema/0013_crowds.sql"),
+    include_str!("schema/0014_jobs.sql"),
 ];
 
 /// The schema this program writes.

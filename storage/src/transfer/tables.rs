@@ -340,6 +340,29 @@ pub(super) const TABLES: &[Table] = &[
         &[("kind", Text), ("name", Text), ("user_id", Number), ("body", Text), ("expires_at", Number)],
     ),
     table("security_log", &[("seq", Number), ("body", Text), ("hash", Text)]),
+    table(
+        "job",
+        &[
+            ("id", Number),
+            ("kind", Text),
+            ("job_key", Text),
+            ("payload", Text),
+            ("user_id", Number),
+            ("is_periodic", Flag),
+            ("since", Number),
+            ("due_at", Number),
+            ("node", Number),
+            ("attempts", Number),
+            ("error", Text),
+            ("version", Number),
+        ],
+    ),
+    table("named_lock", &[("name", Text), ("expires_at", Number)]),
+    table("rate_limit", &[("name", Text), ("empty_at", Number)]),
+    table(
+        "mail_address",
+        &[("user_id", Number), ("address", Text), ("language", Text), ("digests", Flag), ("digested_at", Number)],
+    ),
 ];
 
 /// A row that can also return its UUID keys.

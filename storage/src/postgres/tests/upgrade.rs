@@ -2,9 +2,16 @@
 
 use std::time::Duration;
 
+use hubbub_protocol::ids::UserId;
 use sqlx::{Executor as _, PgConnection, Row};
 
-use crate::postgres::{PostgresStore, SCHEMA_VERSION, session::Session, testing::Database, upgrade, version};
+use crate::{
+    MailStore as _,
+    postgres::{
+        PostgresConfig, PostgresStore, SCHEMA_VERSION, session::Session, testing::Database, upgrade, version,
+    },
+    sql::testing::{OLD_CREDENTIALS, check_old_credentials},
+};
 
 const APPEND: &str = "INSERT INTO message (room_id, seq, shard_seq, shard_id, sender, kind, ts, body) \
      SELECT room, coalesce((SELECT max(seq) FROM message), 0) + 1, 1, 7, 101, 1, 7, '' \
@@ -62,4 +69,23 @@ async fn an_index_build_lets_messages_through_and_is_completed_after_an_interrup
     PostgresStore::upgrade(&database.url).await.expect("the rest");
     assert_eq!(PostgresStore::inspect(&database.url).await.expect("a look").schema, SCHEMA_VERSION);
     assert_eq!(indexes(&database).await, indexes(&Database::fresh().await).await);
+}
+
+#[tokio::test]
+async fn an_upgrade_moves_locks_rate_limits_and_mail_addresses_out_of_the_credentials() {
+    let database = Database::bare().await;
+    let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
+    upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..10])
+        .await
+        .expect("the steps of then");
+    old.connection.execute(OLD_CREDENTIALS).await.expect("rows");
+    PostgresStore::upgrade(&database.url).await.expect("the rest");
+    let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("it opens");
+    check_old_credentials(&store).await;
+
+    let confirmed_on_an_old_node = r#"INSERT INTO credential VALUES ('address', 'BOB', 102,
+        '{"address":"bob@lab.example","language":"en","digests":true,"digested_at":"2027-01-15T08:00:00.000Z"}')"#;
+    old.connection.execute(confirmed_on_an_old_node).await.expect("a row");
+    let found = store.mail_address(UserId::from_raw(102)).await.expect("a read");
+    assert_eq!(found.map(|found| found.address).as_deref(), Some("bob@lab.example"));
 }

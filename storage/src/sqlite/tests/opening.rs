@@ -16,6 +16,7 @@ use crate::{
     SessionStore as _,
     error::StoreError,
     log::LogStore,
+    sql::testing::{OLD_CREDENTIALS, check_old_credentials},
     sqlite::{SqliteStore, migrations, open},
 };
 
@@ -144,4 +145,15 @@ async fn nobody_else_reads_the_file_wherever_it_is() {
     open_to_all(&file);
     let _store = SqliteStore::open(&file).await.expect("it opens again");
     assert_eq!(modes()[0], 0o750, "what its group may do is left as it is");
+}
+
+#[tokio::test]
+async fn an_upgrade_moves_locks_rate_limits_and_mail_addresses_out_of_the_credentials() {
+    let folder = TempDir::new().expect("a temporary folder");
+    let file = folder.path().join("hubbub.sqlite");
+    let mut old = SqliteConnection::connect_with(&open::options(&file)).await.expect("plain SQLite");
+    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..12]).await.expect("the steps of then");
+    sqlx::raw_sql(OLD_CREDENTIALS).execute(&mut old).await.expect("rows");
+    old.close().await.expect("it closes");
+    check_old_credentials(&SqliteStore::open(&file).await.expect("an old file opens")).await;
 }

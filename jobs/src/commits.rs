@@ -1,8 +1,8 @@
-//! The events that this node has just committed, so that its follower of the log need not read them back.
+//! What this node has just committed, so that a follower of the log need neither poll the store nor read it back.
 //!
 //! What is here equals what the store would return. Anything else is left out, and the follower reads the store.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use hubbub_protocol::{ids::ShardSeq, shard::ShardId};
 use hubbub_storage::{ShardAppend, StoredEvent};
@@ -13,12 +13,13 @@ const BYTES_MAX: usize = 1 << 20;
 
 /// See the module.
 #[derive(Debug, Default)]
-pub(crate) struct RecentEvents(Mutex<Kept>);
+pub(crate) struct Commits(Mutex<Kept>);
 
 #[derive(Debug, Default)]
 struct Kept {
     of_shard: HashMap<ShardId, Vec<StoredEvent>>,
     bytes: usize,
+    changed: BTreeSet<ShardId>,
 }
 
 impl Kept {
@@ -33,10 +34,11 @@ const fn cost(push: &[u8]) -> usize {
     size_of::<StoredEvent>() + push.len()
 }
 
-impl RecentEvents {
+impl Commits {
     /// Keeps the events of a part that is committed.
-    pub(super) fn add(&self, part: &ShardAppend) {
+    pub(crate) fn add(&self, part: &ShardAppend) {
         let mut kept = self.0.lock();
+        kept.changed.insert(part.shard);
         // The store has removed the text from the earlier events.
         if part.events.iter().any(|event| event.kind.deletes()) {
             kept.remove(part.shard);
@@ -44,14 +46,19 @@ impl RecentEvents {
         }
         kept.bytes += part.events.iter().map(|event| cost(&event.push)).sum::<usize>();
         if kept.bytes > BYTES_MAX {
-            *kept = Kept::default();
+            (kept.of_shard, kept.bytes) = (HashMap::new(), 0);
         } else {
             kept.of_shard.entry(part.shard).or_default().extend(part.events.iter().map(StoredEvent::from));
         }
     }
 
+    /// The shards that have changed since the last call.
+    pub(crate) fn take_shards(&self) -> BTreeSet<ShardId> {
+        std::mem::take(&mut self.0.lock().changed)
+    }
+
     /// Removes a shard's events, and returns those after `position` if they follow it without a gap.
-    pub(crate) fn take(&self, shard: ShardId, position: ShardSeq) -> Option<Vec<StoredEvent>> {
+    pub(crate) fn take_events(&self, shard: ShardId, position: ShardSeq) -> Option<Vec<StoredEvent>> {
         let mut events = self.0.lock().remove(shard);
         events.retain(|event| event.shard_seq > position);
         let is_dense = events.iter().zip(position.0 + 1..).all(|(event, expected)| event.shard_seq.0 == expected);
@@ -94,10 +101,10 @@ mod tests {
     }
 
     fn taken(parts: &[ShardAppend], position: u64) -> Option<Vec<u64>> {
-        let recent = RecentEvents::default();
-        parts.iter().for_each(|part| recent.add(part));
-        let events = recent.take(SHARD, ShardSeq(position));
-        assert_eq!(recent.0.lock().bytes, 0);
+        let commits = Commits::default();
+        parts.iter().for_each(|part| commits.add(part));
+        let events = commits.take_events(SHARD, ShardSeq(position));
+        assert_eq!(commits.0.lock().bytes, 0);
         Some(events?.iter().map(|event| event.shard_seq.0).collect())
     }
 
