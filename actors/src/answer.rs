@@ -63,6 +63,11 @@ impl<T: Send + 'static> Answer<T> {
         self.refused.as_ref().is_some_and(|refused| refused.0.load(Ordering::Acquire))
     }
 
+    /// Makes a refusal that is given later count for the author's other requests now.
+    pub(crate) fn mark_refused(&self) {
+        self.refused.iter().for_each(|refused| refused.0.store(true, Ordering::Release));
+    }
+
     /// Answers.
     pub fn give(mut self, answer: Result<T, Refusal>) {
         self.give_once(answer);

@@ -22,7 +22,6 @@ mod gather;
 mod job;
 mod load;
 mod pace;
-mod recent;
 mod task;
 
 use std::{
@@ -39,7 +38,6 @@ use hubbub_storage::StoreError;
 use tokio::sync::{Notify, mpsc, oneshot};
 
 pub use self::job::{APPENDER_QUEUE_MAX, Append};
-pub(crate) use self::recent::RecentEvents;
 use self::{
     job::{BetweenBatches, Job, LINGER_APPENDS},
     task::Task,
@@ -59,13 +57,13 @@ pub struct Appender {
 impl Appender {
     /// Starts the appender's task; it ends when the last handle is gone and all is settled.
     #[must_use]
-    fn start(env: &Env, recent: Arc<RecentEvents>) -> Self {
+    fn start(env: &Env) -> Self {
         let (jobs, queue) = mpsc::channel(APPENDER_QUEUE_MAX);
         let (appended, batches) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicU64::new(0)));
         let commit_now = Arc::new(Notify::new());
         let appender =
             Self { jobs, commit_now: commit_now.clone(), appended: appended.clone(), batches: batches.clone() };
-        tokio::spawn(Task::new(env, appended, batches, recent).run(queue, commit_now));
+        tokio::spawn(Task::new(env, appended, batches).run(queue, commit_now));
         appender
     }
 
@@ -155,16 +153,14 @@ pub type ShardsToRelease = BTreeMap<ShardId, Option<Epoch>>;
 #[derive(Debug)]
 pub struct Appenders {
     all: Vec<Appender>,
-    pub(crate) recent: Arc<RecentEvents>,
 }
 
 impl Appenders {
     /// Starts as many as the configuration says.
     #[must_use]
     pub fn start(env: &Env) -> Self {
-        let recent = Arc::<RecentEvents>::default();
-        let all = (0..env.config.appenders.max(1)).map(|_| Appender::start(env, recent.clone())).collect();
-        Self { all, recent }
+        let all = (0..env.config.appenders.max(1)).map(|_| Appender::start(env)).collect();
+        Self { all }
     }
 
     fn number(&self, shard: ShardId) -> usize {

@@ -1,7 +1,7 @@
 //! Automod: checks the texts of messages against a community's rules.
 //!
 //! The room's actor checks a message after its rules have accepted it, so a retry of a stored message is never
-//! refused. Reports and timeouts follow as [`Violation`]s, outside the actor.
+//! refused. Reports and timeouts follow as [`Enforcement`] jobs, outside the actor.
 //!
 //! # Invariants
 //!
@@ -17,13 +17,16 @@ mod words;
 
 use std::sync::{Arc, OnceLock};
 
+use hubbub_jobs::{Payload, Queue};
 use hubbub_protocol::{
     automod::{AutomodAction, AutomodSettings},
     error::{ErrorCode, Refusal},
-    ids::{CommunityId, RoomId, Seq, UserId},
+    ids::{CommunityId, EntryId, RoomId, Seq, UserId},
     permissions::Permissions,
+    time::Timestamp,
 };
 use hubbub_storage::facts::{Member, Policy};
+use serde::{Deserialize, Serialize};
 
 pub use self::{
     repeats::Repeats,
@@ -114,7 +117,7 @@ pub fn excerpt(text: &str) -> String {
 }
 
 /// A message that matched a rule.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Violation {
     /// The community.
     pub community: CommunityId,
@@ -141,4 +144,18 @@ impl Violation {
         let message = format!("this community's rule `{}` does not allow this text", self.rule);
         (self.action != AutomodAction::Alert).then(|| Refusal::new(ErrorCode::BlockedByAutomod, message))
     }
+}
+
+/// The job that files the report and imposes the timeout for a violation.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Enforcement {
+    pub(crate) violation: Violation,
+    /// The id for the report.
+    pub(crate) report: EntryId,
+    /// When it happened. The timeout counts from then.
+    pub(crate) at: Timestamp,
+}
+
+impl Payload for Enforcement {
+    const QUEUE: Queue = Queue::new("automod", 4);
 }

@@ -118,9 +118,6 @@ pub struct Dependencies {
     pub(crate) member_lists: Arc<MemberLists>,
 }
 
-/// Automod violations that may wait for their report or timeout, at about 500 bytes each.
-pub(crate) const VIOLATIONS_MAX: usize = 4_096;
-
 /// Who changes a community, and why.
 #[derive(Debug, Clone)]
 pub struct Action {

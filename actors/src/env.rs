@@ -10,6 +10,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use hubbub_jobs::Jobs;
 use hubbub_protocol::{
     audit::AuditEntry,
     error::Refusal,
@@ -131,6 +132,8 @@ pub struct Env {
     pub ports: Ports,
     /// The settings.
     pub config: HubConfig,
+    /// Background work.
+    pub jobs: Jobs,
     /// Counts.
     pub counters: Counters,
     /// Times.
@@ -150,7 +153,16 @@ impl Env {
     #[must_use]
     pub fn new(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> Self {
         let meters = Arc::new(Meters::new(config.measure));
-        Self { store, ports, config, counters: Counters::default(), meters, invisible: InvisibleUsers::default() }
+        let jobs = Jobs::new(store.clone(), ports.clock.clone(), ports.placement.clone(), ports.ids.clone());
+        Self {
+            store,
+            ports,
+            config,
+            jobs,
+            counters: Counters::default(),
+            meters,
+            invisible: InvisibleUsers::default(),
+        }
     }
 
     /// The time now.

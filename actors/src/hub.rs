@@ -9,8 +9,9 @@ mod placing;
 use std::{sync::Arc, time::Duration};
 
 use futures_util::future::BoxFuture;
+use hubbub_jobs::{Jobs, Runner};
 use hubbub_protocol::{
-    ids::{RoomId, SessionId, UserId},
+    ids::{RoomId, UserId},
     push::Push,
     time::Timestamp,
 };
@@ -18,11 +19,11 @@ use hubbub_storage::{ErrorChain, HintCache, Store, StoreError};
 use parking_lot::Mutex;
 use ractor::Actor;
 use serde::Serialize;
-use tokio::{sync::mpsc, task::JoinHandle};
+use tokio::task::JoinHandle;
 
 use self::parts::Parts;
 use crate::{
-    communities::{Communities, VIOLATIONS_MAX},
+    communities::Communities,
     directory::Directory,
     env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
     meter::Meters,
@@ -102,9 +103,8 @@ impl Hub {
         // Boxed so that it is compiled, and optimised, in this crate.
         Box::pin(async move {
             let now = ports.clock.now();
-            store.forget_resume_states(now.plus_ms(-KEEP_MS)).await?;
-            let (violations, violated) = mpsc::channel(VIOLATIONS_MAX);
-            let parts = parts::start(store, ports, config, violations);
+            store.prune_resume_states(now.plus_ms(-KEEP_MS)).await?;
+            let parts = parts::start(store, ports, config);
             let shards = Arc::new(parts::shards(&parts));
             let mut supervisors = Vec::new();
             for _ in 0..parts.env.ports.placement.shard_bits().count() {
@@ -120,7 +120,6 @@ impl Hub {
                 vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
             let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
             let more = [
-                tokio::spawn(communities.clone().enforce_automod(violated)),
                 tokio::spawn(parts.invalidator.clone().run()),
                 tokio::spawn(parts.directory.heads.clone().run()),
                 tokio::spawn(parts.syncer.clone().run()),
@@ -142,6 +141,23 @@ impl Hub {
     #[must_use]
     pub fn store(&self) -> &Arc<dyn Store> {
         &self.parts.env.store
+    }
+
+    /// The node's background work.
+    #[must_use]
+    pub fn jobs(&self) -> &Jobs {
+        &self.parts.env.jobs
+    }
+
+    /// Registers the background work of notifications, personal lists and moderation.
+    pub fn register_jobs(&self, runner: &mut Runner) {
+        self.notifications.register_jobs(runner);
+        self.personal().register_jobs(runner);
+        runner.queue(&self.communities, Communities::enforce_automod);
+        runner.queue(&self.communities, Communities::purge);
+        runner.queue(&self.communities, |communities, job| async move {
+            communities.remove_messages(job).await.map(drop)
+        });
     }
 
     /// The cache of hints.
@@ -217,11 +233,6 @@ impl Hub {
     /// The same to many users.
     pub fn push_to(&self, users: &[UserId], push: &Push) {
         self.parts.notifier.push(users, push, None);
-    }
-
-    /// Sends `push` to every device of a user, except for one session.
-    pub fn push_except(&self, user: UserId, push: &Push, except: SessionId) {
-        self.parts.notifier.push(&[user], push, Some(except));
     }
 
     /// Call after changing facts in the store. Invalidates them on every node and notifies users of rooms that are

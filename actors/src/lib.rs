@@ -8,7 +8,6 @@ pub mod bounded_cache;
 pub mod briefs;
 pub mod budget;
 pub mod caller;
-pub mod changed_shards;
 pub mod claims;
 pub mod communities;
 pub mod connection;

@@ -1,6 +1,6 @@
 //! Notifications: one stored decision for each recipient and cause, which the inbox, badges and Web Push read.
 //!
-//! * `follower`, run by `background`, reads the logs of this node's shards from where it stopped.
+//! * `follower` reads the logs of this node's shards from where it stopped.
 //! * `batch` collects what follows from them.
 //! * Events that may concern a crowd go to the `backlog` instead, which `deferred` decides beside the follower.
 //! * `messages` handles each event; `candidates` finds whom a text concerns, with `keywords`; `rules` decides.
@@ -14,7 +14,6 @@
 //!   move of a shard neither loses nor repeats a notification.
 //! * Rights are checked when a decision is made, and again when it is shown or pushed.
 
-mod background;
 mod backlog;
 mod batch;
 mod candidates;
@@ -30,18 +29,22 @@ mod settings;
 
 use std::sync::Arc;
 
-use self::follower::Follower;
+use hubbub_jobs::Feed;
+
 pub(crate) use self::{backlog::Backlog, dependencies::Dependencies};
+
+/// The kind of job that follows the log.
+const FOLLOWER: &str = "notify";
 
 /// The notifications of all users. Clones share them.
 #[derive(Debug, Clone)]
 pub struct Notifications {
     deps: Arc<Dependencies>,
-    follower: Arc<tokio::sync::Mutex<Follower>>,
+    feed: Arc<Feed>,
 }
 
 impl Notifications {
     pub(crate) fn new(deps: Dependencies) -> Self {
-        Self { deps: Arc::new(deps), follower: Arc::default() }
+        Self { feed: Arc::new(Feed::new(&deps.env.jobs, FOLLOWER)), deps: Arc::new(deps) }
     }
 }

@@ -2,13 +2,14 @@
 //! `scheduled` messages.
 //!
 //! A change is stored first, and then a `user` push tells the user's devices to read the list again. What is due at a
-//! time is carried out by the user's home.
+//! time is carried out by whichever node leases it.
 
 mod saved;
 mod scheduled;
 
 use std::{sync::Arc, time::Duration};
 
+use hubbub_jobs::Runner;
 use hubbub_protocol::{
     error::Refusal,
     ids::{RoomId, Seq, UserId},
@@ -16,6 +17,7 @@ use hubbub_protocol::{
     room::RoomKind,
     time::Timestamp,
 };
+use hubbub_storage::jobs::{Lease, REMINDER, SCHEDULED_MESSAGE};
 
 use crate::{
     answer::OrUnavailable,
@@ -28,8 +30,9 @@ use crate::{
 
 /// How often the store is asked what is due.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// Reminders or scheduled messages that are handled at a time.
+/// Reminders or scheduled messages that are handled at a time, and how long other nodes leave them alone.
 const DUE_MAX: usize = 500;
+const LEASE_MS: i64 = 10_000;
 /// How far ahead a reminder or a message may be scheduled: a year.
 const AHEAD_MS_MAX: i64 = 366 * 24 * 3_600 * 1_000;
 
@@ -103,22 +106,16 @@ impl Personal {
         Ok(())
     }
 
-    /// Gives the reminders and sends the scheduled messages that are due.
-    ///
-    /// # Errors
-    /// `unavailable`; what was not done stays due.
-    pub async fn run_due(&self) -> Result<(), Refusal> {
-        let (reminded, sent) = tokio::join!(self.remind(), Box::pin(self.send_scheduled()));
-        reminded.and(sent)
+    fn lease(&self) -> Lease {
+        Lease::new(self.env.now(), LEASE_MS, DUE_MAX)
     }
 
-    /// Calls [`Personal::run_due`] every second. It never returns, and may be dropped at any time.
-    pub async fn run(&self) {
-        loop {
-            tokio::time::sleep(CHECK_EVERY).await;
-            if let Err(refusal) = self.run_due().await {
-                tracing::debug!(%refusal, "reminders and scheduled messages are delayed");
-            }
-        }
+    pub(crate) fn register_jobs(&self, runner: &mut Runner) {
+        runner.repeat(REMINDER, self, |this| async move { Ok(pause_after(this.remind().await?)) });
+        runner.repeat(SCHEDULED_MESSAGE, self, |this| async move { Ok(pause_after(this.send_scheduled().await?)) });
     }
+}
+
+const fn pause_after(handled: usize) -> Duration {
+    if handled < DUE_MAX { CHECK_EVERY } else { Duration::ZERO }
 }

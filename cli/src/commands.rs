@@ -15,6 +15,7 @@ pub mod form;
 pub mod health;
 pub mod import;
 mod interrupted;
+pub mod job;
 pub mod join;
 pub mod log_level;
 pub mod metrics;
@@ -105,6 +106,9 @@ pub enum Command {
     /// List, scan and remove uploaded files, on a running or a stopped node.
     #[command(after_help = file::EXAMPLES)]
     File(file::Files),
+    /// Show, retry and cancel background jobs, on a running or a stopped node.
+    #[command(after_help = job::EXAMPLES)]
+    Job(job::Jobs),
     /// Import an export of Slack, Discord, Mattermost and others, or an archive, on a running or a stopped node.
     #[command(after_help = examples::IMPORT)]
     Import(import::Import),
@@ -198,6 +202,7 @@ impl Cli {
             Command::Upgrade(command) => command.run(&self.data_dir).await,
             Command::User(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Community(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Job(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::File(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Token(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::People(command) => command.run(&self.data_dir, &loaded().finish()?).await,

@@ -50,6 +50,26 @@ groups:
         annotations:
           summary: "a backup is missing, or its command failed"
           remedy: "`hubbub doctor` and the node's log say why; `hubbub backup create` makes one"
+      - alert: HubbubJobsLate
+        expr: max by (job, kind) (hubbub_jobs_oldest_seconds) > 900
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "background work of the kind {{ $labels.kind }} has waited for over 15 minutes"
+          remedy: "`hubbub job kinds` says why"
+      - alert: HubbubJobsFailing
+        expr: sum by (job, kind) (increase(hubbub_jobs_failed_total[15m])) > 0 and sum by (job, kind) (increase(hubbub_jobs_done_total[15m])) == 0
+        for: 20m
+        labels: {severity: ticket}
+        annotations:
+          summary: "background work of the kind {{ $labels.kind }} keeps failing"
+          remedy: "`hubbub job kinds` says why"
+      - alert: HubbubJobsGivenUp
+        expr: sum by (job, kind) (increase(hubbub_jobs_given_up_total[1h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "background work of the kind {{ $labels.kind }} was given up"
+          remedy: "`hubbub job list --state given_up` and the node's log say why; `hubbub job retry` runs it again"
       - alert: HubbubSearchStopped
         expr: hubbub_search_failed == 1
         for: 5m

@@ -17,11 +17,11 @@ use std::{
 };
 
 use hubbub_cluster::identity::validity;
+use hubbub_jobs::{Backoff, JobError, Periodic, Runner};
 use hubbub_protocol::{error::Refusal, ports::Clock, time::Timestamp};
 use parking_lot::Mutex;
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use serde::{Deserialize, Serialize};
-use tokio::time::Instant;
 
 use crate::{
     config::{AcmeSettings, NodeConfig},
@@ -29,7 +29,9 @@ use crate::{
     net::Tls,
 };
 
-/// How long one node may take for an order while the others wait.
+/// How soon a node looks again for a certificate that is missing or due.
+const SOON: Duration = Duration::from_secs(2);
+/// How long an order may take.
 const ORDER_WITHIN: Duration = Duration::from_secs(120);
 const LOOK_EVERY: Duration = Duration::from_secs(60);
 const PAUSE_MAX: Duration = Duration::from_secs(3_600);
@@ -109,50 +111,58 @@ impl Acme {
         Ok(issued.due())
     }
 
-    /// Keeps the certificate current. It never returns, and may be dropped at any time.
-    pub async fn run(&self, credentials: &Credentials, clock: &dyn Clock) {
-        let credentials = self.credentials.get_or_init(|| credentials.clone());
+    /// Registers the ordering of certificates by one node, and their use by this one.
+    pub fn register_jobs(self: &Arc<Self>, credentials: &Credentials, clock: Arc<dyn Clock>, runner: &mut Runner) {
+        let credentials = self.credentials.get_or_init(|| credentials.clone()).clone();
         let name = format!("{} {}", self.domain, self.settings.directory);
-        let (mut pause, mut not_before) = (LOOK_EVERY, Instant::now());
-        loop {
-            let mut wait = Duration::from_secs(2);
-            match self.show_stored(credentials, &name).await {
-                Ok(Some(due)) if due > clock.now() => {
-                    wait = Duration::from_millis(due.ms_since(clock.now())).min(LOOK_EVERY)
-                }
-                Ok(_)
-                    if Instant::now() >= not_before
-                        && credentials.claim_once(&name, ORDER_WITHIN).await == Ok(true) =>
-                {
-                    let ordered = Box::pin(self.renew(credentials, &name, clock)).await;
-                    credentials.release(&name).await;
-                    let problem =
-                        ordered.err().map(|why| format!("there is no new certificate for {}: {why}", self.domain));
-                    if let Some(problem) = &problem {
-                        tracing::warn!("{problem}; it is tried again in {} min", pause.as_secs() / 60);
-                        (not_before, pause) = (Instant::now() + pause, (2 * pause).min(PAUSE_MAX));
-                    } else {
-                        (wait, pause) = (Duration::ZERO, LOOK_EVERY);
-                    }
-                    *self.problem.lock() = problem;
-                }
-                _ => {}
-            }
-            tokio::time::sleep(wait).await;
-        }
+        let backoff = Backoff { first: LOOK_EVERY, max: PAUSE_MAX };
+        let schedule = Periodic {
+            key: name.clone(),
+            first: Duration::ZERO,
+            backoff,
+            ..Periodic::new("certificate", PAUSE_MAX)
+        };
+        let renewal = Arc::new(Renewal { acme: self.clone(), credentials, clock, name });
+        runner.periodic(schedule, &renewal, Renewal::order_if_due);
+        runner.repeat("load_certificate", &renewal, |renewal| async move {
+            Ok(renewal.time_left().await?.map_or(SOON, |left| left.min(LOOK_EVERY)))
+        });
+    }
+}
+
+/// What the jobs work with.
+struct Renewal {
+    acme: Arc<Acme>,
+    credentials: Credentials,
+    clock: Arc<dyn Clock>,
+    /// The certificate's name in the store.
+    name: String,
+}
+
+impl Renewal {
+    /// Shows the stored certificate, and returns the time until it is due, unless it is due or missing.
+    async fn time_left(&self) -> Result<Option<Duration>, Refusal> {
+        let (due, now) = (self.acme.show_stored(&self.credentials, &self.name).await?, self.clock.now());
+        Ok(due.filter(|due| *due > now).map(|due| Duration::from_millis(due.ms_since(now))))
     }
 
-    async fn renew(&self, credentials: &Credentials, name: &str, clock: &dyn Clock) -> Result<(), String> {
-        let is_current = |due: Option<Timestamp>| due > Some(clock.now());
-        // Another node may have finished just now.
-        if self.show_stored(credentials, name).await.is_ok_and(is_current) {
-            return Ok(());
+    async fn order_if_due(self: Arc<Self>) -> Result<Option<Duration>, JobError> {
+        if let Some(left) = self.time_left().await? {
+            return Ok(Some(left));
         }
-        let ordered = tokio::time::timeout(ORDER_WITHIN, self.order(credentials)).await;
-        let issued = ordered.map_err(|_| format!("{} does not answer", self.settings.directory))??;
-        credentials.put(name, None, &issued, None).await.map_err(|refusal| refusal.message)?;
+        let problem = Box::pin(self.order()).await.err();
+        let problem = problem.map(|why| format!("there is no new certificate for {}: {why}", self.acme.domain));
+        self.acme.problem.lock().clone_from(&problem);
+        self.time_left().await?;
+        problem.map_or(Ok(Some(SOON)), |problem| Err(JobError::transient(problem)))
+    }
+
+    async fn order(&self) -> Result<(), String> {
+        let ordered = tokio::time::timeout(ORDER_WITHIN, self.acme.order(&self.credentials)).await;
+        let issued = ordered.map_err(|_| format!("{} does not answer", self.acme.settings.directory))??;
+        self.credentials.put(&self.name, None, &issued, None).await.map_err(|refusal| refusal.message)?;
         // Otherwise it would be ordered again at once.
-        is_current(issued.due())
+        (issued.due() > Some(self.clock.now()))
             .then_some(())
             .ok_or_else(|| "the new one is due already: check this machine's clock".to_owned())
     }

@@ -59,7 +59,6 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use hubbub_storage::{BatchLoadError, ErrorChain, Store, StoreError, refusal::store_refusal};
-use jsonwebtoken::jwk::JwkSet;
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 
@@ -71,7 +70,8 @@ use self::{
     token::{Claims, TokenError},
 };
 use crate::{
-    config::values::Registration, credentials::Credentials, security_log::SecurityLog, store::restored::restored_at,
+    config::values::Registration, credentials::Credentials, locks::Locks, security_log::SecurityLog,
+    store::restored::restored_at,
 };
 
 pub use self::token::ACCESS_TTL_MAX;
@@ -179,6 +179,7 @@ struct Parts {
     refresh: RefreshTokens,
     ticket_key: mac::HmacSha256,
     credentials: Credentials,
+    locks: Locks,
     log: SecurityLog,
     /// When the store was last restored. Constant, since a restore requires stopping all nodes.
     restored_at: Option<Timestamp>,
@@ -216,6 +217,7 @@ impl Auth {
             refresh: RefreshTokens::new(&refresh_key),
             ticket_key: mac::hmac(&[b"tickets", &refresh_key[..]].concat()),
             credentials: Credentials::new(store.clone(), clock.clone()),
+            locks: Locks::new(store.clone(), clock.clone()),
             log: SecurityLog::new(store.clone(), clock.clone(), config.log_head_file.clone()),
             restored_at: restored_at(&*store).await?,
             config: AuthConfig { access_ttl, ..config },
@@ -246,6 +248,10 @@ impl Auth {
         &self.parts.credentials
     }
 
+    pub(crate) fn locks(&self) -> &Locks {
+        &self.parts.locks
+    }
+
     /// Whether a session of `user` has not ended.
     pub(crate) async fn is_signed_in(&self, user: UserId, sid: DeviceId) -> Result<bool, VerifyError> {
         Ok(self.parts.sessions.of(sid).await.map_err(VerifyError::Store)? == Some(user))
@@ -268,7 +274,7 @@ impl Auth {
     ///
     /// # Errors
     /// `unavailable` when a period has just begun and the store does not answer.
-    pub async fn jwks(&self) -> Result<JwkSet, Refusal> {
+    pub async fn jwks(&self) -> Result<serde_json::Value, Refusal> {
         let keys = self.parts.keys.at(self.now()).await;
         keys.map(|keys| keys.jwks()).map_err(|error| store_refusal(&error))
     }

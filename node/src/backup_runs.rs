@@ -1,7 +1,7 @@
 //! Runs scheduled backups, and those requested by an owner or a command. A requested backup runs on the node that
 //! received the request.
 //!
-//! In a cluster, the owner of the first shard runs the scheduled backups, so another node takes over if it fails.
+//! In a cluster, one node at a time runs the scheduled backups: the one that made the last, unless it is down.
 //! The time of the last backup is kept in the store, where all nodes read it.
 //!
 //! # Failure
@@ -11,16 +11,15 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use hubbub_protocol::{shard::ShardId, time::Timestamp};
+use hubbub_jobs::{Backoff, JobError, Periodic, Runner};
 use hubbub_storage::transfer::backup::UnfinishedBackup;
 use tokio::{sync::mpsc, task::spawn_blocking};
-use tokio_util::sync::CancellationToken;
 
 use crate::{
     backup::{
         routine,
         sealing::Passphrase,
-        status::{Backups, Kind},
+        status::{BackupStatus, Backups, Kind},
         writing::{self, CHUNKS_AHEAD, FinishedBackup},
     },
     disk::Disk,
@@ -36,62 +35,50 @@ const SOON: Duration = Duration::from_secs(1);
 const TURN_LOOKED_FOR_EVERY: Duration = Duration::from_millis(100);
 /// Delay before a failed backup is retried.
 const AGAIN_AFTER: Duration = Duration::from_secs(600);
+/// How long other nodes leave a due backup to the node that made the last one, which has the earlier files.
+const LEFT_TO_LAST_NODE_MS: u64 = 60_000;
 
-/// Runs backups when they are due or requested, until the node stops.
-pub async fn make_backups(app: App, stopping: CancellationToken) {
-    let _stopped = app.backups.stopped.clone().drop_guard();
-    let mut not_before = Timestamp::default();
-    let mut pause = Duration::ZERO;
-    loop {
-        pause = tokio::select! {
-            pause = next(&app, pause, &mut not_before) => pause,
-            () = stopping.cancelled() => return,
-        };
+/// Registers the backups that owners request, and with `backup.folder` the scheduled ones.
+pub fn register_jobs(app: &App, runner: &mut Runner) {
+    runner.repeat("requested_backup", app, back_up_on_request);
+    if !app.backups.settings().folder.is_empty() {
+        let backoff = Backoff { first: AGAIN_AFTER, max: AGAIN_AFTER };
+        let schedule = Periodic { first: Duration::ZERO, backoff, ..Periodic::new("backup", LOOK_EVERY) };
+        runner.periodic(schedule, app, back_up_if_due);
     }
 }
 
-/// Runs a requested backup, or after `pause` one that is due. Returns the delay until the next check.
-async fn next(app: &App, pause: Duration, not_before: &mut Timestamp) -> Duration {
-    tokio::select! {
-        () = app.backups.requested() => {
-            // Do not prune: repeated requests must not push out backups from earlier days.
-            app.backups.finish(logged(&make(app, usize::MAX, None).await));
-            SOON
-        }
-        () = tokio::time::sleep(pause) => back_up_if_due(app, not_before).await,
+/// Waits for a request, and meanwhile learns of the backups of other nodes.
+async fn back_up_on_request(app: App) -> Result<Duration, JobError> {
+    app.backups.load_last(app.store()).await?;
+    if tokio::time::timeout(LOOK_EVERY, app.backups.requested()).await.is_ok() {
+        let _turn = Turn(&app.backups);
+        // Do not prune: repeated requests must not push out backups from earlier days.
+        app.backups.set_failure(logged(&make(&app, usize::MAX, None).await));
     }
+    Ok(Duration::ZERO)
 }
 
 /// Makes a backup if one is due; returns when to check again.
-async fn back_up_if_due(app: &App, not_before: &mut Timestamp) -> Duration {
+async fn back_up_if_due(app: App) -> Result<Option<Duration>, JobError> {
     let backups = &app.backups;
-    if let Err(error) = backups.load_last(app.store()).await {
-        tracing::debug!(%error, "when the last backup was made is not known");
-        return LOOK_EVERY;
+    if backups.load_last(app.store()).await.is_err() {
+        return Ok(None);
     }
     let now = app.now();
-    // Cap the retry time, in case the clock was ahead when a backup failed.
-    *not_before = (*not_before).min(again_after(now));
-    let Some(due) = backups.status(now).due.map(|due| due.max(*not_before)) else { return LOOK_EVERY };
+    let BackupStatus { due: Some(due), last, .. } = backups.status(now) else { return Ok(None) };
     if due > now {
-        return Duration::from_millis(due.ms_since(now)).min(LOOK_EVERY);
+        return Ok(Some(Duration::from_millis(due.ms_since(now))));
     }
-    if app.placement.ownership(ShardId(0)).owner != app.placement.this_node() {
-        return LOOK_EVERY;
+    let is_left = now.ms_since(due) < LEFT_TO_LAST_NODE_MS
+        && last.is_some_and(|last| app.placement.live_peers().contains(&last.node));
+    if is_left || !backups.begin(now) {
+        return Ok(Some(SOON));
     }
-    if backups.begin(now) {
-        let made = make(app, routine::keep(backups.settings()), None).await;
-        backups.finish(logged(&made));
-        if made.is_err() {
-            *not_before = again_after(app.now());
-        }
-    }
-    SOON
-}
-
-/// When to retry a backup that failed at `now`.
-fn again_after(now: Timestamp) -> Timestamp {
-    now.plus_ms(i64::try_from(AGAIN_AFTER.as_millis()).unwrap_or(i64::MAX))
+    let _turn = Turn(backups);
+    let failure = logged(&make(&app, routine::keep(backups.settings()), None).await);
+    backups.set_failure(failure.clone());
+    failure.map_or(Ok(Some(SOON)), |failure| Err(JobError::transient(failure)))
 }
 
 /// Logs and returns the reason a backup failed.

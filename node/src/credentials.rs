@@ -2,14 +2,16 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_actors::secrets;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,
     ports::Clock,
 };
-use hubbub_storage::{Store, StoreError, credentials::Credential, refusal::store_refusal};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use hubbub_storage::{
+    OrUnavailable as _, Store,
+    credentials::{Credential, CredentialChange},
+};
+use serde::{Serialize, de::DeserializeOwned};
 use serde_json::json;
 
 use crate::clock::millis;
@@ -41,17 +43,18 @@ pub struct Credentials {
     clock: Arc<dyn Clock>,
 }
 
-/// The result of a call to the store, as a refusal.
-pub(crate) fn stored<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
-    result.map_err(|error| store_refusal(&error))
-}
-
 impl Credentials {
     pub(crate) fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
         Self { store, clock }
     }
 
-    fn row<T: Kind>(&self, name: &str, user: Option<UserId>, value: &T, life: Option<Duration>) -> Credential {
+    pub(crate) fn row<T: Kind>(
+        &self,
+        name: &str,
+        user: Option<UserId>,
+        value: &T,
+        life: Option<Duration>,
+    ) -> Credential {
         let expires_at = life.map(|life| self.clock.now().plus_ms(millis(life).cast_signed()));
         Credential {
             kind: T::KIND.to_owned(),
@@ -70,15 +73,11 @@ impl Credentials {
     }
 
     pub(crate) async fn get<T: Kind>(&self, name: &str) -> Result<Option<Stored<T>>, Refusal> {
-        Ok(self.decode(stored(self.store.credential(T::KIND, name).await)?)?.pop())
+        Ok(self.decode(self.store.credential(T::KIND, name).await.or_unavailable()?)?.pop())
     }
 
     pub(crate) async fn of<T: Kind>(&self, user: UserId) -> Result<Vec<Stored<T>>, Refusal> {
-        self.decode(stored(self.store.credentials(T::KIND, Some(user), "", LIST_MAX).await)?)
-    }
-
-    pub(crate) async fn page<T: Kind>(&self, after: &str) -> Result<Vec<Stored<T>>, Refusal> {
-        self.decode(stored(self.store.credentials(T::KIND, None, after, LIST_MAX).await)?)
+        self.decode(self.store.credentials(T::KIND, Some(user), "", LIST_MAX).await.or_unavailable()?)
     }
 
     pub(crate) async fn put<T: Kind>(
@@ -88,7 +87,7 @@ impl Credentials {
         value: &T,
         life: Option<Duration>,
     ) -> Result<(), Refusal> {
-        stored(self.store.put_credential(&self.row(name, user, value, life)).await)
+        self.change(&[CredentialChange::Put(self.row(name, user, value, life))]).await
     }
 
     /// Returns whether the name was free.
@@ -99,13 +98,13 @@ impl Credentials {
         value: &T,
         life: Option<Duration>,
     ) -> Result<bool, Refusal> {
-        stored(self.store.add_credential(&self.row(name, user, value, life), self.clock.now()).await)
+        self.store.add_credential(&self.row(name, user, value, life), self.clock.now()).await.or_unavailable()
     }
 
     /// Returns whether `before` was still current.
     pub(crate) async fn replace<T: Kind>(&self, before: &Stored<T>, value: &T) -> Result<bool, Refusal> {
         let after = Credential { body: json!(value).to_string(), ..before.row.clone() };
-        stored(self.store.replace_credential(&after, &before.row.body).await)
+        self.store.replace_credential(&after, &before.row.body).await.or_unavailable()
     }
 
     /// Atomically creates or changes a credential, and returns the new body. Without `user` it keeps its account.
@@ -123,7 +122,7 @@ impl Credentials {
             let is_written = match before {
                 Some(before) => {
                     let after = self.row(name, user.or(before.user), &value, life);
-                    stored(self.store.replace_credential(&after, &before.body).await)?
+                    self.store.replace_credential(&after, &before.body).await.or_unavailable()?
                 }
                 None => self.add(name, user, &value, life).await?,
             };
@@ -134,25 +133,12 @@ impl Credentials {
         Err(Refusal::new(ErrorCode::Busy, "others change this at the same time"))
     }
 
-    /// Returns whether it existed.
-    pub(crate) async fn delete<T: Kind>(&self, name: &str) -> Result<bool, Refusal> {
-        stored(self.store.delete_credential(T::KIND, name).await)
+    pub(crate) async fn delete<T: Kind>(&self, name: &str) -> Result<(), Refusal> {
+        self.change(&[CredentialChange::Delete(T::KIND, name.to_owned())]).await
     }
 
-    /// Returns `true` for only the first who asks for `name` within `life`, on any node.
-    pub(crate) async fn claim_once(&self, name: &str, life: Duration) -> Result<bool, Refusal> {
-        self.add(&secrets::hash(name), None, &Once, Some(life)).await
+    /// Makes all changes, or none. Fails with `conflict` if the name of an added credential is taken.
+    pub(crate) async fn change(&self, changes: &[CredentialChange]) -> Result<(), Refusal> {
+        self.store.change_credentials(changes).await.or_unavailable()
     }
-
-    /// Makes a name of [`Credentials::claim_once`] free again. If that fails, it is free at its end.
-    pub(crate) async fn release(&self, name: &str) {
-        drop(self.delete::<Once>(&secrets::hash(name)).await);
-    }
-}
-
-#[derive(Serialize, Deserialize)]
-struct Once;
-
-impl Kind for Once {
-    const KIND: &'static str = "once";
 }

@@ -2,11 +2,15 @@
 
 use std::{
     path::{Path, PathBuf},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 
+use hubbub_jobs::Runner;
 use rustix::fs::statvfs;
-use tokio_util::sync::CancellationToken;
 
 use crate::config::{StoreConfig, units};
 
@@ -51,21 +55,16 @@ impl Disk {
     }
 
     /// Logs when space becomes scarce, and when there is enough again.
-    pub async fn watch(self, stopping: CancellationToken) {
-        let mut scarce = false;
-        loop {
-            let warning = self.warning();
-            match (&warning, scarce) {
+    pub fn register_jobs(self, runner: &mut Runner) {
+        runner.repeat("watch_disk", &(self, Arc::<AtomicBool>::default()), |(disk, was_scarce)| async move {
+            let warning = disk.warning();
+            match (&warning, was_scarce.swap(warning.is_some(), Ordering::Relaxed)) {
                 (Some(warning), false) => tracing::warn!("{warning}"),
-                (None, true) => tracing::info!("the disk of {} has room again", self.path.display()),
+                (None, true) => tracing::info!("the disk of {} has room again", disk.path.display()),
                 _ => {}
             }
-            scarce = warning.is_some();
-            tokio::select! {
-                () = tokio::time::sleep(LOOK_EVERY) => {}
-                () = stopping.cancelled() => return,
-            }
-        }
+            Ok(LOOK_EVERY)
+        });
     }
 }
 

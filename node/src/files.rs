@@ -53,7 +53,7 @@ use hubbub_protocol::{
     push::Push,
     rest,
 };
-use hubbub_storage::{ErrorChain, Store, StoreError, files::File, refusal::store_refusal};
+use hubbub_storage::{ErrorChain, OrUnavailable as _, Store, files::File};
 use tokio::{
     sync::{Mutex, Notify, Semaphore},
     time::Instant,
@@ -65,6 +65,9 @@ use crate::{
     disk::free_bytes,
     failure::Failure,
 };
+
+/// The kind of job that tells rooms the states of their files.
+const ANNOUNCE_FILE: &str = "announce_file";
 
 /// Files that a node works on at once; the others wait in the store.
 const JOBS_MAX: usize = 16;
@@ -100,8 +103,6 @@ pub struct Files {
     signer: Signer,
     transfers: Transfers,
     jobs: Arc<Semaphore>,
-    /// Wakes the background task.
-    has_work: Notify,
     /// Wakes those who wait for a file.
     advanced: Notify,
     /// When the bucket last took a write, or why it did not.
@@ -139,7 +140,6 @@ impl Files {
             settings,
             transfers: Transfers::default(),
             jobs: Arc::new(Semaphore::new(JOBS_MAX)),
-            has_work: Notify::new(),
             advanced: Notify::new(),
             probed: Mutex::default(),
             variant_locks: Default::default(),
@@ -187,7 +187,7 @@ impl Files {
     }
 
     async fn find(&self, id: FileId) -> Result<File, Refusal> {
-        stored(self.store().file(id).await)?.ok_or_else(|| Refusal::not_found("file"))
+        self.store().file(id).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("file"))
     }
 
     /// Fails unless the local disk can take `bytes` and still leave room for messages.
@@ -204,7 +204,7 @@ impl Files {
     fn announce(&self, file: &File) {
         self.hub.push(file.owner, &Push::File { file: Box::new(shown(file)) });
         self.advanced.notify_waiters();
-        self.has_work.notify_one();
+        self.hub.jobs().wake(ANNOUNCE_FILE);
     }
 }
 
@@ -225,10 +225,6 @@ pub fn shown(file: &File) -> rest::File {
         height: known.height,
         created_at: file.created_at,
     }
-}
-
-fn stored<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
-    result.map_err(|error| store_refusal(&error))
 }
 
 /// Logs a failure of the file storage, and gives the client its sentence.

@@ -20,6 +20,7 @@ pub mod admin_communities;
 pub mod admin_doctor;
 pub mod admin_files;
 pub mod admin_hot;
+pub mod admin_jobs;
 pub mod admin_logs;
 pub mod admin_nodes;
 pub mod admin_people;
@@ -172,6 +173,7 @@ fn rare_routes() -> OpenApiRouter<App> {
         .merge(admin_nodes::routes())
         .merge(admin_doctor::routes())
         .merge(admin_hot::routes())
+        .merge(admin_jobs::routes())
         .merge(admin_logs::routes())
         .merge(admin_search::routes())
         .merge(admin_files::routes())

@@ -1,32 +1,33 @@
 //! Mail to members, by SMTP.
 //!
-//! `addresses` confirms addresses, `links` sends what leads into an account or a community, `digests` tells those who are
-//! away what they have missed. `letter` lays a mail out, `texts` has its words, and `smtp` talks to the server.
+//! `addresses` confirms addresses, `links` sends what leads into an account or a community, and `digests` tells absent
+//! members what they have missed. `letter` lays a mail out, `texts` has its words, and `smtp` talks to the server.
 //!
-//! # Failure
+//! # Invariant
 //!
-//! Mails wait in memory, and are tried again for about half an hour. Those that wait when the node stops are lost, as
-//! are those that a server accepts and drops: every link can be asked for again, and earlier ones stay valid.
+//! A job says which mail is wanted, and the mail is written when it is sent. So its link is fresh however long it has
+//! waited, it quotes nothing that was deleted meanwhile, and it is dropped if its reason is gone.
 
 mod addresses;
 mod digests;
 mod letter;
 mod links;
+mod payloads;
 pub mod smtp;
 mod texts;
 
-use std::{collections::VecDeque, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 use hubbub_actors::Hub;
+use hubbub_jobs::{JobError, Payload, Periodic, Runner};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,
 };
-use lettre::Message;
-use parking_lot::Mutex;
-use tokio::{sync::Notify, time::Instant};
+use hubbub_storage::{OrUnavailable as _, jobs::Job};
 
-use self::{letter::Letter, smtp::Smtp};
+use self::{letter::Letter, payloads::Requested, smtp::Smtp};
+pub use self::{payloads::LinkRequest, texts::Language};
 use crate::{
     auth::Auth,
     config::NodeConfig,
@@ -34,23 +35,12 @@ use crate::{
     limits::{KeyLimit, Limit},
 };
 
-pub use self::texts::Language;
-
-/// Mails that wait: about 25 MB.
-const QUEUE_MAX: usize = 5_000;
-/// The pauses before further attempts, in seconds.
-const PAUSES_S: [u64; 4] = [5, 60, 300, 1_500];
+/// Mails of one kind that may wait.
+const WAITING_MAX: u64 = 5_000;
 /// Mails that anybody can cause to one address: five at once, then one every ten minutes.
 const TO_ONE_ADDRESS: Limit = Limit { burst: 5, every_ms: 600_000 };
 /// Mails that one member can cause to others: 30 at once, then one every three minutes.
 const BY_ONE_USER: Limit = Limit { burst: 30, every_ms: 180_000 };
-
-#[derive(Debug)]
-struct Queued {
-    message: Message,
-    attempts: usize,
-    due: Instant,
-}
 
 /// A node's mail.
 #[derive(Debug)]
@@ -59,8 +49,6 @@ pub struct Mailer {
     auth: Auth,
     hub: Hub,
     digest_after: Duration,
-    queue: Mutex<VecDeque<Queued>>,
-    queued: Notify,
     to_address: KeyLimit<String>,
     by_user: KeyLimit<UserId>,
 }
@@ -70,17 +58,28 @@ impl Mailer {
     ///
     /// # Errors
     /// The settings are incomplete.
-    pub fn new(config: &NodeConfig, auth: Auth, hub: Hub) -> Result<Self, Failure> {
-        Ok(Self {
+    pub fn new(config: &NodeConfig, auth: Auth, hub: Hub) -> Result<Arc<Self>, Failure> {
+        Ok(Arc::new(Self {
             smtp: Smtp::of(config).map_err(Failure::Usage)?,
             auth,
             hub,
             digest_after: config.mail.digest_after,
-            queue: Mutex::default(),
-            queued: Notify::new(),
             to_address: KeyLimit::new(TO_ONE_ADDRESS, config.edge.rate_limits),
             by_user: KeyLimit::new(BY_ONE_USER, config.edge.rate_limits),
-        })
+        }))
+    }
+
+    /// Registers the sending of mail, if there is a server.
+    pub fn register_jobs(self: &Arc<Self>, runner: &mut Runner) {
+        if !self.is_on() {
+            return;
+        }
+        runner.queue(self, Self::send_requested);
+        runner.queue(self, Self::answer_link_request);
+        runner.queue(self, Self::send_claim_link);
+        runner.queue(self, Self::send_digest);
+        let every = (self.digest_after / 4).clamp(Duration::from_millis(500), Duration::from_mins(15));
+        runner.periodic(Periodic::new("find_digests", every), self, Self::find_digests);
     }
 
     /// Whether there is a server to send through.
@@ -96,75 +95,53 @@ impl Mailer {
             .ok_or_else(|| Refusal::new(ErrorCode::Conflict, format!("this server sends no mail: {instead}")))
     }
 
-    /// Refuses unless `count` more mails fit, and leave half of the queue to those that people wait for.
-    pub(crate) fn check_space(&self, count: usize) -> Result<(), Refusal> {
-        let busy = || {
-            Refusal::new(ErrorCode::RateLimited, "many mails wait to be sent: try again in a moment")
-                .after_ms(5_000)
-        };
-        (self.queue.lock().len() + count <= QUEUE_MAX / 2).then_some(()).ok_or_else(busy)
+    /// The server, for a job.
+    fn smtp(&self) -> Result<&Smtp, Refusal> {
+        self.server("set `mail.url`")
     }
 
-    fn enqueue(&self, smtp: &Smtp, to: &str, letter: &Letter) -> Result<(), Refusal> {
-        let message = smtp
-            .message(to, letter)
-            .ok_or_else(|| Refusal::field("email", "no mail can be sent to this address: correct it"))?;
-        let mut queue = self.queue.lock();
-        if queue.len() >= QUEUE_MAX {
+    /// Whether `count` more jobs of a kind may wait.
+    async fn has_space<P: Payload>(&self, count: usize) -> Result<bool, Refusal> {
+        Ok(self.hub.store().job_count(P::QUEUE.name).await.or_unavailable()? + count as u64 <= WAITING_MAX)
+    }
+
+    /// Stores a job, which the erasure of `user` deletes.
+    async fn enqueue<P: Payload>(&self, user: Option<UserId>, payload: &P) -> Result<(), Refusal> {
+        if !self.has_space::<P>(1).await? {
             return Err(
                 Refusal::new(ErrorCode::Busy, "many mails wait to be sent: try again later").after_ms(60_000)
             );
         }
-        // What somebody waits for goes before the backlog.
-        let queued = Queued { message, attempts: 0, due: Instant::now() };
-        if letter.is_bulk {
-            queue.push_back(queued)
-        } else {
-            queue.push_front(queued)
-        }
-        self.queued.notify_one();
-        Ok(())
+        let jobs = self.hub.jobs();
+        jobs.enqueue(vec![Job { user, ..jobs.job(payload) }]).await.or_unavailable()
     }
 
-    /// Sends a mail that somebody has asked for.
-    fn send_asked(&self, smtp: &Smtp, to: &str, letter: &Letter) -> Result<(), Refusal> {
+    /// Stores the job for a mail that somebody has asked for on behalf of `user`.
+    async fn request(&self, user: UserId, to: &str, mail: &Requested) -> Result<(), Refusal> {
+        if !smtp::is_address(to) {
+            return Err(Refusal::field("email", "no mail can be sent to this address: correct it"));
+        }
         self.to_address.take(to.to_lowercase(), self.hub.now())?;
-        self.enqueue(smtp, to, letter)
+        self.enqueue(Some(user), mail).await
     }
 
-    fn next_due(&self) -> Option<Queued> {
-        let mut queue = self.queue.lock();
-        let at = queue.iter().position(|one| one.due <= Instant::now())?;
-        queue.remove(at)
+    async fn send_requested(self: Arc<Self>, mail: Requested) -> Result<(), JobError> {
+        let written = match mail {
+            Requested::Confirmation { user, address_hash, language } => {
+                self.write_confirmation(user, address_hash, language).await
+            }
+            Requested::Reset { user, state, language } => self.write_reset(user, state, language).await,
+            Requested::Invite { by, code, to, language } => self.write_invite(by, &code, to, language).await,
+            Requested::Claim { person, language } => self.write_claim(person, None, language).await,
+        };
+        self.send(written).await
     }
 
-    async fn deliver(&self, smtp: &Smtp) {
-        loop {
-            let Some(mail) = self.next_due() else {
-                // Woken early by a new mail.
-                let _ = tokio::time::timeout(Duration::from_secs(1), self.queued.notified()).await;
-                continue;
-            };
-            let Err(failure) = smtp.send(mail.message.clone()).await else { continue };
-            let pause = PAUSES_S.get(mail.attempts).filter(|_| !failure.is_final);
-            tracing::warn!(
-                "a mail {}: {}",
-                if pause.is_some() { "is tried again" } else { "is given up" },
-                failure.reason
-            );
-            let again = |seconds: &u64| Queued {
-                attempts: mail.attempts + 1,
-                due: Instant::now() + Duration::from_secs(*seconds),
-                ..mail
-            };
-            self.queue.lock().extend(pause.map(again));
-        }
-    }
-
-    /// Sends mails and digests. With a server it never returns, and may be dropped at any time.
-    pub async fn run(&self) {
-        if let Some(smtp) = &self.smtp {
-            tokio::join!(self.deliver(smtp), self.deliver(smtp), self.send_digests(smtp));
+    /// Sends a mail to its address. A final refusal means that its reason is gone.
+    async fn send(&self, written: Result<(String, Letter), Refusal>) -> Result<(), JobError> {
+        match hubbub_actors::answer::unless_refused(written)? {
+            Some((to, letter)) => self.smtp()?.send(&to, &letter).await,
+            None => Ok(()),
         }
     }
 }

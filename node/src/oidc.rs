@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `settings` | a provider's settings with its preset applied |
 //! | `provider` | its endpoints, keys and clock, cached |
-//! | `jwt` | reads its tokens and keys |
+//! | `tokens` | the claims of its tokens, and its keys |
 //! | `flow` | the code flow with PKCE, state and nonce |
 //! | `identities`, `profile` | finds, makes and links accounts |
 //! | `sessions` | accepts its access tokens, and ends sessions when it says so |
@@ -18,11 +18,11 @@
 pub mod check;
 pub mod flow;
 mod identities;
-pub mod jwt;
 mod profile;
 mod provider;
 mod sessions;
 mod settings;
+pub mod tokens;
 
 use std::{sync::Arc, time::Duration};
 
@@ -34,13 +34,15 @@ use hubbub_protocol::{
 };
 use serde_json::Value;
 
-use self::{provider::Provider, settings::Settings};
+pub use self::sessions::SvixHeaders;
+use self::{profile::Profile, provider::Provider, settings::Settings};
 use crate::{
     auth::{Auth, Verified},
     config::NodeConfig,
     credentials::Credentials,
     failure::Failure,
     files::Files,
+    locks::Locks,
     outgoing::OutgoingClient,
 };
 
@@ -83,7 +85,18 @@ struct Subject {
     provider: Arc<Provider>,
     issuer: String,
     id: String,
-    claims: Value,
+    /// Their session at the provider.
+    sid: Option<String>,
+    profile: Profile,
+    /// The values of the claim that the provider's settings name for roles, if it is there.
+    roles: Option<Vec<String>>,
+}
+
+impl Subject {
+    fn new(provider: &Arc<Provider>, issuer: String, id: String, sid: Option<String>, claims: &Value) -> Self {
+        let roles = profile::values(claims, &provider.settings.roles_claim);
+        Self { provider: provider.clone(), issuer, id, sid, profile: Profile::of(claims), roles }
+    }
 }
 
 impl Oidc {
@@ -128,5 +141,9 @@ impl Oidc {
 
     fn credentials(&self) -> &Credentials {
         self.0.auth.credentials()
+    }
+
+    fn locks(&self) -> &Locks {
+        self.0.auth.locks()
     }
 }

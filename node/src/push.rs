@@ -6,21 +6,25 @@
 mod encryption;
 mod vapid;
 
-use std::time::Duration;
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use futures_util::{StreamExt as _, future::join_all, stream};
 use hubbub_actors::{
     Caller, Hub,
-    answer::{OrUnavailable, unavailable},
-    notifications::pushes::DuePush,
+    answer::unavailable,
+    notifications::pushes::{DuePush, LEASE_MS},
 };
+use hubbub_jobs::Runner;
 use hubbub_protocol::{
     error::Refusal,
     rest::{PushStatus, PushTest, SubscribeToPush},
     text::optional_line,
 };
-use hubbub_storage::{ErrorChain, push::PushSubscription};
+use hubbub_storage::{ErrorChain, OrUnavailable as _, jobs::WEB_PUSH, push::PushSubscription};
 use reqwest::{StatusCode, header};
 use serde_json::json;
 use tokio::sync::OnceCell;
@@ -30,6 +34,8 @@ use crate::outgoing::{OutgoingClient, OutgoingError};
 
 /// How often the store is asked what is due.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// No further push of a batch is begun after this time, so that all end before their lease does.
+const BATCH_TIME: Duration = Duration::from_millis(LEASE_MS.unsigned_abs() / 2);
 /// Users who are sent to at the same time.
 const USERS_AT_ONCE: usize = 64;
 /// Devices of one user that are sent to, the newest.
@@ -71,8 +77,8 @@ pub struct WebPush {
 impl WebPush {
     /// Sends through `client`.
     #[must_use]
-    pub fn new(hub: Hub, client: OutgoingClient) -> Self {
-        Self { hub, client, vapid: OnceCell::new() }
+    pub fn new(hub: Hub, client: OutgoingClient) -> Arc<Self> {
+        Arc::new(Self { hub, client, vapid: OnceCell::new() })
     }
 
     async fn vapid(&self) -> Result<&Vapid, Refusal> {
@@ -185,50 +191,52 @@ impl WebPush {
             .map(|to| self.send(vapid, to, content.as_bytes()))
             .collect();
         let results = join_all(sending).await;
-        for error in results.iter().filter_map(|result| result.as_ref().err()) {
-            tracing::debug!(%error, "a push was not accepted");
+        let errors = || results.iter().filter_map(|result| result.as_ref().err());
+        errors().for_each(|error| tracing::debug!(%error, "a push was not accepted"));
+        let meter = self.hub.jobs().meter(WEB_PUSH);
+        if results.iter().any(Result::is_ok) {
+            meter.done(1);
+        } else if let Some(error) =
+            errors().find(|error| matches!(error, PushError::Unreachable(_) | PushError::Busy(_)))
+        {
+            meter.failed(error);
+            return true;
+        } else if let Some(error) = errors().find(|error| !matches!(error, PushError::Gone)) {
+            meter.given_up(error);
         }
-        results.iter().all(Result::is_err)
-            && results.iter().any(|result| matches!(result, Err(PushError::Unreachable(_) | PushError::Busy(_))))
+        false
     }
 
-    /// Sends all pushes that are due.
+    /// Sends a batch of due pushes, and says whether more may be waiting.
     ///
     /// # Errors
-    /// `unavailable`; what was not recorded as sent stays due.
-    pub async fn send_due(&self) -> Result<(), Refusal> {
-        let notifications = self.hub.notifications();
-        loop {
-            let (pushes, has_more) = notifications.due_pushes().await?;
-            if !pushes.is_empty() {
-                let vapid = self.vapid().await?;
-                let sending = stream::iter(pushes).map(|mut push| async move {
-                    (self.send_to_devices(vapid, &mut push).await, push.notifications)
-                });
-                let (mut done, now) = (Vec::new(), self.hub.now());
-                for (try_again, sent) in sending.buffered(USERS_AT_ONCE).collect::<Vec<_>>().await {
-                    if try_again {
-                        let pause = sent.iter().map(|one| now.ms_since(one.ts) / 2).fold(RETRY_MS_MIN, u64::max);
-                        notifications.set_push_at(&sent, Some(now.plus_ms(pause.cast_signed()))).await?;
-                    } else {
-                        done.extend(sent);
-                    }
-                }
-                notifications.set_push_at(&done, None).await?;
-            }
-            if !has_more {
-                return Ok(());
+    /// `unavailable`; what was not recorded as sent is due again when its lease ends.
+    pub async fn send_due(&self) -> Result<bool, Refusal> {
+        let (notifications, began) = (self.hub.notifications(), Instant::now());
+        let (pushes, has_more) = notifications.lease_pushes().await?;
+        if pushes.is_empty() {
+            return Ok(has_more);
+        }
+        let vapid = self.vapid().await?;
+        let in_time = pushes.into_iter().take_while(|_| began.elapsed() < BATCH_TIME);
+        let sending = stream::iter(in_time)
+            .map(|mut push| async move { (self.send_to_devices(vapid, &mut push).await, push.notifications) });
+        let (mut done, now) = (Vec::new(), self.hub.now());
+        for (try_again, sent) in sending.buffer_unordered(USERS_AT_ONCE).collect::<Vec<_>>().await {
+            if try_again {
+                let pause = sent.iter().map(|one| now.ms_since(one.ts) / 2).fold(RETRY_MS_MIN, u64::max);
+                notifications.set_push_at(&sent, Some(now.plus_ms(pause.cast_signed()))).await?;
+            } else {
+                done.extend(sent);
             }
         }
+        notifications.set_push_at(&done, None).await.map(|()| has_more)
     }
 
-    /// Calls [`WebPush::send_due`] every second. It never returns, and may be dropped at any time.
-    pub async fn run(&self) {
-        loop {
-            tokio::time::sleep(CHECK_EVERY).await;
-            if let Err(refusal) = self.send_due().await {
-                tracing::debug!(%refusal, "pushes are delayed");
-            }
-        }
+    /// Registers the sending of due pushes.
+    pub fn register_jobs(self: &Arc<Self>, runner: &mut Runner) {
+        runner.repeat(WEB_PUSH, self, |push| async move {
+            Ok(if push.send_due().await? { Duration::ZERO } else { CHECK_EVERY })
+        });
     }
 }

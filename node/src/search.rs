@@ -61,7 +61,7 @@ use crate::{
 };
 
 pub use self::{
-    following::follow,
+    following::Indexing,
     status::{SearchState, SearchStatus},
     wire::SearchInbox,
 };

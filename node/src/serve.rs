@@ -10,7 +10,7 @@ use std::{path::Path, sync::Arc, time::Duration};
 
 use tokio_util::sync::CancellationToken;
 
-use self::{background::Background, listeners::Listeners, signals::Signals};
+use self::{listeners::Listeners, signals::Signals};
 use crate::{
     config::NodeConfig, datadir::DataDir, edge::shared::Edge, failure::Failure, logs::Levels, node::Node,
     store::location, store_upgrade,
@@ -48,7 +48,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     };
     location::record_use(data_dir, &startup.config.store.url);
     let edge = Edge::start(&node.app, &startup.config, &stopping);
-    let background = Background::start(&node.app, &edge, &startup);
+    let background = background::start(&node.app, &edge, &startup, listeners.acme());
     node.serve_cluster(&stopping);
     listeners.open(&node.app, &edge).await?;
 
@@ -59,7 +59,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     tracing::info!("stopping: clients are told to come back");
     stopping.cancel();
     let connections = async {
-        let ended = async { tokio::join!(background.ended(), edge.ended(), listeners.ended()) };
+        let ended = async { tokio::join!(background, edge.ended(), listeners.ended()) };
         if tokio::time::timeout(CONNECTIONS_END_WITHIN, ended).await.is_err() {
             tracing::warn!("some connections did not end in {CONNECTIONS_END_WITHIN:?} and are cut");
         }

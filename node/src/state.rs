@@ -7,6 +7,7 @@ use std::{
 
 use axum::http::{header, request::Parts};
 use hubbub_actors::Hub;
+use hubbub_jobs::Runner;
 use hubbub_protocol::{
     ids::TsidGenerator,
     ports::{Clock, Placement},
@@ -24,6 +25,7 @@ use crate::{
         NodeConfig, urls,
         values::{Connections, Registration},
     },
+    erasure::Erasure,
     files::Files,
     imports::UploadedExport,
     limits::Limits,
@@ -93,7 +95,7 @@ pub struct AppState {
     /// Sign-in through other providers. It also verifies all access tokens.
     pub oidc: Oidc,
     /// Mail to members.
-    pub mail: Mailer,
+    pub mail: Arc<Mailer>,
     /// Previews of links.
     pub link_previews: LinkPreviews,
     /// The address at which people reach the node, if it is configured.
@@ -122,11 +124,11 @@ pub struct AppState {
     /// Searches messages.
     pub search: Arc<SearchService>,
     /// Sends notifications to browsers.
-    pub push: WebPush,
+    pub push: Arc<WebPush>,
     /// Uploaded files.
     pub files: Arc<Files>,
     /// Webhooks and slash commands.
-    pub webhooks: Webhooks,
+    pub webhooks: Arc<Webhooks>,
     /// The export that an operator uploads through the browser.
     pub uploaded_export: Arc<UploadedExport>,
     /// Limits the searches for all that one user has written, each of which reads every log.
@@ -146,6 +148,26 @@ impl AppState {
     #[must_use]
     pub fn store(&self) -> &dyn Store {
         &*self.store
+    }
+
+    /// Erases accounts.
+    #[must_use]
+    pub fn erasure(&self) -> Erasure {
+        Erasure::new(self.auth.clone(), self.hub.clone())
+    }
+
+    /// A runner with the background work of the services.
+    #[must_use]
+    pub fn runner(&self) -> Runner {
+        let mut runner = Runner::new(self.hub.jobs());
+        self.hub.register_jobs(&mut runner);
+        self.auth.register_jobs(&mut runner);
+        self.erasure().register_jobs(&mut runner);
+        self.files.register_jobs(&mut runner);
+        self.mail.register_jobs(&mut runner);
+        self.push.register_jobs(&mut runner);
+        self.webhooks.register_jobs(&mut runner);
+        runner
     }
 
     /// The node's address as configured, or else as a request names it.

@@ -126,7 +126,7 @@ pub async fn claim(
     if let Some(now) = of(store).await?
         && Some(&cluster_id(now)) == instead_of
     {
-        store.forget_secret(NAME).await?;
+        store.delete_secret(NAME).await?;
     }
     let stored = store.secret_or(NAME, &cluster.to_be_bytes()).await?;
     if stored == cluster.to_be_bytes() {

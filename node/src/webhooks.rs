@@ -19,14 +19,22 @@ mod following;
 pub mod incoming;
 pub(crate) mod signing;
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use hubbub_actors::{Hub, communities::Action};
+use hubbub_jobs::{Feed, Runner};
 use hubbub_protocol::{error::Refusal, ids::RoomId, permissions::Permissions, ports::Placement};
-use hubbub_storage::{StoreError, integrations::Integration, refusal::store_refusal};
-use tokio::sync::{Notify, OnceCell};
+use hubbub_storage::{integrations::Integration, jobs::WEBHOOK_DELIVERY};
+use tokio::sync::OnceCell;
 
 use crate::outgoing::OutgoingClient;
+
+/// The kind of job that follows the log.
+const FOLLOWER: &str = "webhook_events";
+/// How often the store is asked for due deliveries.
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// How long the log of deliveries is kept.
+const KEPT: Duration = Duration::from_hours(7 * 24);
 
 /// A node's webhooks.
 #[derive(Debug)]
@@ -34,14 +42,9 @@ pub struct Webhooks {
     hub: Hub,
     placement: Arc<dyn Placement>,
     client: OutgoingClient,
-    /// Signalled when there are new deliveries.
-    due: Notify,
+    feed: Feed,
     /// Signs the addresses for answers to commands.
     answer_key: OnceCell<Vec<u8>>,
-}
-
-fn stored<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
-    result.map_err(|error| store_refusal(&error))
 }
 
 /// Whether a refusal means "no", and not "cannot tell now".
@@ -52,8 +55,14 @@ fn is_allowed(asked: Result<bool, Refusal>) -> Result<bool, Refusal> {
 impl Webhooks {
     /// Sends through `client`.
     #[must_use]
-    pub fn new(hub: Hub, placement: Arc<dyn Placement>, client: OutgoingClient) -> Self {
-        Self { hub, placement, client, due: Notify::new(), answer_key: OnceCell::new() }
+    pub fn new(hub: Hub, placement: Arc<dyn Placement>, client: OutgoingClient) -> Arc<Self> {
+        Arc::new(Self {
+            feed: Feed::new(hub.jobs(), FOLLOWER),
+            hub,
+            placement,
+            client,
+            answer_key: OnceCell::new(),
+        })
     }
 
     /// Checks an address that a member has given.
@@ -81,8 +90,21 @@ impl Webhooks {
         self.hub.communities().pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
     }
 
-    /// Follows the logs and sends deliveries. It never returns, and may be dropped at any time.
-    pub async fn run(&self) {
-        tokio::join!(self.follow(), self.deliver(), self.forget_old());
+    /// Registers the following of the logs, the sending of deliveries, and the removal of old ones.
+    pub fn register_jobs(self: &Arc<Self>, runner: &mut Runner) {
+        runner.repeat(FOLLOWER, self, |this| async move { this.feed.round(&*this).await });
+        runner.repeat(WEBHOOK_DELIVERY, self, |this| async move {
+            let were_any = Box::pin(this.deliver_due()).await?;
+            Ok(if were_any { Duration::ZERO } else { this.placement.shared_pause(CHECK_EVERY) })
+        });
+        runner
+            .prune("prune_webhook_deliveries", KEPT, |store, before, limit| store.prune_deliveries(before, limit));
+    }
+
+    /// Makes one attempt at everything that has happened and is due.
+    #[cfg(test)]
+    pub(crate) async fn catch_up(&self) -> Result<(), Refusal> {
+        self.feed.catch_up(self).await?;
+        self.deliver_due().await.map(drop)
     }
 }

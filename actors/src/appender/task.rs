@@ -10,6 +10,7 @@ use std::{
 };
 
 use futures_util::FutureExt;
+use hubbub_jobs::Jobs;
 use hubbub_protocol::{
     ids::{Epoch, ShardSeq},
     ports::Placement,
@@ -26,7 +27,6 @@ use super::{
     job::{Append, BetweenBatches, Job, LINGER_APPENDS},
     load::Load,
     pace::Pace,
-    recent::RecentEvents,
 };
 use crate::{env::Env, meter::Meters};
 
@@ -51,18 +51,13 @@ pub(super) struct Task {
     appended: Arc<AtomicU64>,
     batches: Arc<AtomicU64>,
     meters: Arc<Meters>,
-    recent: Arc<RecentEvents>,
+    background: Jobs,
 }
 
 impl Task {
-    pub(super) fn new(
-        env: &Env,
-        appended: Arc<AtomicU64>,
-        batches: Arc<AtomicU64>,
-        recent: Arc<RecentEvents>,
-    ) -> Self {
+    pub(super) fn new(env: &Env, appended: Arc<AtomicU64>, batches: Arc<AtomicU64>) -> Self {
         let (store, placement, meters) = (env.store.clone(), env.ports.placement.clone(), env.meters.clone());
-        Self { store, placement, fences: HashMap::new(), appended, batches, meters, recent }
+        Self { store, placement, fences: HashMap::new(), appended, batches, meters, background: env.jobs.clone() }
     }
 
     pub(super) async fn run(mut self, mut queue: mpsc::Receiver<Job>, commit_now: Arc<Notify>) {
@@ -257,7 +252,7 @@ impl Task {
                 if let Some(fence) = self.fences.get_mut(&part.shard) {
                     fence.head = part.new_head();
                 }
-                self.recent.add(part);
+                self.background.committed(part);
                 return true;
             }
             AppendOutcome::Conflict { head } if head == part.old_head => {}

@@ -1,5 +1,6 @@
 //! A community's automod rules, and the reports and timeouts that follow from them.
 
+use hubbub_jobs::JobError;
 use hubbub_protocol::{
     audit::AuditEntry,
     automod::{AutomodAction, AutomodRule, AutomodSettings},
@@ -9,10 +10,10 @@ use hubbub_protocol::{
     limits::{AUTOMOD_RULES_MAX, TIMEOUT_S_MAX},
     names,
     permissions::Permissions,
+    time::Timestamp,
 };
 use hubbub_storage::facts::{Report, SanctionKind};
 use serde_json::json;
-use tokio::sync::mpsc;
 
 use super::{
     Action, Communities,
@@ -20,7 +21,8 @@ use super::{
     sanctions::{milliseconds, timeout},
 };
 use crate::{
-    automod::{CompiledRule, Violation, check_pattern_total},
+    answer::unless_refused,
+    automod::{CompiledRule, Enforcement, Violation, check_pattern_total},
     caller::Caller,
 };
 
@@ -71,35 +73,33 @@ impl Communities {
         self.govern(action, action.by, &|state| replaced(state, id, true, None)).await.map(drop)
     }
 
-    /// Files the reports and imposes the timeouts that violations call for, until the node stops.
-    pub(crate) async fn enforce_automod(self, mut violations: mpsc::Receiver<Violation>) {
-        while let Some(violation) = violations.recv().await {
-            let (timed_out, reported) =
-                (self.time_out_for(&violation).await, self.report_violation(&violation).await);
-            if let Err(refusal) = timed_out.and(reported) {
-                tracing::warn!(community.id = %violation.community, %refusal, "an automod violation got no report or timeout");
-            }
+    /// Imposes the timeout and files the report that a violation calls for, unless the community is gone or has too
+    /// many reports.
+    pub(crate) async fn enforce_automod(self, job: Enforcement) -> Result<(), JobError> {
+        let Enforcement { violation, report, at } = job;
+        unless_refused(self.time_out_for(&violation, at).await)?;
+        let Violation { community, user, room, seq, excerpt, rule, .. } = violation;
+        if self.deps.directory.community(community).await?.is_some() {
+            let report =
+                Report { room: Some(room), seq, excerpt, ..Report::new(community, report, user, rule, at) };
+            unless_refused(self.add_report(report).await)?;
         }
-    }
-
-    async fn report_violation(&self, violation: &Violation) -> Result<(), Refusal> {
-        let Violation { community, user, room, seq, excerpt, rule, .. } = violation.clone();
-        let report =
-            Report::new(community, EntryId::from_raw(self.deps.env.next_id()), user, rule, self.deps.env.now());
-        self.add_report(Report { room: Some(room), seq, excerpt, ..report }).await
+        Ok(())
     }
 
     /// An event needs an actor, so the community's log names the member; the audit log names nobody.
-    async fn time_out_for(&self, violation: &Violation) -> Result<(), Refusal> {
+    async fn time_out_for(&self, violation: &Violation, at: Timestamp) -> Result<(), Refusal> {
         let Some(seconds) = violation.timeout_s.filter(|_| violation.action == AutomodAction::Timeout) else {
             return Ok(());
         };
-        let ms = milliseconds("timeout_s", seconds, 1, TIMEOUT_S_MAX)?;
+        let until = at.plus_ms(milliseconds("timeout_s", seconds, 1, TIMEOUT_S_MAX)?);
         let reason = Some(format!("automod: {}", violation.rule));
         let action = Action { by: violation.user, community: violation.community, reason };
         let decide = |state: &State| {
             let audit = AuditEntry { by: None, ..state.audit("member.timed_out") };
-            Ok(state.sanction(SanctionKind::Timeout).is_none().then(|| timeout(state, ms, audit)))
+            let left_ms = until.0 - state.actor.now.0;
+            let is_needed = left_ms > 0 && state.sanction(SanctionKind::Timeout).is_none();
+            Ok(is_needed.then(|| timeout(state, left_ms, audit)))
         };
         self.govern(&action, violation.user, &decide).await.map(drop)
     }

@@ -82,7 +82,7 @@ impl Communities {
             let effects = vec![Effect::PutCommunity(Box::new(after.clone()))];
             let audit = self.deps.env.audit_entry(Some(by), "community.updated", None).about(&id, &after.name);
             let audit = Some(Box::new(audit.with_changes(&json!(before), &json!(after))));
-            if self.record_as_of(id, Record { by, body, as_of, audit }, effects).await? {
+            if self.record_as_of(id, Record { by, body, as_of, audit, job: None }, effects).await? {
                 return Ok((after, result));
             }
         }
@@ -106,7 +106,11 @@ impl Communities {
             let policy = store.policy(community).await.or_unavailable()?;
             let CommunityChange { body, audit, effects, result } = decide(&rooms, &policy)?;
             if self
-                .record_as_of(community, Record { by, body, as_of, audit: Some(Box::new(audit)) }, effects)
+                .record_as_of(
+                    community,
+                    Record { by, body, as_of, audit: Some(Box::new(audit)), job: None },
+                    effects,
+                )
                 .await?
             {
                 return Ok(result);

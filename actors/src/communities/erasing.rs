@@ -1,9 +1,10 @@
 //! Removes a person's name and messages: an imported person's at the owner's word, an account's at its own.
 //!
-//! Every step can be repeated, so an interrupted removal is finished by asking for it again.
+//! Every step can be repeated, so a job finishes an interrupted removal.
 
 use std::collections::BTreeMap;
 
+use hubbub_jobs::{JobError, Payload, Queue};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::{EventBody, EventKind},
@@ -11,6 +12,7 @@ use hubbub_protocol::{
     rest,
 };
 use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, facts};
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, json};
 
 use super::{
@@ -50,7 +52,22 @@ fn without_messages(community: CommunityId, person: UserId) -> Effect {
     Effect::PutImported { community, kind, ext, id: person.raw(), seq: Seq(0) }
 }
 
+/// The job that deletes all messages of an imported person.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RemoveMessages {
+    by: UserId,
+    person: UserId,
+}
+
+impl Payload for RemoveMessages {
+    const QUEUE: Queue = Queue::new("erase_person", 1);
+}
+
 impl Communities {
+    pub(crate) async fn remove_messages(self, job: RemoveMessages) -> Result<u64, JobError> {
+        Ok(self.delete_messages_of(job.by, job.person).await?)
+    }
+
     /// Begins a search for everything that `user` has written.
     ///
     /// # Errors
@@ -97,6 +114,9 @@ impl Communities {
             effects.push(Effect::DeleteClaim(person));
         }
         effects.extend(what.messages.then(|| without_messages(action.community, person)));
+        let (jobs, removal) = (&self.deps.env.jobs, RemoveMessages { by: action.by, person });
+        let job = what.messages.then(|| jobs.leased_job(&removal));
+        effects.extend(job.clone().map(Box::new).map(Effect::AddJob));
         let decide = |state: &State| {
             let changed = Map::from_iter([("person_removed".to_owned(), json!(person))]);
             let audit = Some(state.audit("person.removed").about_user(person).with_values(&json!(what)));
@@ -108,8 +128,21 @@ impl Communities {
             }))
         };
         self.govern(action, person, &decide).await?;
-        let messages = if what.messages { self.delete_messages_of(action.by, person).await? } else { 0 };
+        let Some(job) = job else { return Ok(rest::Erased { messages: 0 }) };
+        let messages = jobs.run_now::<RemoveMessages, _>(job, self.clone().remove_messages(removal)).await?;
         Ok(rest::Erased { messages })
+    }
+
+    /// Checks that an account owns no community, as its erasure requires.
+    ///
+    /// # Errors
+    /// `conflict`, `unavailable`.
+    pub async fn check_owns_none(&self, user: UserId) -> Result<(), Refusal> {
+        let Some(owned) = self.deps.env.store.owned_by(user, 1).await.or_unavailable()?.pop() else {
+            return Ok(());
+        };
+        let message = format!("this account owns `{}`: hand that community over or delete it first", owned.name);
+        Err(Refusal::new(ErrorCode::Conflict, message))
     }
 
     /// The first part of erasing an account: deletes its `messages` if asked to, removes the names of the people that
@@ -119,11 +152,7 @@ impl Communities {
     /// `conflict` while it owns a community, `unavailable`.
     pub async fn erase_activity(&self, user: UserId, messages: bool) -> Result<rest::Erased, Refusal> {
         let store = &self.deps.env.store;
-        if let Some(owned) = store.owned_by(user, 1).await.or_unavailable()?.first() {
-            let message =
-                format!("this account owns `{}`: hand that community over or delete it first", owned.name);
-            return Err(Refusal::new(ErrorCode::Conflict, message));
-        }
+        self.check_owns_none(user).await?;
         let mut people = vec![user];
         for Claim { person, .. } in store.claims_of(user).await.or_unavailable()? {
             let (name, account) = self.imported_person(person.community, person.user).await?;

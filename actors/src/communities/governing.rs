@@ -63,6 +63,7 @@ pub(super) enum Audience {
 pub(super) struct Decision {
     pub(super) body: EventBody,
     pub(super) audit: Option<AuditEntry>,
+    /// The last may add a job.
     pub(super) effects: Vec<Effect>,
     pub(super) audience: Audience,
 }
@@ -152,7 +153,7 @@ impl Communities {
         for _ in 0..TRIES_MAX {
             let as_of = self.as_of(action.community).await?;
             let state = self.state(action, subject).await?;
-            let Some(Decision { body, audit, effects, audience }) = decide(&state)? else { return Ok(state) };
+            let Some(Decision { body, audit, mut effects, audience }) = decide(&state)? else { return Ok(state) };
             let mut facts: Vec<Fact> = effects.iter().flat_map(changed_facts).collect();
             if let Audience::Removed(user) = audience {
                 facts.push(Fact::RoomsOfMember { rooms: state.rooms.iter().map(|room| room.id).collect(), user });
@@ -161,7 +162,11 @@ impl Communities {
                 [Fact::Room { room, .. }] => Scope::Room(room),
                 _ => Scope::Community(action.community),
             };
-            let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new) };
+            let job = match effects.pop_if(|last| matches!(last, Effect::AddJob(_))) {
+                Some(Effect::AddJob(job)) => Some(job),
+                _ => None,
+            };
+            let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new), job };
             if self.record_as_of(action.community, record, effects).await? {
                 self.deps.invalidator.facts_changed(facts).await;
                 self.enforce(action.community, scope, audience).await;

@@ -109,6 +109,7 @@ impl Communities {
                 body: event(&one),
                 as_of,
                 audit: Some(Box::new(audit.about(&id, &one.name))),
+                job: None,
             };
             if self
                 .record_as_of(action.community, record, vec![Effect::PutIntegration(Box::new(one.clone()))])

@@ -127,7 +127,7 @@ impl Communities {
         }
         let body = EventBody::InviteUpdated { code: code.to_owned(), revoked: true };
         let audit = self.deps.env.audit_entry(Some(caller.user), "invite.revoked", None).about(&code, code);
-        let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)) };
+        let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)), job: None };
         self.deps.rooms.record_as_of(community.log(), record, vec![Effect::DeleteInvite(code.to_owned())]).await?;
         Ok(())
     }

@@ -96,7 +96,7 @@ impl Communities {
         for _ in 0..TRIES_MAX {
             let standing = self.deps.joins.standing((id, user, code.cloned())).await?;
             let (as_of, member) = (standing.as_of, self.new_member(user, id, admission, &standing).await?);
-            let record = Record { by: user, body: EventBody::MemberJoined { user }, as_of, audit: None };
+            let record = Record { by: user, body: EventBody::MemberJoined { user }, as_of, audit: None, job: None };
             if self.record_as_of(id, record, vec![Effect::PutMember(member.clone())]).await? {
                 return Ok(member);
             }

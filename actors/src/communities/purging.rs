@@ -2,16 +2,24 @@
 //!
 //! The mentions in these messages, and thread titles taken from them, go in the same transaction.
 
+use std::ops::RangeInclusive;
+
+use hubbub_jobs::{JobError, Payload, Queue};
 use hubbub_protocol::{
     error::Refusal,
     event::{Event, EventBody},
-    ids::{RoomId, Seq, UserId},
+    ids::{CommunityId, RoomId, Seq, UserId},
     time::Timestamp,
 };
-use hubbub_storage::Effect;
+use hubbub_storage::{Effect, facts::SanctionKind};
+use serde::{Deserialize, Serialize};
 
-use super::{Action, Communities};
-use crate::{answer::OrUnavailable as _, peers::Fact, room::side_effects::SideEffects};
+use super::Communities;
+use crate::{
+    answer::{OrUnavailable as _, unless_refused},
+    peers::Fact,
+    room::side_effects::SideEffects,
+};
 
 /// The first and the largest stretch of a log that is searched at once, in events. Most rooms are quiet.
 const STRETCH_MIN: u64 = 64;
@@ -28,15 +36,36 @@ struct Batch {
     side_effects: Vec<SideEffects>,
 }
 
+/// The job that deletes what a banned user has sent to any room of the community at `since` or later.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Purge {
+    pub(super) community: CommunityId,
+    pub(super) by: UserId,
+    pub(super) user: UserId,
+    pub(super) since: Timestamp,
+    pub(super) banned_at: Timestamp,
+}
+
+impl Payload for Purge {
+    const QUEUE: Queue = Queue::new("purge", 2);
+}
+
 impl Communities {
-    /// Deletes what `user` has sent to any room of the community at `since` or later.
-    pub(super) async fn purge(&self, action: &Action, user: UserId, since: Timestamp) -> Result<(), Refusal> {
-        let store = &self.deps.env.store;
-        let rooms = store.rooms_written_in(action.community, user, since).await.or_unavailable()?;
-        for (room, head) in rooms.iter().copied().zip(store.heads(&rooms).await.or_unavailable()?) {
-            self.purge_room(action.by, user, room, self.sent_since(room, head, user, since).await?).await?;
+    pub(crate) async fn purge(self, job: Purge) -> Result<(), JobError> {
+        let (Purge { community, by, user, since, banned_at }, env) = (job, &self.deps.env);
+        let rooms = env.store.rooms_written_in(community, user, since).await?;
+        let heads = env.store.heads(&rooms).await?;
+        // A late attempt spares what the user has written since the ban ended. Read after the heads for that reason.
+        let sanctions = env.store.sanctions_of(community, user).await?;
+        let is_banned = sanctions.iter().any(|one| one.kind == SanctionKind::Ban && one.is_active(env.now()));
+        let time = since..=if is_banned { Timestamp(i64::MAX) } else { banned_at };
+        let mut outcome = Ok(());
+        for (room, head) in rooms.into_iter().zip(heads) {
+            let purged = self.purge_room(by, user, room, self.sent_in(room, head, user, &time).await?).await;
+            // A room may be deleted meanwhile, and one that does not answer must not keep the others from their turn.
+            outcome = outcome.and(unless_refused(purged).map(drop));
         }
-        Ok(())
+        Ok(outcome?)
     }
 
     /// Deletes the messages of `user` at `seqs`, which descend. Returns how many had not been deleted before.
@@ -69,21 +98,27 @@ impl Communities {
         self.delete_batch(by, user, room, batch).await.map(|()| count)
     }
 
-    /// The user's messages in a room since a time, newest first. The log is searched backwards from `head`.
-    async fn sent_since(
+    /// The user's messages in a room within a time, newest first. The log is searched backwards from `head`.
+    async fn sent_in(
         &self,
         room: RoomId,
         head: Seq,
         user: UserId,
-        since: Timestamp,
+        time: &RangeInclusive<Timestamp>,
     ) -> Result<Vec<Seq>, Refusal> {
         let store = &self.deps.env.store;
         let (mut found, mut until, mut stretch) = (Vec::new(), head, STRETCH_MIN);
         while until > Seq(0) {
             let after = Seq(until.0.saturating_sub(stretch));
             let theirs = store.messages_by(room, user, after, until).await.or_unavailable()?;
-            found.extend(theirs.iter().rev().filter(|(_, ts)| *ts >= since).map(|(seq, _)| *seq));
-            if store.events(room, after, 1).await.or_unavailable()?.first().is_none_or(|first| first.ts < since) {
+            found.extend(theirs.iter().rev().filter(|(_, ts)| time.contains(ts)).map(|(seq, _)| *seq));
+            if store
+                .events(room, after, 1)
+                .await
+                .or_unavailable()?
+                .first()
+                .is_none_or(|first| first.ts < *time.start())
+            {
                 break;
             }
             (until, stretch) = (after, STRETCH_MAX.min(stretch * 8));

@@ -354,7 +354,7 @@ impl Communities {
         let name = if is_quotation { THREAD_NAME.to_owned() } else { facts.name.clone() };
         let audit = self.deps.env.audit_entry(Some(caller.user), "room.deleted", None).about(&room, &name);
         let body = EventBody::RoomDeleted { room, name };
-        let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)) };
+        let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)), job: None };
         let effects = rooms.iter().map(|room| Effect::DeleteRoom(*room)).collect();
         self.deps.rooms.record_as_of(community.log(), record, effects).await?;
         let gone = rooms.iter().map(|room| Fact::Room { room: *room, community: Some(community) });

@@ -18,12 +18,9 @@ use serde_json::json;
 use super::{
     Action, Communities,
     governing::{Audience, Decision, State},
+    purging::Purge,
 };
-use crate::{
-    answer::{OrUnavailable as _, unavailable},
-    briefs::user_brief,
-    caller::Caller,
-};
+use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller};
 
 /// The longest ban that is not permanent: ten years, in seconds.
 const BAN_S_MAX: u64 = 3_653 * 24 * 3_600;
@@ -73,7 +70,7 @@ pub(super) fn timeout(state: &State, ms: i64, audit: AuditEntry) -> Decision {
 }
 
 impl Communities {
-    /// Bans a user, who need not be a member, and revokes their invites. Repeating it finishes an interrupted purge.
+    /// Bans a user, who need not be a member, and revokes their invites. Their messages are deleted by a job.
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
@@ -81,6 +78,9 @@ impl Communities {
         let length = wanted.for_s.map(|seconds| milliseconds("for_s", seconds, 1, BAN_S_MAX)).transpose()?;
         let purge = milliseconds("purge_s", wanted.purge_s.unwrap_or(0), 0, PURGE_S_MAX)?;
         let exists = self.deps.directory.user(user).await?.is_some();
+        let (by, community, banned_at) = (action.by, action.community, self.deps.env.now());
+        let wanted_purge = Purge { community, by, user, since: banned_at.plus_ms(-purge), banned_at };
+        let job = (purge > 0).then(|| self.deps.env.jobs.leased_job(&wanted_purge));
         let decide = |state: &State| {
             check_may(state, SanctionKind::Ban)?;
             if !exists {
@@ -108,6 +108,7 @@ impl Communities {
                     .map(|one| one.of(state.id())),
             );
             effects.extend(invite.map(Effect::DeleteInvite));
+            effects.extend(job.clone().map(Box::new).map(Effect::AddJob));
             Ok(Some(Decision {
                 body: EventBody::MemberBanned { user, reason, until },
                 audit: Some(state.audit("member.banned").about_user(user).with_values(&changes)),
@@ -115,16 +116,12 @@ impl Communities {
                 audience: Audience::Removed(user),
             }))
         };
-        let since = self.govern(action, user, &decide).await?.actor.now.plus_ms(-purge);
-        if purge == 0 {
-            return Ok(());
-        }
-        // In its own task, because a large purge may outlast the request.
-        let (communities, action) = (self.clone(), action.clone());
-        let purging = tokio::spawn(async move { communities.purge(&action, user, since).await });
-        purging.await.unwrap_or_else(|_| Err(unavailable())).map_err(|refusal| Refusal {
-            message: "the user is banned, but some messages are left: repeat the ban to delete them".to_owned(),
-            ..refusal
+        self.govern(action, user, &decide).await?;
+        let Some(job) = job else { return Ok(()) };
+        let purged = self.deps.env.jobs.run_now::<Purge, _>(job, self.clone().purge(wanted_purge)).await;
+        purged.map_err(|error| Refusal {
+            message: "the user is banned, but some messages are left: the server keeps deleting them".to_owned(),
+            ..error.into()
         })
     }
 

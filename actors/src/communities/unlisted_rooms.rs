@@ -77,7 +77,7 @@ impl Communities {
                 None => store.room_members(id, None, GROUP_MEMBERS_MAX, None).await.or_unavailable()?,
                 Some(_) => Vec::new(),
             };
-            let record = Record { by, body: EventBody::RoomUpdated { changed }, as_of, audit: None };
+            let record = Record { by, body: EventBody::RoomUpdated { changed }, as_of, audit: None, job: None };
             if self.record_as_of(id.as_community(), record, vec![Effect::PutRoom(Box::new(room.clone()))]).await? {
                 self.deps.rooms.settings_changed(&room).await;
                 let participants: Vec<UserId> = participants.iter().map(|user| user.id).collect();

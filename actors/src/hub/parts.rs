@@ -4,14 +4,11 @@ use std::{sync::Arc, time::Instant};
 
 use hubbub_storage::Store;
 use parking_lot::Mutex;
-use tokio::sync::mpsc;
 
 use crate::{
     appender::Appenders,
-    automod::Violation,
     badge_changes::BadgeChanges,
     budget::Budget,
-    changed_shards::ChangedShards,
     communities::{self, Communities},
     directory::Directory,
     env::{Callbacks, Env, HubConfig, Ports},
@@ -87,12 +84,7 @@ pub(super) struct Parts {
     pub(super) tails: Arc<Tails>,
 }
 
-pub(super) fn start(
-    store: Arc<dyn Store>,
-    ports: Ports,
-    config: HubConfig,
-    violations: mpsc::Sender<Violation>,
-) -> Arc<Parts> {
+pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> Arc<Parts> {
     let env = Arc::new(Env::new(store, ports, config));
     let (store, placement) = (&env.store, &env.ports.placement);
     let peers = Peers::new(env.ports.bus.clone(), placement.clone());
@@ -119,7 +111,6 @@ pub(super) fn start(
     }));
     let notifier = Arc::new(Notifier {
         first_markers: FirstMarkers::new(store.clone(), peers.clone(), directory.clone(), markers.clone()),
-        changed_shards: ChangedShards::new(placement.shard_bits()),
         env: env.clone(),
         peers: peers.clone(),
         homes: homes.clone(),
@@ -159,7 +150,6 @@ pub(super) fn start(
         links: links.clone(),
         invalidator: invalidator.clone(),
         notifier: notifier.clone(),
-        violations,
     });
     let rooms = Rooms::new(room_actors, shards.clone(), supervisors.clone(), markers.clone(), peers.clone());
     forward::empty_queues(&rooms);
@@ -244,7 +234,6 @@ pub(super) fn notifications(parts: &Parts) -> Notifications {
         notifier: parts.notifier.clone(),
         member_lists: parts.member_lists.clone(),
         rooms: parts.rooms.clone(),
-        recent: parts.appenders.recent.clone(),
         backlog: notifications::Backlog::default(),
         keywords: tokio::sync::Mutex::default(),
     })

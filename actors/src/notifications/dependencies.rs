@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use super::{backlog::Backlog, keywords::KnownKeywords};
 use crate::{
-    appender::RecentEvents, directory::Directory, env::Env, member_lists::MemberLists, peers::Notifier,
-    room::Rooms, user_locks::UserLocks,
+    directory::Directory, env::Env, member_lists::MemberLists, peers::Notifier, room::Rooms, user_locks::UserLocks,
 };
 
 /// The dependencies of `Notifications`.
@@ -17,7 +16,6 @@ pub(crate) struct Dependencies {
     pub(crate) notifier: Arc<Notifier>,
     pub(crate) member_lists: Arc<MemberLists>,
     pub(crate) rooms: Rooms,
-    pub(crate) recent: Arc<RecentEvents>,
     pub(crate) backlog: Backlog,
     pub(crate) keywords: tokio::sync::Mutex<KnownKeywords>,
 }

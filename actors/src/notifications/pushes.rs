@@ -10,7 +10,7 @@ use hubbub_protocol::{
     thread_title,
     time::Timestamp,
 };
-use hubbub_storage::{inbox::Notification, push::PushSubscription};
+use hubbub_storage::{inbox::Notification, jobs::Lease, push::PushSubscription};
 use serde::Serialize;
 
 use super::{Notifications, batch::CHUNK};
@@ -18,6 +18,8 @@ use crate::answer::{OrUnavailable, unless_refused};
 
 /// A notification that could not be pushed for this long is dropped: an hour.
 const PUSH_FOR_MS: u64 = 3_600_000;
+/// How long a node has the pushes that it has taken to itself.
+pub const LEASE_MS: i64 = 30_000;
 /// The pages that are read beyond a full first one, and their size. So many crowds can be overtaken at once.
 const LATER_PAGES_MAX: usize = 16;
 const LATER_PAGE: usize = 50;
@@ -51,15 +53,14 @@ pub struct DuePush {
 }
 
 impl Notifications {
-    /// The pushes that are due for the users whose home this node is, and whether more may be waiting. Those whose
+    /// Leases pushes that are due, and says whether more may be waiting. Those whose
     /// message has been read or deleted, or can no longer be seen, are finished here.
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn due_pushes(&self) -> Result<(Vec<DuePush>, bool), Refusal> {
+    pub async fn lease_pushes(&self) -> Result<(Vec<DuePush>, bool), Refusal> {
         let (store, now) = (&self.deps.env.store, self.deps.env.now());
-        let (mut due, is_full) = self.due_notifications(now).await?;
-        due.retain(|one| self.deps.notifier.homes.is_local(one.recipient));
+        let (due, is_full) = self.lease_notifications(now).await?;
         if due.is_empty() {
             return Ok((Vec::new(), false));
         }
@@ -105,13 +106,15 @@ impl Notifications {
 
     /// The oldest due notifications, and whether there are more. Those of one message are due at the same time, so a
     /// few from each later time are taken too: they would otherwise wait until a whole crowd has been served.
-    async fn due_notifications(&self, now: Timestamp) -> Result<(Vec<Notification>, bool), Refusal> {
+    async fn lease_notifications(&self, now: Timestamp) -> Result<(Vec<Notification>, bool), Refusal> {
         let store = &self.deps.env.store;
-        let mut due = store.due_pushes(None, now, CHUNK).await.or_unavailable()?;
+        let mut lease = Lease::new(now, LEASE_MS, CHUNK);
+        let mut due = store.lease_pushes(lease).await.or_unavailable()?;
         let is_full = due.len() == CHUNK;
         for _ in 0..if is_full { LATER_PAGES_MAX } else { 0 } {
-            let after = due.last().and_then(|last| last.push_at);
-            let page = store.due_pushes(after, now, LATER_PAGE).await.or_unavailable()?;
+            let Some(after) = store.next_push_at(lease.after).await.or_unavailable()? else { break };
+            lease = Lease { after, limit: LATER_PAGE, ..lease };
+            let page = store.lease_pushes(lease).await.or_unavailable()?;
             due.extend(&page);
             if page.len() < LATER_PAGE {
                 break;

@@ -33,7 +33,6 @@ use super::{
     wire::{Mentioned, MentionsChanged, PushToUsers, UserUpdate, ViaHome},
 };
 use crate::{
-    changed_shards::ChangedShards,
     directory::Directory,
     env::Env,
     markers::Markers,
@@ -61,7 +60,6 @@ pub struct Notifier {
     pub(crate) first_markers: FirstMarkers,
     pub(crate) directory: Arc<Directory>,
     pub(crate) slots: Arc<Slots>,
-    pub(crate) changed_shards: ChangedShards,
 }
 
 impl Notifier {

@@ -13,10 +13,11 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     inbox::{Decisions, Notification},
+    jobs::REMINDER,
     saved::Saved,
 };
 
-use super::{DUE_MAX, Personal};
+use super::Personal;
 use crate::{
     answer::{OrUnavailable, unless_refused},
     caller::Caller,
@@ -91,11 +92,14 @@ impl Personal {
     }
 
     /// Gives the reminders that are due, on open pages and by Web Push. The user chose the time, so neither levels nor
-    /// quiet hours apply.
-    pub(super) async fn remind(&self) -> Result<(), Refusal> {
+    /// quiet hours apply. Returns how many.
+    ///
+    /// # Errors
+    /// `unavailable`; what was not done is due again when its lease ends.
+    pub async fn remind(&self) -> Result<usize, Refusal> {
         let (store, now) = (&self.env.store, self.env.now());
-        let due = store.due_reminders(now, DUE_MAX).await.or_unavailable()?;
-        for saved in due.into_iter().filter(|saved| self.notifier.homes.is_local(saved.user)) {
+        let due = store.lease_reminders(self.lease()).await.or_unavailable()?;
+        for saved in due.iter().copied() {
             let Saved { user, room, seq, .. } = saved;
             let reminder = Notification {
                 recipient: user,
@@ -114,6 +118,7 @@ impl Personal {
             store.finish_reminder(saved).await.or_unavailable()?;
             self.notifier.push(&[user], &Push::Reminder { room, seq }, None);
         }
-        Ok(())
+        self.env.jobs.meter(REMINDER).done(due.len());
+        Ok(due.len())
     }
 }

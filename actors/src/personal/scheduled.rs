@@ -10,9 +10,9 @@ use hubbub_protocol::{
     rest::{ScheduleMessage, ScheduledMessage},
     text::Text,
 };
-use hubbub_storage::scheduled::Scheduled;
+use hubbub_storage::{jobs::SCHEDULED_MESSAGE, scheduled::Scheduled};
 
-use super::{DUE_MAX, Personal};
+use super::{LEASE_MS, Personal};
 use crate::{answer::OrUnavailable, caller::Caller, room::NewPost};
 
 /// The pause before a message whose room did not answer is tried again.
@@ -33,7 +33,11 @@ impl Personal {
     /// The number of the user's other scheduled messages, unless the one with `key` is being sent.
     async fn count_others(&self, user: UserId, key: MessageKey) -> Result<usize, Refusal> {
         let all = self.env.store.scheduled_messages(user).await.or_unavailable()?;
-        if all.iter().any(|one| one.message.key == key && one.due_at.is_some_and(|at| at <= self.env.now())) {
+        let now = self.env.now();
+        let may_be_leased = |one: &Scheduled| {
+            one.message.send_at <= now && one.due_at.is_some_and(|at| at <= now.plus_ms(LEASE_MS))
+        };
+        if all.iter().any(|one| one.message.key == key && may_be_leased(one)) {
             return Err(Refusal::new(
                 ErrorCode::Conflict,
                 "this message is being sent: edit or delete it in its room",
@@ -86,14 +90,16 @@ impl Personal {
         Ok(())
     }
 
-    /// Sends what is due: in order within a room, and side by side for different rooms.
-    pub(super) async fn send_scheduled(&self) -> Result<(), Refusal> {
-        let mut due = self.env.store.due_scheduled(self.env.now(), DUE_MAX).await.or_unavailable()?;
-        due.retain(|scheduled| self.notifier.homes.is_local(scheduled.user));
+    /// Sends what is due: in order within a room, and side by side for different rooms. Returns how many it has tried.
+    ///
+    /// # Errors
+    /// `unavailable`; what was not done is due again when its lease ends.
+    pub async fn send_scheduled(&self) -> Result<usize, Refusal> {
+        let mut due = self.env.store.lease_scheduled(self.lease()).await.or_unavailable()?;
         due.sort_by_key(|scheduled| (scheduled.message.room, scheduled.message.send_at, scheduled.message.key));
         let rooms = due.chunk_by(|one, other| one.message.room == other.message.room);
         let sending: Vec<_> = rooms.map(|of_room| self.send_in_order(of_room)).collect();
-        join_all(sending).await.into_iter().collect()
+        join_all(sending).await.into_iter().collect::<Result<(), _>>().map(|()| due.len())
     }
 
     async fn send_in_order(&self, due: &[Scheduled]) -> Result<(), Refusal> {
@@ -107,6 +113,14 @@ impl Personal {
                 Err(Refusal::new(ErrorCode::Forbidden, "the account was disabled"))
             };
             let mut changed = scheduled.clone();
+            // A refusal is the author's concern, and is shown to them.
+            let meter = self.env.jobs.meter(SCHEDULED_MESSAGE);
+            match &sent {
+                Err(refusal) if matches!(refusal.code, ErrorCode::Unavailable | ErrorCode::Busy) => {
+                    meter.failed(refusal)
+                }
+                _ => meter.done(1),
+            }
             match sent {
                 Ok(_) => store.delete_scheduled(*user, message.key).await,
                 Err(refusal) if refusal.code.retryable() || refusal.code == ErrorCode::SlowMode => {

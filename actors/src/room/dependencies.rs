@@ -2,11 +2,8 @@
 
 use std::sync::Arc;
 
-use tokio::sync::mpsc;
-
 use crate::{
     appender::Appenders,
-    automod::Violation,
     directory::Directory,
     env::Env,
     hot::HotRooms,
@@ -38,6 +35,4 @@ pub struct Dependencies {
     pub invalidator: Arc<Invalidator>,
     /// Tells people what concerns them.
     pub notifier: Arc<Notifier>,
-    /// Takes automod violations that need a report or a timeout.
-    pub violations: mpsc::Sender<Violation>,
 }

@@ -124,7 +124,7 @@ impl Rooms {
     ) -> Result<Thread, Refusal> {
         let forum = access.room.id;
         if let Some(screening) = &access.screening {
-            self.shared().deps.screen_title(screening, forum, &title)?;
+            self.shared().deps.check_title(screening, forum, &title).await?;
         }
         let seq = self.post(caller, forum, post).await?.seq;
         let room = facts::Room { tags, ..self.new_thread(&access.room, seq, title) };

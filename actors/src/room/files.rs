@@ -162,11 +162,15 @@ impl Rooms {
     /// # Errors
     /// `busy`, `unavailable`. What was not told stays stale, for the next call.
     pub async fn announce_files(&self) -> Result<(), Refusal> {
-        let mut outcome = Ok(());
-        for used in self.store().stale_file_uses(STALE_AT_ONCE).await.or_unavailable()? {
-            if !self.is_local(used.room) {
-                continue;
-            }
+        let (mut outcome, mut stale, mut after) = (Ok(()), Vec::<FileUse>::new(), None);
+        // Reads on past the rooms of other nodes, which may be slow to take theirs.
+        while stale.len() < STALE_AT_ONCE {
+            let page = self.store().stale_file_uses(after, STALE_AT_ONCE).await.or_unavailable()?;
+            stale.extend(page.iter().filter(|used| self.is_local(used.room)));
+            let Some(last) = page.get(STALE_AT_ONCE - 1) else { break };
+            after = Some(*last);
+        }
+        for used in stale {
             let Some(file) = self.store().file(used.file).await.or_unavailable()? else { continue };
             let (target, size) = (used.seq, file.attachment.size);
             let body = match file.state() {

@@ -337,7 +337,7 @@ impl Rooms {
         body: EventBody,
         effects: Vec<Effect>,
     ) -> Result<Seq, Refusal> {
-        self.record_as_of(room, Record { by, body, as_of: Seq(0), audit: None }, effects).await
+        self.record_as_of(room, Record { by, body, as_of: Seq(0), audit: None, job: None }, effects).await
     }
 
     /// The same in a community's log, if neither rooms nor permissions changed after `record.as_of`.

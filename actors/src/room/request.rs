@@ -21,7 +21,7 @@ use hubbub_protocol::{
     rest::{Changed, Sent, Thread},
     time::Timestamp,
 };
-use hubbub_storage::{Effect, facts};
+use hubbub_storage::{Effect, facts, jobs::Job};
 use serde::{Deserialize, Serialize};
 
 use super::json::{AsJson, Json};
@@ -173,6 +173,8 @@ pub struct Record {
     /// In a community's log: the entry for its audit log. It is not among the effects, so that an owner of an
     /// earlier release ignores it instead of refusing the record.
     pub audit: Option<Box<AuditEntry>>,
+    /// The job that the event causes. For the same reason it is not among the effects.
+    pub job: Option<Box<Job>>,
 }
 
 /// An event from an archive, with its original timestamp.
@@ -341,22 +343,24 @@ impl RoomReply {
     }
 }
 
-/// Sent as an event whose seq is that of `as_of`, with `audit` as one more field.
+/// Sent as an event whose seq is that of `as_of`, with `audit` and `job` as further fields.
 impl AsJson for Record {
     fn into_json(self) -> Bytes {
-        let Self { by, body, as_of, audit } = self;
+        let Self { by, body, as_of, audit, job } = self;
         let event = Event { room: RoomId::from_raw(0), seq: as_of, ts: Timestamp(0), by, key: None, body }.encode();
-        let (Some(audit), Some(open)) = (audit, event.strip_suffix(b"}")) else { return event };
-        Bytes::from([open, format!(r#","audit":{}}}"#, serde_json::json!(audit)).as_bytes()].concat())
+        let audit = audit.map(|audit| format!(r#","audit":{}"#, serde_json::json!(audit))).unwrap_or_default();
+        let job = job.map(|job| format!(r#","job":{}"#, serde_json::json!(job))).unwrap_or_default();
+        Bytes::from([event.strip_suffix(b"}").unwrap_or(&event), audit.as_bytes(), job.as_bytes(), b"}"].concat())
     }
 
     fn from_json(json: &[u8]) -> Option<Self> {
         #[derive(Deserialize)]
-        struct Audited {
+        struct Further {
             audit: Option<Box<AuditEntry>>,
+            job: Option<Box<Job>>,
         }
-        let Audited { audit } = serde_json::from_slice(json).ok()?;
-        Event::decode(json).ok().map(|Event { seq: as_of, by, body, .. }| Self { by, body, as_of, audit })
+        let Further { audit, job } = serde_json::from_slice(json).ok()?;
+        Event::decode(json).ok().map(|Event { seq: as_of, by, body, .. }| Self { by, body, as_of, audit, job })
     }
 }
 

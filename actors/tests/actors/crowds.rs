@@ -3,6 +3,7 @@
 use std::{sync::Arc, time::Duration};
 
 use hubbub_actors::{Caller, HubConfig, answer::Answer, communities::Action, room::Change};
+use hubbub_jobs::Runner;
 use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
     notification::Cause,
@@ -15,6 +16,7 @@ use hubbub_storage::{
     push::PushSubscription,
 };
 use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
 
 use crate::support::World;
 
@@ -56,8 +58,9 @@ impl Stage {
     /// Mentions the role, and returns once some of its holders have been notified by the task that is returned too.
     async fn begin_to_call(&self) -> (Seq, JoinHandle<()>) {
         self.world.store.faults().delay(|| Duration::from_millis(50));
-        let hub = self.world.hub.clone();
-        let following = tokio::spawn(async move { hub.notifications().follow().await });
+        let mut runner = Runner::new(self.world.hub.jobs());
+        self.world.hub.register_jobs(&mut runner);
+        let following = tokio::spawn(runner.run(CancellationToken::new()));
         let seq = self.world.say(self.ada, self.room, &self.call).await;
         while self.notified(seq).await == 0 {}
         (seq, following)
@@ -127,7 +130,7 @@ async fn a_push_does_not_wait_until_an_earlier_crowd_has_been_served() {
     };
     let added = holders.iter().map(|user| due(*user, 2)).chain([due(bob.user, 1)]).collect();
     world.store.record_decisions(&Decisions { added, ..Decisions::default() }).await.expect("a write");
-    let (pushes, has_more) = world.hub.notifications().due_pushes().await.expect("the store answers");
+    let (pushes, has_more) = world.hub.notifications().lease_pushes().await.expect("the store answers");
     assert!(has_more);
     assert_eq!(pushes.iter().map(|push| push.notifications[0].recipient).collect::<Vec<_>>(), [bob.user]);
 }

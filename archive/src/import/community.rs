@@ -127,5 +127,5 @@ pub async fn placeholder_owner(store: &dyn Store) -> Result<Option<UserId>, Stor
 /// # Errors
 /// [`StoreError::Write`].
 pub async fn forget_placeholder_owner(store: &dyn Store) -> Result<(), StoreError> {
-    store.forget_secret(PLACEHOLDER_OWNER).await.map(drop)
+    store.delete_secret(PLACEHOLDER_OWNER).await.map(drop)
 }

@@ -10,6 +10,7 @@ use std::{
 
 use anyhow::{Context as _, Result};
 use hubbub_actors::{Caller, Connection, Hub, HubConfig, Ports, session::SessionHandle, testing};
+use hubbub_jobs::Runner;
 use hubbub_protocol::{
     error::CloseCode,
     frame::Frame,
@@ -25,6 +26,7 @@ use hubbub_storage::{
 };
 use tempfile::TempDir;
 use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
 
 /// Members stored in one transaction.
 const BATCH: usize = 10_000;
@@ -128,8 +130,9 @@ impl World {
             hub.store().apply(&(first..members.min(first + BATCH)).flat_map(of).collect::<Vec<_>>()).await?;
         }
         let room = hub.communities().rooms(owner, community).await?.first().context("a community has a room")?.id;
-        let notifications = hub.notifications().clone();
-        tokio::spawn(async move { notifications.follow().await });
+        let mut runner = Runner::new(hub.jobs());
+        hub.register_jobs(&mut runner);
+        tokio::spawn(runner.run(CancellationToken::new()));
         Ok(Self { hub, owner, community, room, members, _folder: folder })
     }
 

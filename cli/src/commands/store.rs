@@ -241,11 +241,11 @@ async fn change_secrets_of_database(config: &StoreConfig, changes: &[SecretChang
     for change in changes {
         match change {
             SecretChange::Set(name, bytes) => {
-                store.forget_secret(name).await?;
+                store.delete_secret(name).await?;
                 store.secret_or(name, bytes).await?;
             }
             SecretChange::Remove(name) => {
-                store.forget_secret(name).await?;
+                store.delete_secret(name).await?;
             }
             // The database still belongs to its cluster.
             SecretChange::RemoveUnless(..) => {}

@@ -7,13 +7,11 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,
 };
+use hubbub_storage::OrUnavailable as _;
 use serde::{Deserialize, Serialize};
 
 use super::Auth;
-use crate::{
-    clock::millis,
-    credentials::{Kind, stored},
-};
+use crate::{clock::millis, credentials::Kind};
 
 /// How long a sign-in or a confirmed password counts as recent.
 const RECENT: Duration = Duration::from_secs(600);
@@ -28,12 +26,12 @@ impl Kind for Confirmed {
 
 impl Auth {
     pub(crate) async fn has_password(&self, user: UserId) -> Result<bool, Refusal> {
-        Ok(stored(self.store().password_hash(user).await)?.is_some())
+        Ok(self.store().password_hash(user).await.or_unavailable()?.is_some())
     }
 
     /// Makes the caller's session recent. Fails with `forbidden` for the field `password`.
     pub(crate) async fn confirm_password(&self, caller: Caller, password: &str) -> Result<(), Refusal> {
-        let hash = stored(self.store().password_hash(caller.user).await)?;
+        let hash = self.store().password_hash(caller.user).await.or_unavailable()?;
         if !self.parts.passwords.verify(password, hash).await? {
             let refusal = Refusal::new(ErrorCode::Forbidden, "this is not the account's password");
             return Err(Refusal { field: Some("password".to_owned()), ..refusal });
@@ -43,7 +41,7 @@ impl Auth {
 
     /// Fails with `confirmation_required` unless the session is recent. A program's token never is by its age.
     pub(crate) async fn require_recent(&self, caller: Caller) -> Result<(), Refusal> {
-        let session = stored(self.store().session(caller.device).await)?;
+        let session = self.store().session(caller.device).await.or_unavailable()?;
         let is_new = session
             .is_some_and(|session| !session.token && self.now().ms_since(session.created_at) <= millis(RECENT));
         if is_new || self.credentials().get::<Confirmed>(&caller.device.to_string()).await?.is_some() {

@@ -5,17 +5,18 @@
 //! * An account has a second factor exactly while it has a [`SecondFactor`]. Then no session begins without a code or a
 //!   passkey, whatever else was proved.
 //! * A code is accepted once, on whichever node.
-
-use std::time::Duration;
+//! * A factor and the [`SecondFactor`] change in one transaction, under a lock on the account's factors.
 
 use hubbub_actors::{Caller, secrets};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,
     rest::{Secret, TotpEnrollment},
-    time::Timestamp,
 };
-use hubbub_storage::credentials::SECOND_FACTOR;
+use hubbub_storage::{
+    OrUnavailable as _,
+    credentials::{CredentialChange, SECOND_FACTOR},
+};
 use serde::{Deserialize, Serialize};
 
 use super::{Auth, password::normalized, reset::generate_password, totp::Totp, webauthn::Passkey};
@@ -35,12 +36,9 @@ impl Kind for SecondFactor {
     const KIND: &'static str = SECOND_FACTOR;
 }
 
-/// The bucket of [`GUESSES`].
-#[derive(Default, Serialize, Deserialize)]
-struct Guesses(i64);
-
-impl Kind for Guesses {
-    const KIND: &'static str = "guesses";
+/// The name of an account's bucket of [`GUESSES`].
+fn guesses_of(user: UserId) -> String {
+    format!("second factor {user}")
 }
 
 /// A code without the blanks, dashes and capitals that people type.
@@ -80,12 +78,7 @@ impl Auth {
         let code = code.map(plain).filter(|code| !code.is_empty());
         let code = code
             .ok_or_else(|| refused("this account has a second factor: give a one-time code or a recovery code"))?;
-        let count = |guesses: &mut Guesses| {
-            let (empty_at, decision) = GUESSES.take(Timestamp(guesses.0), now);
-            guesses.0 = empty_at.0;
-            decision.allowed().map(drop)
-        };
-        credentials.update(&name, Some(user), Some(Duration::from_millis(GUESSES.full_ms())), count).await?;
+        self.locks().count(&guesses_of(user), GUESSES).await?;
         let totp = credentials.get::<Totp>(&name).await?.filter(|totp| totp.value.used.is_some());
         let is_right = match totp.as_ref().and_then(|totp| Some((totp, totp.value.after(&code, now)?))) {
             Some((before, after)) => credentials.replace(before, &after).await?,
@@ -101,64 +94,94 @@ impl Auth {
                 "the code is wrong or was used: wait for the next one, and check the device's clock",
             ));
         }
-        credentials.delete::<Guesses>(&name).await.map(drop)
+        self.store().reset_rate_limit(&guesses_of(user)).await.or_unavailable()
     }
 
     /// Makes a key for an app. It counts once [`Auth::confirm_totp`] has seen a code of it.
     pub(crate) async fn enroll_totp(&self, user: UserId, site: &str) -> Result<TotpEnrollment, Refusal> {
-        if self.has_totp(user).await? {
-            return Err(Refusal::new(
-                ErrorCode::Conflict,
-                "an authenticator app is set up already: turn that off first",
-            ));
-        }
         let (totp, account) = (Totp::generate(), self.enabled(user).await?.name);
-        self.credentials().put(&user.to_string(), Some(user), &totp, None).await?;
+        let enroll = async {
+            if self.has_totp(user).await? {
+                return Err(Refusal::new(
+                    ErrorCode::Conflict,
+                    "an authenticator app is set up already: turn that off first",
+                ));
+            }
+            self.credentials().put(&user.to_string(), Some(user), &totp, None).await
+        };
+        self.with_factors_locked(user, enroll).await?;
         let site: String = form_urlencoded::byte_serialize(site.as_bytes()).collect();
         let uri = Secret(format!("otpauth://totp/{site}:{account}?secret={}&issuer={site}", totp.secret));
         Ok(TotpEnrollment { secret: Secret(totp.secret), uri })
     }
 
+    pub(super) async fn with_factors_locked<T>(
+        &self,
+        user: UserId,
+        change: impl Future<Output = Result<T, Refusal>>,
+    ) -> Result<T, Refusal> {
+        self.locks().with(&format!("factors of {user}"), Box::pin(change)).await
+    }
+
     /// Turns the app on; returns the recovery codes if it is the first factor.
     pub(crate) async fn confirm_totp(&self, caller: Caller, code: &str) -> Result<Vec<Secret>, Refusal> {
         let conflict = || Refusal::new(ErrorCode::Conflict, "no app waits to be confirmed: begin again");
-        let found = self.credentials().get::<Totp>(&caller.user.to_string()).await?;
-        let found = found.filter(|totp| totp.value.used.is_none()).ok_or_else(conflict)?;
         let wrong = || {
             Refusal::field(
                 "code",
                 "this is not the app's code: type the one that it shows now, and check the device's clock",
             )
         };
-        let after = found.value.after(&plain(code), self.now()).ok_or_else(wrong)?;
-        if !self.credentials().replace(&found, &after).await? {
-            return Err(conflict());
-        }
-        self.factor_added(caller).await
+        let confirm = async {
+            let (credentials, name) = (self.credentials(), caller.user.to_string());
+            let found = credentials.get::<Totp>(&name).await?;
+            let found = found.filter(|totp| totp.value.used.is_none()).ok_or_else(conflict)?;
+            let after = found.value.after(&plain(code), self.now()).ok_or_else(wrong)?;
+            self.add_factor(caller, CredentialChange::Put(credentials.row(&name, Some(caller.user), &after, None)))
+                .await
+        };
+        self.with_factors_locked(caller.user, confirm).await
     }
 
-    /// The first factor brings recovery codes, and signs out the devices that never gave one.
-    pub(super) async fn factor_added(&self, caller: Caller) -> Result<Vec<Secret>, Refusal> {
+    /// Stores a factor, under the lock. The first brings recovery codes, and signs out the devices that never gave one.
+    pub(super) async fn add_factor(
+        &self,
+        caller: Caller,
+        factor: CredentialChange,
+    ) -> Result<Vec<Secret>, Refusal> {
+        let credentials = self.credentials();
         if self.has_second_factor(caller.user).await? {
-            return Ok(Vec::new());
+            return credentials.change(&[factor]).await.map(|()| Vec::new());
         }
         self.end_all(caller.user, Some(caller.device), false).await?;
-        let (factor, codes) = new_codes();
-        let is_first = self.credentials().add(&caller.user.to_string(), Some(caller.user), &factor, None).await?;
-        Ok(if is_first { codes } else { Vec::new() })
+        let (first, codes) = new_codes();
+        let first = credentials.row(&caller.user.to_string(), Some(caller.user), &first, None);
+        credentials.change(&[factor, CredentialChange::Put(first)]).await.map(|()| codes)
     }
 
-    /// The recovery codes go with the last factor.
-    pub(super) async fn factor_removed(&self, user: UserId) -> Result<(), Refusal> {
-        if !self.has_totp(user).await? && self.credentials().of::<Passkey>(user).await?.is_empty() {
-            self.credentials().delete::<SecondFactor>(&user.to_string()).await?;
-        }
-        Ok(())
+    /// Removes the app if `totp`, and the passkeys with a `wanted` id. The recovery codes go with the last factor.
+    pub(super) async fn remove_factors(
+        &self,
+        user: UserId,
+        totp: bool,
+        wanted: impl Fn(&str) -> bool,
+    ) -> Result<(), Refusal> {
+        let remove = async {
+            let ids = self.credentials().of::<Passkey>(user).await?.into_iter().map(|passkey| passkey.row.name);
+            let (removed, kept): (Vec<String>, Vec<String>) = ids.partition(|id| wanted(id));
+            let mut changes: Vec<_> =
+                removed.into_iter().map(|id| CredentialChange::Delete(Passkey::KIND, id)).collect();
+            changes.extend(totp.then(|| CredentialChange::Delete(Totp::KIND, user.to_string())));
+            if kept.is_empty() && (totp || !self.has_totp(user).await?) {
+                changes.push(CredentialChange::Delete(SECOND_FACTOR, user.to_string()));
+            }
+            self.credentials().change(&changes).await
+        };
+        self.with_factors_locked(user, remove).await
     }
 
     pub(crate) async fn disable_totp(&self, user: UserId) -> Result<(), Refusal> {
-        self.credentials().delete::<Totp>(&user.to_string()).await?;
-        self.factor_removed(user).await
+        self.remove_factors(user, true, |_| false).await
     }
 
     pub(crate) async fn renew_recovery_codes(&self, user: UserId) -> Result<Vec<Secret>, Refusal> {
@@ -171,11 +194,8 @@ impl Auth {
 
     /// Removes every second factor, for somebody who has lost them, and ends the account's sessions.
     pub(crate) async fn reset_factors(&self, user: UserId) -> Result<(), Refusal> {
-        for passkey in self.credentials().of::<Passkey>(user).await? {
-            self.credentials().delete::<Passkey>(&passkey.row.name).await?;
-        }
-        self.credentials().delete::<Guesses>(&user.to_string()).await?;
-        self.disable_totp(user).await?;
+        self.remove_factors(user, true, |_| true).await?;
+        self.store().reset_rate_limit(&guesses_of(user)).await.or_unavailable()?;
         self.end_all(user, None, false).await
     }
 }

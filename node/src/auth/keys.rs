@@ -12,38 +12,37 @@
 //! # Invariants
 //!
 //! * A key id stands for one key and one algorithm, EdDSA, whatever a token says of itself.
-//! * Private keys are never shown by `Debug`, and leave this file only inside an [`EncodingKey`].
+//! * Private keys are never shown by `Debug`, and never leave this file.
 
 use std::{fmt, sync::Arc, time::Duration};
 
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{Store, StoreError};
-use jsonwebtoken::{
-    Algorithm, DecodingKey, EncodingKey,
-    jwk::{Jwk, JwkSet, KeyAlgorithm, PublicKeyUse, ThumbprintHash},
-};
 use parking_lot::RwLock;
+use ring::{
+    error::KeyRejected,
+    signature::{Ed25519KeyPair, KeyPair as _},
+};
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
 use tokio::{sync::Mutex, time::Instant};
 
 use super::rotation::Rotations;
+use crate::public_key::PublicKey;
 
 /// How long a key signs, in milliseconds: 30 days, far above the 15 minutes a token lives.
 const PERIOD_MS: i64 = 30 * 24 * 3_600 * 1_000;
 /// How many such periods a key for lasting tokens signs: 390 days, more than the 365 that one of them lasts.
 const LASTING_PERIODS: i64 = 13;
-/// DER of a PKCS #8 Ed25519 private key (RFC 8410), up to its 32 bytes of seed.
-const PKCS8_HEAD: [u8; 16] =
-    [0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04, 0x20];
 
 /// One key pair.
 pub struct SigningKey {
     /// Its id, the beginning of its RFC 7638 thumbprint.
     pub kid: String,
-    /// Signs.
-    pub encoding_key: EncodingKey,
     /// Verifies.
-    pub decoding_key: DecodingKey,
-    jwk: Jwk,
+    pub public: PublicKey,
+    pair: Ed25519KeyPair,
 }
 
 impl fmt::Debug for SigningKey {
@@ -57,17 +56,21 @@ impl SigningKey {
     ///
     /// # Errors
     /// When `seed` is not 32 bytes.
-    pub fn from_seed(seed: &[u8]) -> Result<Self, jsonwebtoken::errors::Error> {
-        let der = [&PKCS8_HEAD, seed].concat();
-        let encoding_key = EncodingKey::from_ed_der(&der);
-        let mut jwk = Jwk::from_encoding_key(&encoding_key, Algorithm::EdDSA)?;
-        let thumbprint = jwk.thumbprint(ThumbprintHash::SHA256)?;
-        let kid = thumbprint.chars().take(16).collect::<String>();
-        jwk.common.key_id = Some(kid.clone());
-        jwk.common.key_algorithm = Some(KeyAlgorithm::EdDSA);
-        jwk.common.public_key_use = Some(PublicKeyUse::Signature);
-        let decoding_key = DecodingKey::from_jwk(&jwk)?;
-        Ok(Self { kid, encoding_key, decoding_key, jwk })
+    pub fn from_seed(seed: &[u8]) -> Result<Self, KeyRejected> {
+        let pair = Ed25519KeyPair::from_seed_unchecked(seed)?;
+        let members =
+            format!(r#"{{"crv":"Ed25519","kty":"OKP","x":"{}"}}"#, URL_SAFE_NO_PAD.encode(pair.public_key()));
+        let kid = URL_SAFE_NO_PAD.encode(Sha256::digest(members)).chars().take(16).collect();
+        Ok(Self { kid, public: PublicKey::Ed25519(pair.public_key().as_ref().to_vec()), pair })
+    }
+
+    pub(super) fn sign(&self, input: &str) -> impl AsRef<[u8]> {
+        self.pair.sign(input.as_bytes())
+    }
+
+    fn jwk(&self) -> Value {
+        let x = URL_SAFE_NO_PAD.encode(self.pair.public_key());
+        json!({"use": "sig", "alg": "EdDSA", "kid": self.kid, "kty": "OKP", "crv": "Ed25519", "x": x})
     }
 }
 
@@ -111,10 +114,8 @@ impl Keys {
 
     /// The public halves, as `/v1/.well-known/jwks.json` shows them.
     #[must_use]
-    pub fn jwks(&self) -> JwkSet {
-        JwkSet {
-            keys: self.keys.iter().chain(&self.lasting).chain(&self.retired).map(|key| key.jwk.clone()).collect(),
-        }
+    pub fn jwks(&self) -> Value {
+        json!({"keys": Vec::from_iter(self.keys.iter().chain(&self.lasting).chain(&self.retired).map(SigningKey::jwk))})
     }
 }
 
@@ -146,7 +147,8 @@ pub struct KeyRing {
 const RELOAD_EVERY: Duration = Duration::from_millis(200);
 
 fn signing_key(seed: &[u8]) -> Result<SigningKey, StoreError> {
-    SigningKey::from_seed(seed).map_err(|source| StoreError::Read { what: "a signing key", source: source.into() })
+    SigningKey::from_seed(seed)
+        .map_err(|why| StoreError::Read { what: "a signing key", source: why.to_string().into() })
 }
 
 /// The names of the secrets with the keys of a period and its neighbours.
@@ -278,10 +280,17 @@ mod tests {
         assert!(SigningKey::from_seed(&[7; 31]).is_err());
     }
 
+    /// Tokens of earlier releases name their keys by these ids. The key is that of RFC 8037, appendix A.
+    #[test]
+    fn a_key_id_is_the_beginning_of_the_thumbprint() {
+        let seed = URL_SAFE_NO_PAD.decode("nWGxne_9WmC6hEr0kuwsxERJxWl7MmkZcDusAxyuf2A").expect("base64");
+        assert_eq!(SigningKey::from_seed(&seed).expect("a seed").kid, "kPrK_qmxVWaYVA9w");
+    }
+
     #[test]
     fn what_is_published_has_no_private_half() {
         let key = SigningKey::from_seed(&[7; 32]).expect("a seed");
-        let json = serde_json::to_value(&key.jwk).expect("plain data");
+        let json = key.jwk();
         assert_eq!(json["kty"], "OKP");
         assert_eq!(json["crv"], "Ed25519");
         assert_eq!(json["alg"], "EdDSA");

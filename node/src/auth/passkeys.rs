@@ -9,7 +9,7 @@ use hubbub_protocol::{
     ids::UserId,
     names, rest,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::{credentials::CredentialChange, facts::User};
 use sha2::{Digest, Sha256};
 
 use super::{
@@ -73,19 +73,22 @@ impl Auth {
             )
         };
         let (id, key, count) = webauthn::credential(&bytes(&new.attestation), origin).ok_or_else(unfit)?;
-        if self.credentials().of::<Passkey>(caller.user).await?.len() >= PASSKEYS_MAX {
-            return Err(Refusal::new(
-                ErrorCode::Conflict,
-                format!("you have {PASSKEYS_MAX} passkeys: remove one first"),
-            ));
-        }
         let passkey = Passkey { id: URL_SAFE_NO_PAD.encode(id), key, count, name, created_at: now, used_at: now };
-        let is_new = self.credentials().claim_once(&challenge, 3 * CHALLENGE_LIFE).await?
-            && self.credentials().add(&secrets::hash(&passkey.id), Some(caller.user), &passkey, None).await?;
-        if !is_new {
-            return Err(Refusal::new(ErrorCode::Conflict, "this passkey has been added already"));
-        }
-        self.factor_added(caller).await
+        let add = async {
+            let (credentials, id) = (self.credentials(), secrets::hash(&passkey.id));
+            if credentials.of::<Passkey>(caller.user).await?.len() >= PASSKEYS_MAX {
+                let message = format!("you have {PASSKEYS_MAX} passkeys: remove one first");
+                return Err(Refusal::new(ErrorCode::Conflict, message));
+            }
+            if !self.locks().try_lock(&challenge, 3 * CHALLENGE_LIFE).await?
+                || credentials.get::<Passkey>(&id).await?.is_some()
+            {
+                return Err(Refusal::new(ErrorCode::Conflict, "this passkey has been added already"));
+            }
+            self.add_factor(caller, CredentialChange::Add(credentials.row(&id, Some(caller.user), &passkey, None)))
+                .await
+        };
+        self.with_factors_locked(caller.user, add).await
     }
 
     /// The account whose passkey has made this assertion.
@@ -108,7 +111,7 @@ impl Auth {
         // A counter that does not grow shows a copied key.
         let is_valid = found.value.key.verifies_assertion(&signed, &bytes(&assertion.signature))
             && (count > found.value.count || count == 0 && found.value.count == 0)
-            && self.credentials().claim_once(&challenge, 3 * CHALLENGE_LIFE).await?
+            && self.locks().try_lock(&challenge, 3 * CHALLENGE_LIFE).await?
             && self
                 .credentials()
                 .replace(&found, &Passkey { count, used_at: self.now(), ..found.value.clone() })
@@ -134,7 +137,6 @@ impl Auth {
             .iter()
             .find(|passkey| passkey.id == id)
             .ok_or_else(|| Refusal::not_found("passkey"))?;
-        self.credentials().delete::<Passkey>(id).await?;
-        self.factor_removed(user).await
+        self.remove_factors(user, false, |known| known == id).await
     }
 }

@@ -77,7 +77,7 @@ impl Auth {
         };
         let password = once.as_ref().map_or(chosen.unwrap_or_default(), |once| once.password.as_str());
         let hash = self.parts.passwords.hash(password).await?;
-        self.store().forget_secret(&one_time_key(id)).await.map_err(unavailable)?;
+        self.store().delete_secret(&one_time_key(id)).await.map_err(unavailable)?;
         if let Some(once) = &once {
             self.store()
                 .secret_or(&one_time_key(id), &once.expires_at.0.to_be_bytes())
@@ -132,7 +132,7 @@ impl Auth {
         }
         self.check_second_factor(user.id, code).await?;
         let hash = self.parts.passwords.hash(new).await?;
-        if once && !self.store().forget_secret(&one_time_key(user.id)).await.map_err(unavailable)? {
+        if once && !self.store().delete_secret(&one_time_key(user.id)).await.map_err(unavailable)? {
             return Err(unauthorized());
         }
         self.set_password(user.id, &hash).await?;
@@ -142,7 +142,7 @@ impl Auth {
 
     /// Keeps a password that its person has chosen.
     pub(super) async fn set_password(&self, user: UserId, hash: &str) -> Result<(), Refusal> {
-        self.store().forget_secret(&one_time_key(user)).await.map_err(unavailable)?;
+        self.store().delete_secret(&one_time_key(user)).await.map_err(unavailable)?;
         self.store().set_password_hash(user, hash).await.map_err(unavailable)
     }
 }

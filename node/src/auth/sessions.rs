@@ -4,7 +4,7 @@ use std::{net::IpAddr, time::Duration};
 
 use hubbub_actors::briefs::user_brief;
 use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
+    error::Refusal,
     ids::{DeviceId, UserId},
     rest,
     time::Timestamp,
@@ -91,8 +91,7 @@ impl Auth {
         let keys = parts.keys.at(issued).await;
         let keys = keys.map_err(|error| store_refusal(&error))?;
         let key = if life <= ACCESS_TTL_MAX { keys.current() } else { keys.lasting() };
-        let access_token = token::sign(&claims, key)
-            .map_err(|_| Refusal::new(ErrorCode::Internal, "a token could not be signed"))?;
+        let access_token = token::sign(&claims, key);
         Ok(rest::SignedIn {
             user: user_brief(user),
             access_token,

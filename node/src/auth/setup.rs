@@ -42,7 +42,7 @@ pub async fn token(store: &dyn Store) -> Result<Option<String>, StoreError> {
 /// [`StoreError::Read`], [`StoreError::Write`].
 pub async fn claim(store: &dyn Store, offered: &str) -> Result<bool, StoreError> {
     match token(store).await? {
-        Some(token) if constant_time_eq(&token, offered) => store.forget_secret(NAME).await,
+        Some(token) if constant_time_eq(&token, offered) => store.delete_secret(NAME).await,
         _ => Ok(false),
     }
 }
@@ -63,7 +63,7 @@ pub async fn reopen(store: &dyn Store, token: &str) -> Result<(), StoreError> {
 pub async fn close(store: &dyn Store) -> Result<(), StoreError> {
     // Another node that is just starting may have written a token again: remove that as well.
     while store.secret_or(NAME, DONE).await? != DONE {
-        store.forget_secret(NAME).await?;
+        store.delete_secret(NAME).await?;
     }
     Ok(())
 }

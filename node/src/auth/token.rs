@@ -11,19 +11,20 @@
 
 use std::time::Duration;
 
-use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use hubbub_actors::caller::Caller;
 use hubbub_protocol::{
     ids::{DeviceId, UserId},
     time::Timestamp,
 };
-use jsonwebtoken::{Algorithm, Header, Validation, decode, decode_header, encode, errors::Error};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 use super::keys::{Keys, SigningKey};
+use crate::jwt::{self, Jwt};
 
 /// `typ` of our access tokens (RFC 9068), so that no other JWT is mistaken for one.
 const TYPE: &str = "at+jwt";
+const ALGORITHM: &str = "EdDSA";
 /// Maximum token length in bytes; ours are about 400.
 pub const TOKEN_BYTES_MAX: usize = 4_096;
 
@@ -78,33 +79,22 @@ pub enum TokenError {
 }
 
 /// Signs `claims`.
-///
-/// # Errors
-/// When the key does not work.
-pub fn sign(claims: &Claims, key: &SigningKey) -> Result<String, Error> {
-    let header = Header {
-        typ: Some(TYPE.to_owned()),
-        alg: Algorithm::EdDSA,
-        kid: Some(key.kid.clone()),
-        ..Header::default()
-    };
-    encode(&header, claims, &key.encoding_key)
+#[must_use]
+pub fn sign(claims: &Claims, key: &SigningKey) -> String {
+    let input = jwt::signing_input(&json!({"typ": TYPE, "alg": ALGORITHM, "kid": key.kid}), claims);
+    jwt::with_signature(&input, key.sign(&input))
 }
 
-/// Whether a header has no extensions.
-fn is_plain_header(header: &Header) -> bool {
-    header.alg == Algorithm::EdDSA
-        && header.typ.as_deref() == Some(TYPE)
-        && header.jku.is_none()
-        && header.jwk.is_none()
-        && header.x5u.is_none()
-        && header.x5c.is_none()
+/// Reads a token that could be one of ours.
+fn read(token: &str) -> Option<Jwt<'_, Claims>> {
+    let jwt = Jwt::read(Some(token).filter(|token| token.len() <= TOKEN_BYTES_MAX && !token.contains('='))?)?;
+    (jwt.header.alg == ALGORITHM && jwt.header.typ.as_deref() == Some(TYPE)).then_some(jwt)
 }
 
-/// The key that a token names, if its header could be one of ours.
+/// The key that a token names, if it could be one of ours.
 #[must_use]
 pub fn key_id(token: &str) -> Option<String> {
-    decode_header(Some(token).filter(|token| token.len() <= TOKEN_BYTES_MAX)?).ok().filter(is_plain_header)?.kid
+    read(token)?.header.kid
 }
 
 /// Reads the claims of a token that one of `keys` signed for `issuer` and `audience`.
@@ -113,29 +103,16 @@ pub fn key_id(token: &str) -> Option<String> {
 /// # Errors
 /// [`TokenError::Invalid`].
 pub fn verify(token: &str, keys: &Keys, issuer: &str, audience: &str) -> Result<Claims, TokenError> {
-    if token.len() > TOKEN_BYTES_MAX {
-        return Err(TokenError::Invalid);
-    }
-    let header = decode_header(token).map_err(|_| TokenError::Invalid)?;
-    let kid = header.kid.as_deref().ok_or(TokenError::Invalid)?;
-    let key = keys.find(kid).ok_or(TokenError::Invalid)?;
-    if !is_plain_header(&header) {
-        return Err(TokenError::Invalid);
-    }
-    let mut rules = Validation::new(Algorithm::EdDSA);
-    rules.set_issuer(&[issuer]);
-    rules.set_audience(&[audience]);
-    rules.set_required_spec_claims(&["iss", "aud", "sub", "exp"]);
-    rules.validate_exp = false;
-    decode::<Claims>(token, &key.decoding_key, &rules).map(|token| token.claims).map_err(|_| TokenError::Invalid)
+    let jwt = read(token).ok_or(TokenError::Invalid)?;
+    let key = jwt.header.kid.as_deref().and_then(|kid| keys.find(kid)).ok_or(TokenError::Invalid)?;
+    let is_valid = jwt.is_signed_by(&key.public) && jwt.claims.iss == issuer && jwt.claims.aud == audience;
+    is_valid.then_some(jwt.claims).ok_or(TokenError::Invalid)
 }
 
 /// Whether a token has expired according to its own claim, for holders that cannot verify it.
 #[must_use]
 pub fn has_expired(token: &str, now: Timestamp) -> bool {
-    let claims = token.split('.').nth(1).and_then(|claims| URL_SAFE_NO_PAD.decode(claims).ok());
-    let claims: Option<Claims> = claims.and_then(|json| serde_json::from_slice(&json).ok());
-    claims.is_some_and(|claims| claims.expires_at() <= now)
+    read(token).is_some_and(|jwt| jwt.claims.expires_at() <= now)
 }
 
 /// Checks the times of verified claims. An issue time in the future is accepted: it means that a clock was ahead,
@@ -154,9 +131,9 @@ pub const ACCESS_TTL_MAX: Duration = Duration::from_secs(15 * 60);
 mod tests {
     use std::sync::LazyLock;
 
-    use base64::Engine as _;
-    use jsonwebtoken::EncodingKey;
-    use serde_json::{Value, json};
+    use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+    use ring::hmac;
+    use serde_json::Value;
 
     use super::*;
 
@@ -188,13 +165,19 @@ mod tests {
     }
 
     /// Signs any header and claims with the current key.
-    fn signed(header: &Header, claims: &Value) -> String {
-        encode(header, claims, &keys().current().encoding_key).expect("the key works")
+    fn signed(header: &Value, claims: &Value) -> String {
+        let input = jwt::signing_input(header, claims);
+        jwt::with_signature(&input, keys().current().sign(&input))
     }
 
-    fn header() -> Header {
-        let token = sign(&claims(), keys().current()).expect("the key works");
-        decode_header(token).expect("our own header")
+    fn header() -> Value {
+        json!({"typ": TYPE, "alg": ALGORITHM, "kid": keys().current().kid})
+    }
+
+    fn header_with(name: &str, value: Value) -> Value {
+        let mut header = header();
+        header[name] = value;
+        header
     }
 
     fn plain_claims() -> Value {
@@ -205,7 +188,7 @@ mod tests {
     fn a_token_of_any_key_in_force_is_accepted() {
         for key in [1, 2, 3] {
             let key = SigningKey::from_seed(&[key; 32]).expect("a seed");
-            let token = sign(&claims(), &key).expect("the key works");
+            let token = sign(&claims(), &key);
             assert_eq!(check(&token), Ok(claims()));
         }
     }
@@ -226,13 +209,15 @@ mod tests {
 
     #[test]
     fn a_token_signed_by_hmac_with_the_public_key_is_refused() {
-        let jwks = serde_json::to_value(keys().jwks()).expect("plain data");
+        let jwks = keys().jwks();
         let x = jwks["keys"][1]["x"].as_str().expect("a public key");
         let raw = URL_SAFE_NO_PAD.decode(x).expect("base64");
         for secret in [raw.as_slice(), x.as_bytes()] {
-            let forged = Header { alg: Algorithm::HS256, ..header() };
-            let key = EncodingKey::from_secret(secret);
-            let token = encode(&forged, &claims(), &key).expect("HMAC takes any key");
+            let input = jwt::signing_input(&header_with("alg", json!("HS256")), &claims());
+            let token = jwt::with_signature(
+                &input,
+                hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret), input.as_bytes()),
+            );
             assert_eq!(check(&token), Err(TokenError::Invalid));
         }
     }
@@ -240,15 +225,15 @@ mod tests {
     #[test]
     fn a_token_of_a_key_that_is_not_ours_is_refused() {
         let other = SigningKey::from_seed(&[9; 32]).expect("a seed");
-        let token = sign(&claims(), &other).expect("the key works");
+        let token = sign(&claims(), &other);
         assert_eq!(check(&token), Err(TokenError::Invalid));
         let ours = keys().current().kid.clone();
         let mut named = other;
         named.kid = ours;
-        let token = sign(&claims(), &named).expect("the key works");
+        let token = sign(&claims(), &named);
         assert_eq!(check(&token), Err(TokenError::Invalid));
         for kid in [None, Some("../../etc/passwd"), Some("' OR 1=1 --"), Some("")] {
-            let header = Header { kid: kid.map(str::to_owned), ..header() };
+            let header = header_with("kid", json!(kid));
             let token = signed(&header, &plain_claims());
             assert_eq!(check(&token), Err(TokenError::Invalid), "{kid:?}");
         }
@@ -256,15 +241,15 @@ mod tests {
 
     #[test]
     fn a_token_that_brings_its_own_key_or_is_of_another_type_is_refused() {
-        let elsewhere = Some("https://example.org/keys".to_owned());
-        let jwk = serde_json::to_value(keys().jwks()).expect("plain data")["keys"][1].clone();
         let headers = [
-            Header { jku: elsewhere.clone(), ..header() },
-            Header { x5u: elsewhere, ..header() },
-            Header { jwk: serde_json::from_value(jwk).expect("a key"), ..header() },
-            Header { typ: Some("JWT".to_owned()), ..header() },
-            Header { typ: None, ..header() },
+            header_with("jku", json!("https://example.org/keys")),
+            header_with("x5u", json!("https://example.org/keys")),
+            header_with("jwk", keys().jwks()["keys"][1].clone()),
+            header_with("crit", json!(["b64"])),
+            header_with("typ", json!("JWT")),
+            header_with("typ", Value::Null),
         ];
+        assert_eq!(check(&signed(&header(), &plain_claims())), Ok(claims()));
         for header in headers {
             let token = signed(&header, &plain_claims());
             assert_eq!(check(&token), Err(TokenError::Invalid), "{header:?}");

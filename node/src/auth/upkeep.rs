@@ -2,19 +2,20 @@
 
 use std::time::Duration;
 
+use hubbub_jobs::{Periodic, Runner};
 use hubbub_protocol::error::{ErrorCode, Refusal};
+use hubbub_storage::OrUnavailable as _;
 
 use super::{
     ACCESS_TTL_MAX, Auth, LASTING_TTL_MAX,
     keys::KeyRing,
     rotation::{self, Rotations},
 };
-use crate::{clock::millis, credentials::stored};
+use crate::clock::millis;
 
 /// How soon a node learns of a rotation.
 const RELOAD_EVERY: Duration = Duration::from_secs(2);
-/// Reloads between two clean-ups: ten minutes.
-const CLEAN_EVERY: u64 = 300;
+const PRUNE_EVERY: Duration = Duration::from_mins(10);
 /// Each rotation adds three keys that last for a year, and every node publishes them.
 const RETIRED_MAX: usize = 150;
 
@@ -40,20 +41,24 @@ impl Auth {
                 .ok_or_else(|| Refusal::new(ErrorCode::Conflict, message))
         };
         self.credentials().update(rotation::NAME, None, None, rotate).await?;
-        Ok(stored(self.parts.keys.reload(now).await)?.current().kid.clone())
+        Ok(self.parts.keys.reload(now).await.or_unavailable()?.current().kid.clone())
     }
 
-    /// Follows rotations, writes what the security log still holds, and cleans up. It never returns.
-    pub async fn run_upkeep(&self) {
-        for round in 1_u64.. {
-            tokio::time::sleep(RELOAD_EVERY).await;
-            // Requests and `/readyz` report a store that is away.
-            drop(self.parts.keys.reload(self.now()).await);
-            self.log().flush().await;
-            if round % CLEAN_EVERY == 0 {
-                while self.store().forget_credentials(self.now(), 1_000).await.is_ok_and(|count| count == 1_000) {}
-                drop(self.log().prune(self.config().log_kept).await);
-            }
-        }
+    /// Registers the following of rotations, the writing of what the security log still holds, and the clean-ups.
+    pub fn register_jobs(&self, runner: &mut Runner) {
+        runner.repeat("reload_keys", self, |auth| async move {
+            auth.parts.keys.reload(auth.now()).await?;
+            Ok(RELOAD_EVERY)
+        });
+        runner.repeat("flush_security_log", self, |auth| async move {
+            auth.log().flush().await;
+            Ok(RELOAD_EVERY)
+        });
+        runner.periodic(Periodic::new("prune_security_log", PRUNE_EVERY), self, |auth| async move {
+            Ok(auth.log().prune(auth.config().log_kept).await.map(|()| None)?)
+        });
+        runner.prune("prune_credentials", Duration::ZERO, |store, now, limit| store.prune_credentials(now, limit));
+        runner.prune("prune_locks", Duration::ZERO, |store, now, limit| store.prune_locks(now, limit));
+        runner.prune("prune_rate_limits", Duration::ZERO, |store, now, limit| store.prune_rate_limits(now, limit));
     }
 }

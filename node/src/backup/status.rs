@@ -211,12 +211,6 @@ impl Backups {
         }
     }
 
-    /// Marks the backup as finished, with the reason if it failed.
-    pub fn finish(&self, failure: Option<String>) {
-        self.set_failure(failure);
-        self.end();
-    }
-
     /// Records why the last attempt failed, or clears the failure.
     pub(crate) fn set_failure(&self, failure: Option<String>) {
         *self.failure.lock() = failure;
@@ -278,8 +272,7 @@ impl Backups {
     /// [`StoreError::Write`].
     pub async fn store_last(&self, store: &dyn Store, kind: Kind, last: LastBackup) -> Result<(), StoreError> {
         let bytes = serde_json::to_vec(&last).unwrap_or_default();
-        store.forget_secret(kind.name()).await?;
-        store.secret_or(kind.name(), &bytes).await?;
+        store.put_secret(kind.name(), &bytes).await?;
         *self.last_of(kind).lock() = Some(last);
         Ok(())
     }

@@ -5,6 +5,7 @@ mod cache;
 mod clocks;
 mod cluster;
 mod identity;
+mod jobs;
 mod machine;
 mod proxies;
 #[cfg(test)]
@@ -28,6 +29,7 @@ pub fn check(facts: &Facts) -> Vec<Finding> {
     findings.extend(facts.backups.iter().map(backup::check));
     findings.extend(facts.search.iter().map(search::check));
     findings.extend(facts.uploads.iter().flat_map(uploads::check));
+    findings.extend(facts.jobs.iter().flat_map(jobs::check));
     findings.extend(facts.identity.iter().flat_map(|identity| identity::check(identity, facts.now)));
     match &facts.cluster {
         Some(cluster) => findings.extend(cluster::check(cluster)),

@@ -69,7 +69,8 @@ pub async fn running(app: &AppState) -> Facts {
     let data_fault = conflict(async {
         if member.is_none() { store_cluster::check(app.store(), &app.settings.store, None).await } else { Ok(()) }
     });
-    let (uploads, store, cache, mut cluster, data_fault) = tokio::join!(
+    let (jobs, uploads, store, cache, mut cluster, data_fault) = tokio::join!(
+        tokio::time::timeout(STORE_WITHIN, app.hub.jobs().read_status()),
         uploads::probe(&app.files),
         probe_store(app.store(), &*app.clock),
         probe_cache(&here.redis, &**app.hub.cache()),
@@ -98,6 +99,10 @@ pub async fn running(app: &AppState) -> Facts {
         backups: Some(app.backups.status(app.now())),
         search: Some(app.search.status()),
         uploads: Some(uploads),
+        jobs: Some(match jobs {
+            Ok(read) => read.map_err(|error| ErrorChain(&error).to_string()),
+            Err(_) => Err("the store does not answer".to_owned()),
+        }),
         identity: member.map(|_| identity(&here.data_dir)),
         cluster,
     }
@@ -124,6 +129,7 @@ pub async fn starting(startup: &Startup) -> Facts {
         backups: None,
         search: None,
         uploads: None,
+        jobs: None,
         identity: member.map(|_| identity(data_dir)),
         cluster: member.map(|member| ClusterFacts { starting: true, ..members::cluster_facts(member) }),
     }
@@ -152,6 +158,7 @@ pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
         backups: None,
         search: None,
         uploads: None,
+        jobs: None,
         identity: member.then(|| identity(data_dir)),
         cluster: None,
     }

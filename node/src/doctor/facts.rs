@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use hubbub_cluster::control::{MemberState, VersionRange};
+use hubbub_jobs::KindStatus;
 use hubbub_protocol::{ids::NodeId, time::Timestamp};
 use hubbub_storage::StoreInfo;
 
@@ -39,6 +40,8 @@ pub struct Facts {
     pub backups: Option<BackupStatus>,
     /// The storage of uploaded files, for a running node.
     pub uploads: Option<UploadFacts>,
+    /// The kinds of background work, or why they cannot be read, for a running node.
+    pub jobs: Option<Result<Vec<KindStatus>, String>>,
     /// The search index, for a running node.
     pub search: Option<SearchStatus>,
     /// Certificates, for a cluster member.

@@ -14,10 +14,10 @@ use hubbub_protocol::{
     file_name,
     ids::{FileId, UserId},
 };
-use hubbub_storage::files::File;
+use hubbub_storage::{OrUnavailable as _, files::File};
 use tempfile::TempDir;
 
-use super::{Files, stored, unavailable, uploads::description};
+use super::{Files, unavailable, uploads::description};
 
 impl Files {
     /// These files, as imports and exports see them.
@@ -60,7 +60,7 @@ impl ArchiveFiles for Files {
         };
         self.storage.put(&key::part(id, 0), content, media_type::UNKNOWN).await.map_err(unavailable)?;
         let file = File { due_at: Some(self.lease_end()), ..File::new(attachment, owner, self.hub.now()) };
-        stored(self.store().add_file(&file).await)?;
+        self.store().add_file(&file).await.or_unavailable()?;
         self.work(file).await;
         let file = self.find(id).await?;
         match file.state() {

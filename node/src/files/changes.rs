@@ -11,11 +11,11 @@ use hubbub_protocol::{
     limits::PAGE_MAX,
 };
 use hubbub_storage::{
-    ErrorChain,
+    ErrorChain, OrUnavailable as _,
     files::{File, FileFilter},
 };
 
-use super::{Files, stored, unavailable, uploads::description};
+use super::{Files, unavailable, uploads::description};
 
 impl Files {
     /// Sets the description that a file is sent with from now on.
@@ -25,7 +25,7 @@ impl Files {
     pub async fn describe(&self, user: UserId, id: FileId, text: String) -> Result<File, Refusal> {
         let mut file = self.own(user, id).await?;
         file.attachment.description = description(text)?;
-        stored(self.store().describe_file(id, file.attachment.description.clone()).await)?;
+        self.store().describe_file(id, file.attachment.description.clone()).await.or_unavailable()?;
         Ok(file)
     }
 
@@ -49,7 +49,7 @@ impl Files {
         if !file.attachment.is_picture() {
             return Err(Refusal::field(field, "this file is no picture: choose a PNG, JPEG, GIF or WebP file"));
         }
-        if !stored(self.store().hold_file(file.id(), holder).await)? {
+        if !self.store().hold_file(file.id(), holder).await.or_unavailable()? {
             return Err(Refusal::new(ErrorCode::Conflict, "this picture is in use elsewhere: upload it again"));
         }
         *id = file.id().to_string();
@@ -110,7 +110,7 @@ impl Files {
         let same = FileFilter { sha256, ..FileFilter::default() };
         self.reject(file, &reason).await?;
         while same.sha256.is_some()
-            && let others @ [_, ..] = &stored(self.store().list_files(&same, None, PAGE_MAX).await)?[..]
+            && let others @ [_, ..] = &self.store().list_files(&same, None, PAGE_MAX).await.or_unavailable()?[..]
         {
             for other in others {
                 self.reject(other.clone(), &reason).await?;
@@ -120,7 +120,7 @@ impl Files {
     }
 
     pub(super) async fn reject(&self, mut file: File, reason: &str) -> Result<(), Refusal> {
-        stored(self.store().reject_file(file.id(), reason).await)?;
+        self.store().reject_file(file.id(), reason).await.or_unavailable()?;
         self.counts.rejected.fetch_add(1, Relaxed);
         (file.attachment.state, file.reason) = (FileState::Rejected, Some(reason.to_owned()));
         self.announce(&file);

@@ -15,11 +15,11 @@ use hubbub_files::{
     storage::{StorageError, key, sha256_of},
 };
 use hubbub_protocol::{attachment::FileState, error::Refusal, time::Timestamp};
-use hubbub_storage::{ErrorChain, StoreError, files::File};
+use hubbub_storage::{ErrorChain, OrUnavailable as _, StoreError, files::File, jobs::PROCESS_FILE};
 use tempfile::TempPath;
 use tokio::sync::{Mutex, OwnedSemaphorePermit};
 
-use super::{Files, stored};
+use super::Files;
 
 const LEASE_MS: i64 = 10_000;
 const RENEW_EVERY: Duration = Duration::from_secs(3);
@@ -91,7 +91,7 @@ impl Files {
         let permit = self.jobs.clone().try_acquire_owned().ok();
         file.attachment.state = FileState::Checking;
         file.due_at = Some(if permit.is_some() { self.lease_end() } else { self.hub.now() });
-        if stored(self.store().advance_file(&file, FileState::Uploading).await)? {
+        if self.store().advance_file(&file, FileState::Uploading).await.or_unavailable()? {
             self.announce(&file);
             if let Some(permit) = permit {
                 self.spawn_work(file, permit);
@@ -105,7 +105,7 @@ impl Files {
         tokio::spawn(async move {
             files.work(file).await;
             drop(permit);
-            files.has_work.notify_one();
+            files.hub.jobs().wake(PROCESS_FILE);
         });
     }
 
@@ -124,6 +124,14 @@ impl Files {
     async fn conclude(&self, mut file: File, outcome: Result<(), Stop>) -> Result<(), Refusal> {
         let (now, from) = (self.hub.now(), file.state());
         let age_ms = now.ms_since(file.created_at);
+        let meter = self.hub.jobs().meter(PROCESS_FILE);
+        let is_hopeless = file.attempts >= ATTEMPTS_MAX || age_ms > GIVEN_UP_AFTER_MS;
+        match &outcome {
+            Err(Stop::Lost) => {}
+            Err(Stop::Later { reason, .. }) if is_hopeless => meter.given_up(reason),
+            Err(Stop::Later { reason, .. }) => meter.failed(reason),
+            _ => meter.done(1),
+        }
         match outcome {
             Ok(()) => {
                 self.counts.ready.fetch_add(1, Relaxed);
@@ -132,12 +140,12 @@ impl Files {
             }
             // Its content may have been stored after the file was removed.
             Err(Stop::Lost) => match &file.sha256 {
-                Some(sha256) => stored(self.store().note_file_removal(sha256, false).await),
+                Some(sha256) => self.store().note_file_removal(sha256, false).await.or_unavailable(),
                 None => Ok(()),
             },
             Err(Stop::Rejected(reason)) => self.reject(file, &reason).await,
             Err(Stop::Infected(malware)) => self.reject_infected(file, &malware).await,
-            Err(Stop::Later { .. }) if file.attempts >= ATTEMPTS_MAX || age_ms > GIVEN_UP_AFTER_MS => {
+            Err(Stop::Later { .. }) if is_hopeless => {
                 self.reject(
                     file,
                     "the server has given up checking this file: upload it again, or ask the operator",
@@ -151,7 +159,7 @@ impl Files {
                 file.attachment.state = state.unwrap_or(from);
                 (file.reason, file.attempts) = (Some(reason), file.attempts + u32::from(counts));
                 file.due_at = Some(now.plus_ms((age_ms / 10).clamp(PAUSE_MS_MIN, PAUSE_MS_MAX).cast_signed()));
-                if stored(self.store().advance_file(&file, from).await)? && is_news {
+                if self.store().advance_file(&file, from).await.or_unavailable()? && is_news {
                     self.announce(&file);
                 }
                 Ok(())

@@ -5,10 +5,13 @@ use std::{fs, os::unix::fs::MetadataExt, time::Duration};
 use futures_util::TryStreamExt;
 use hubbub_files::{job::Variant, storage::key};
 use hubbub_protocol::{attachment::FileState, error::Refusal, time::Timestamp};
-use hubbub_storage::files::{File, FileFilter};
+use hubbub_storage::{
+    OrUnavailable as _,
+    files::{File, FileFilter},
+};
 use serde::{Deserialize, Serialize};
 
-use super::{Files, stored, unavailable};
+use super::{Files, unavailable};
 use crate::clock::millis;
 
 const PAGE: usize = 500;
@@ -51,7 +54,7 @@ impl Files {
         let (before, mut removed) = (now.plus_ms(-millis(older_than).cast_signed()), RemovedFiles::default());
         let (filter, mut after) = (FileFilter { in_no_message: true, ..FileFilter::default() }, None);
         loop {
-            let page = stored(self.store().list_files(&filter, after, PAGE).await)?;
+            let page = self.store().list_files(&filter, after, PAGE).await.or_unavailable()?;
             for file in &page {
                 let is_old = self.unused_since(file, now).await?.is_some_and(|since| since <= before);
                 if is_old && (wanted.dry_run || self.delete(file).await?) && file.state() != FileState::Rejected {
@@ -75,13 +78,13 @@ impl Files {
             return Ok(None);
         }
         if file.unused_since.is_none() {
-            stored(self.store().set_file_unused(file.id(), now).await)?;
+            self.store().set_file_unused(file.id(), now).await.or_unavailable()?;
         }
         Ok(file.unused_since.or(Some(now)))
     }
 
     async fn delete(&self, file: &File) -> Result<bool, Refusal> {
-        let is_deleted = stored(self.store().delete_file(file.id()).await)?;
+        let is_deleted = self.store().delete_file(file.id()).await.or_unavailable()?;
         if is_deleted && !file.state().is_ready() {
             self.delete_upload(file.id()).await;
         }
@@ -93,7 +96,7 @@ impl Files {
 
     async fn has_files(&self, sha256: &str) -> Result<bool, Refusal> {
         let same = FileFilter { sha256: Some(sha256.to_owned()), ..FileFilter::default() };
-        Ok(!stored(self.store().list_files(&same, None, 1).await)?.is_empty())
+        Ok(!self.store().list_files(&same, None, 1).await.or_unavailable()?.is_empty())
     }
 
     /// Deletes content whose removal is noted, unless a file still has it.
@@ -105,12 +108,12 @@ impl Files {
                 self.storage.delete(&key).await.map_err(unavailable)?;
             }
         }
-        stored(self.store().note_file_removal(sha256, true).await)
+        self.store().note_file_removal(sha256, true).await.or_unavailable()
     }
 
     /// Finishes removals that a crash or a failure has interrupted.
     pub(super) async fn finish_removals(&self) -> Result<(), Refusal> {
-        for sha256 in stored(self.store().file_removals("", PAGE).await)? {
+        for sha256 in self.store().file_removals("", PAGE).await.or_unavailable()? {
             self.finish_removal(&sha256).await?;
         }
         Ok(())
@@ -124,7 +127,11 @@ impl Files {
             let is_needed = match (sha256, key::upload_of(&object.key)) {
                 _ if object.written_ms > before.0 => true,
                 (Some(sha256), _) => self.has_files(sha256).await?,
-                (_, Some(id)) => stored(self.store().file(id).await)?
+                (_, Some(id)) => self
+                    .store()
+                    .file(id)
+                    .await
+                    .or_unavailable()?
                     .is_some_and(|file| !matches!(file.state(), FileState::Ready | FileState::Rejected)),
                 (None, None) => !key::is_probe(&object.key),
             };
@@ -132,7 +139,7 @@ impl Files {
             match sha256 {
                 _ if is_needed || dry_run => {}
                 Some(sha256) => {
-                    stored(self.store().note_file_removal(sha256, false).await)?;
+                    self.store().note_file_removal(sha256, false).await.or_unavailable()?;
                     self.finish_removal(sha256).await?;
                 }
                 None => self.storage.delete(&object.key).await.map_err(unavailable)?,

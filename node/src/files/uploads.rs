@@ -18,10 +18,10 @@ use hubbub_protocol::{
     text::optional_line,
     time::Timestamp,
 };
-use hubbub_storage::files::File;
+use hubbub_storage::{OrUnavailable as _, files::File};
 use tokio::time::{Instant, timeout};
 
-use super::{Files, stored, unavailable};
+use super::{Files, unavailable};
 use crate::{clock::millis, config::units::of_size};
 
 /// How long the addresses of a slot are valid. A request that has begun may go on.
@@ -87,7 +87,7 @@ impl Files {
     /// # Errors
     /// `unavailable`.
     pub async fn usage_of_user(&self, user: UserId) -> Result<FileUsage, Refusal> {
-        Ok(self.usage(stored(self.store().file_bytes_of_user(user).await)?.0, self.settings.user_quota.0))
+        Ok(self.usage(self.store().file_bytes_of_user(user).await.or_unavailable()?.0, self.settings.user_quota.0))
     }
 
     /// How much room the files in a community's messages take.
@@ -95,7 +95,10 @@ impl Files {
     /// # Errors
     /// `unavailable`.
     pub async fn usage_of_community(&self, id: CommunityId) -> Result<FileUsage, Refusal> {
-        Ok(self.usage(stored(self.store().file_bytes_of_community(id).await)?, self.settings.community_quota.0))
+        Ok(self.usage(
+            self.store().file_bytes_of_community(id).await.or_unavailable()?,
+            self.settings.community_quota.0,
+        ))
     }
 
     /// Begins an upload.
@@ -126,16 +129,16 @@ impl Files {
         let file =
             File::new(Attachment { description, state: FileState::Uploading, ..named }, user, self.hub.now());
         // Added before it is counted, so that uploads which begin at the same time cannot all fit.
-        stored(self.store().add_file(&file).await)?;
+        self.store().add_file(&file).await.or_unavailable()?;
         if let Err(refusal) = self.check_quota(user).await {
-            stored(self.store().delete_file(file.id()).await)?;
+            self.store().delete_file(file.id()).await.or_unavailable()?;
             return Err(refusal);
         }
         self.slot(&file, &[]).await
     }
 
     async fn check_quota(&self, user: UserId) -> Result<(), Refusal> {
-        let (used, unfinished) = stored(self.store().file_bytes_of_user(user).await)?;
+        let (used, unfinished) = self.store().file_bytes_of_user(user).await.or_unavailable()?;
         let why = match self.settings.user_quota.0 {
             quota @ 1.. if used > quota => {
                 format!("your files may take {}: delete some of them first", of_size(quota))

@@ -29,10 +29,7 @@ use super::{
     signed_in::SignedIn,
     signing_in::{device, signed_in},
 };
-use crate::{
-    mail::{Language, Mailer},
-    state::App,
-};
+use crate::{mail::Language, state::App};
 
 #[inline]
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -81,13 +78,12 @@ pub(super) async fn links(
     let after = PageQuery { limit: None, cursor: wanted.cursor }.after()?;
     let language = wanted.mail.as_deref().map(Language::of);
     if language.is_some() {
-        app.mail.server(Mailer::CLAIM_BY_LINK)?;
-        app.mail.check_space(PAGE_MAX)?;
+        app.mail.check_claim_links(PAGE_MAX).await?;
     }
     let mut links =
         app.hub.communities().make_claim_links(action, wanted.person, after, language.is_some()).await?;
-    if let Some((language, community)) = language.zip(app.store().community(action.community).await?) {
-        app.mail.send_claim_links(&community.name, &mut links.items, language)?;
+    if let Some(language) = language {
+        app.mail.mail_claim_links(&mut links.items, language).await?;
     }
     Ok(Json(links))
 }

@@ -1,14 +1,12 @@
 //! Mail: confirming an address, digests, new passwords, invites and claims.
 
-use std::future::Future;
-
 use axum::{
     Json,
     extract::State,
     http::{HeaderMap, StatusCode, request::Parts},
     response::Response,
 };
-use hubbub_protocol::{error::Refusal, ids::CommunityId, rest};
+use hubbub_protocol::{ids::CommunityId, rest};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
@@ -22,7 +20,7 @@ use super::{
 };
 use crate::{
     auth::name::check_email,
-    mail::{Language, Mailer},
+    mail::{Language, LinkRequest, Mailer},
     state::App,
 };
 
@@ -38,22 +36,6 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(mail_invite))
         .routes(routes!(send_claim_mail))
         .routes(routes!(open_claim_mail))
-}
-
-/// Counts a request for a mail, and sends after the response, so that neither its time nor its status says who has
-/// this address.
-fn send_unseen<F>(app: &App, parts: &Parts, peer: Peer, email: &str, sending: F) -> ApiResult<StatusCode>
-where
-    F: Future<Output = Result<(), Refusal>> + Send + 'static,
-{
-    count(app, parts, peer, None)?;
-    check_email(email)?;
-    tokio::spawn(async move {
-        if let Err(refusal) = sending.await {
-            tracing::debug!(%refusal, "a mail that was asked for is not sent");
-        }
-    });
-    Ok(StatusCode::ACCEPTED)
 }
 
 /// Whether the caller's address is confirmed, and gets digests.
@@ -158,9 +140,11 @@ async fn send_reset_link(
     ApiJson(body): ApiJson<rest::SendMail>,
 ) -> ApiResult<StatusCode> {
     app.mail.server(Mailer::RESET_BY_LINK)?;
-    let (node, email, language) =
-        (app.clone(), body.email.trim().to_owned(), body.language.as_deref().map(Language::of));
-    send_unseen(&app, &parts, peer, body.email.trim(), async move { node.mail.send_resets(&email, language).await })
+    let (email, language) = (body.email.trim().to_owned(), body.language.as_deref().map(Language::of));
+    count(&app, &parts, peer, None)?;
+    check_email(&email)?;
+    app.mail.request_links(&LinkRequest::Reset { email, language }).await?;
+    Ok(StatusCode::ACCEPTED)
 }
 
 /// Sets a new password with such a link, ends the account's sessions, and signs in.
@@ -228,9 +212,11 @@ async fn send_claim_mail(
     ApiJson(body): ApiJson<rest::SendMail>,
 ) -> ApiResult<StatusCode> {
     app.mail.server(Mailer::CLAIM_BY_LINK)?;
-    let (node, email, language) =
-        (app.clone(), body.email.trim().to_owned(), language(&parts.headers, body.language.as_deref()));
-    send_unseen(&app, &parts, peer, body.email.trim(), async move { node.mail.send_claims(&email, language).await })
+    let (email, language) = (body.email.trim().to_owned(), language(&parts.headers, body.language.as_deref()));
+    count(&app, &parts, peer, None)?;
+    check_email(&email)?;
+    app.mail.request_links(&LinkRequest::Claim { email, language }).await?;
+    Ok(StatusCode::ACCEPTED)
 }
 
 /// Turns such a link into the person's claim link.

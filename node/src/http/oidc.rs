@@ -30,7 +30,7 @@ use super::{
 use crate::{
     net::proxies::OverHttps,
     oidc::{
-        Outcome,
+        Outcome, SvixHeaders,
         flow::{FLOW_LIFE, Purpose},
     },
     state::App,
@@ -317,8 +317,12 @@ async fn provider_event(
     ApiPath(provider): ApiPath<String>,
     RawBody(body): RawBody,
 ) -> ApiResult<StatusCode> {
-    let signed = ["svix-id", "svix-timestamp", "svix-signature"]
-        .map(|name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default());
+    let header = |name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let signed = SvixHeaders {
+        id: header("svix-id"),
+        timestamp: header("svix-timestamp"),
+        signatures: header("svix-signature"),
+    };
     Box::pin(app.oidc.clerk_event(&provider, signed, &body)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -140,19 +140,8 @@ fn export(app: &App, user: User) -> ApiResult<Response> {
     }))
 }
 
-/// The account stays usable until the last step, so that its holder can repeat an erasure that has failed.
 async fn erase(app: &App, user: &User, messages: bool) -> ApiResult<Json<rest::Erased>> {
-    if user.imported || user.bot {
-        let message =
-            "this is an imported person or a bot: remove it in its community, or with `hubbub people remove`";
-        return Err(Refusal::new(ErrorCode::Conflict, message).into());
-    }
-    app.auth.ensure_other_owner(user.id, None).await?;
-    let (_turn, communities) = (turn(app)?, app.hub.communities());
-    let erased = Box::pin(communities.erase_activity(user.id, messages)).await?;
-    communities.erase_account(app.auth.disable(user.id, None).await?).await?;
-    tracing::info!(user.id = %user.id, "erased account {}", user.id);
-    Ok(Json(erased))
+    Ok(Json(app.erasure().erase(user, messages, turn(app)?).await?))
 }
 
 async fn own_account(app: &App, caller: Caller) -> ApiResult<User> {

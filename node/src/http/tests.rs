@@ -14,6 +14,7 @@ mod files;
 mod importing;
 mod inbox;
 mod invites;
+mod jobs;
 mod link_previews;
 mod member_lists;
 mod messages;

@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use hubbub_protocol::{ids::UserId, ports::Clock, time::Timestamp};
 use hubbub_storage::{HintCache, cache::USAGE_MAX};
-use tokio_util::sync::CancellationToken;
 
 use super::{
     ClientNetwork, Limits,
@@ -73,18 +72,10 @@ async fn count<K: BucketKey>(buckets: &Buckets<K>, cache: &dyn HintCache, now: &
     }
 }
 
-/// Runs rounds until the node stops. Does nothing without a cache.
-pub async fn share_counts(limits: &Limits, clock: &dyn Clock, stopping: CancellationToken) {
-    if !limits.cache.status().configured {
-        return;
-    }
-    let rounds = async {
-        loop {
-            tokio::time::sleep(ROUND_EVERY).await;
-            limits.round(|| clock.now()).await;
-        }
-    };
-    stopping.run_until_cancelled(rounds).await;
+/// Runs one round, and returns the pause before the next.
+pub async fn share_counts(limits: &Limits, clock: &dyn Clock) -> Duration {
+    limits.round(|| clock.now()).await;
+    ROUND_EVERY
 }
 
 #[cfg(test)]

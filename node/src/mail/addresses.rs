@@ -7,37 +7,14 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,
     rest::MailSettings,
-    time::Timestamp,
 };
-use hubbub_storage::facts::User;
-use serde::{Deserialize, Serialize};
+use hubbub_storage::{OrUnavailable as _, facts::User, mail::MailAddress};
 
-use super::{Mailer, texts::Language};
-use crate::credentials::{Kind, Stored, stored};
+use super::{Mailer, letter::Letter, payloads::Requested, smtp::Smtp, texts::Language};
 
 const CONFIRM: &str = "confirm";
 const CONFIRM_LIFE: Duration = Duration::from_secs(24 * 3_600);
 pub(super) const STOP: &str = "stop";
-
-/// The address that an account has confirmed, and what it wants there.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Address {
-    pub(super) address: String,
-    pub(super) language: Language,
-    pub(super) digests: bool,
-    /// Messages up to this time are in no further digest.
-    pub(super) digested_at: Timestamp,
-}
-
-impl Kind for Address {
-    const KIND: &'static str = "address";
-}
-
-impl Address {
-    pub(super) fn is_of(&self, user: &User) -> bool {
-        !user.disabled && user.email.as_ref().is_some_and(|email| email.eq_ignore_ascii_case(&self.address))
-    }
-}
 
 pub(super) fn link_is_over() -> Refusal {
     Refusal::new(ErrorCode::NotFound, "this link has expired or was used: ask for a new one")
@@ -45,16 +22,14 @@ pub(super) fn link_is_over() -> Refusal {
 
 impl Mailer {
     pub(super) async fn account(&self, id: UserId) -> Result<User, Refusal> {
-        stored(self.hub.store().user(id).await)?.filter(|user| !user.disabled).ok_or_else(link_is_over)
+        self.hub.store().user(id).await.or_unavailable()?.filter(|user| !user.disabled).ok_or_else(link_is_over)
     }
 
-    pub(super) async fn confirmed(&self, user: &User) -> Result<Option<Stored<Address>>, Refusal> {
-        Ok(self
-            .auth
-            .credentials()
-            .get::<Address>(&user.id.to_string())
-            .await?
-            .filter(|found| found.value.is_of(user)))
+    pub(super) async fn confirmed(&self, user: &User) -> Result<Option<MailAddress>, Refusal> {
+        let is_current = |found: &MailAddress| {
+            !user.disabled && user.email.as_ref().is_some_and(|email| email.eq_ignore_ascii_case(&found.address))
+        };
+        Ok(self.hub.store().mail_address(user.id).await.or_unavailable()?.filter(is_current))
     }
 
     pub(crate) async fn settings(&self, user: UserId) -> Result<MailSettings, Refusal> {
@@ -62,14 +37,14 @@ impl Mailer {
         Ok(MailSettings {
             available: self.is_on(),
             confirmed: found.is_some(),
-            digests: found.is_some_and(|found| found.value.digests),
+            digests: found.is_some_and(|found| found.digests),
         })
     }
 
     /// Mails a link that confirms the account's address, unless it is confirmed.
     pub(crate) async fn send_confirmation(&self, user: UserId, language: Language) -> Result<(), Refusal> {
-        let (smtp, user) =
-            (self.server("an address cannot be confirmed, and is not needed")?, self.account(user).await?);
+        self.server("an address cannot be confirmed, and is not needed")?;
+        let user = self.account(user).await?;
         let to = user
             .email
             .as_deref()
@@ -78,12 +53,24 @@ impl Mailer {
             return Ok(());
         }
         self.by_user.take(user.id, self.hub.now())?;
-        let ticket = self.auth.issue(CONFIRM, &(user.id, secrets::hash(to), language), CONFIRM_LIFE);
-        self.send_asked(
-            smtp,
+        self.request(
+            user.id,
             to,
-            &language.confirmation(&smtp.site, &user.name, format!("{}/mail#confirm.{ticket}", smtp.origin)),
+            &Requested::Confirmation { user: user.id, address_hash: secrets::hash(to), language },
         )
+        .await
+    }
+
+    pub(super) async fn write_confirmation(
+        &self,
+        user: UserId,
+        address_hash: String,
+        language: Language,
+    ) -> Result<(String, Letter), Refusal> {
+        let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(user).await?);
+        let to = user.email.filter(|email| secrets::hash(email) == address_hash).ok_or_else(link_is_over)?;
+        let ticket = self.auth.issue(CONFIRM, &(user.id, address_hash, language), CONFIRM_LIFE);
+        Ok((to, language.confirmation(site, &user.name, format!("{origin}/mail#confirm.{ticket}"))))
     }
 
     /// Confirms the address that a link was sent to. A link that is opened again changes nothing.
@@ -93,8 +80,9 @@ impl Mailer {
         let user = self.account(id).await?;
         let address = user.email.clone().filter(|email| secrets::hash(email) == hash).ok_or_else(link_is_over)?;
         if self.confirmed(&user).await?.is_none() {
-            let confirmed = Address { address, language, digests: true, digested_at: self.hub.now() };
-            self.auth.credentials().put(&id.to_string(), Some(id), &confirmed, None).await?;
+            let (language, digested_at) = (language.tag().to_owned(), self.hub.now());
+            let confirmed = MailAddress { user: id, address, language, digests: true, digested_at };
+            self.hub.store().put_mail_address(&confirmed).await.or_unavailable()?;
         }
         Ok(id)
     }
@@ -105,24 +93,11 @@ impl Mailer {
         digests: Option<bool>,
         language: Option<Language>,
     ) -> Result<(), Refusal> {
-        let user = self.account(user).await?;
-        for _ in 0..5 {
-            let found = self
-                .confirmed(&user)
-                .await?
-                .ok_or_else(|| Refusal::new(ErrorCode::Conflict, "confirm your address first"))?;
-            let (digests, language) =
-                (digests.unwrap_or(found.value.digests), language.unwrap_or(found.value.language));
-            if self
-                .auth
-                .credentials()
-                .replace(&found, &Address { digests, language, ..found.value.clone() })
-                .await?
-            {
-                return Ok(());
-            }
+        if self.confirmed(&self.account(user).await?).await?.is_none() {
+            return Err(Refusal::new(ErrorCode::Conflict, "confirm your address first"));
         }
-        Err(Refusal::new(ErrorCode::Busy, "others change this at the same time"))
+        let language = language.map(|language| language.tag().to_owned());
+        self.hub.store().set_mail_settings(user, digests, language).await.or_unavailable()
     }
 
     /// Stops the digests of the account that a link was sent to.

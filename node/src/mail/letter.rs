@@ -20,8 +20,6 @@ pub(super) struct Letter {
     pub(super) footer: String,
     /// The label and the address of the link that stops such mails, and the address for a mail program's own button.
     pub(super) stop: Option<[String; 3]>,
-    /// Whether nobody waits for it.
-    pub(super) is_bulk: bool,
 }
 
 fn escaped(text: &str) -> String {

@@ -3,21 +3,27 @@
 use std::{sync::Arc, time::Duration};
 
 use hubbub_actors::{communities::Action, secrets};
+use hubbub_jobs::JobError;
 use hubbub_protocol::{
-    error::Refusal,
+    error::{ErrorCode, Refusal},
     ids::{CommunityId, UserId},
     permissions::Permissions,
     rest,
 };
-use hubbub_storage::facts::{Community, User};
+use hubbub_storage::{
+    OrUnavailable as _,
+    facts::{Community, User},
+    mail::MailAddress,
+};
 
 use super::{
     Mailer,
-    addresses::{Address, link_is_over},
+    addresses::link_is_over,
     letter::Letter,
+    payloads::{ClaimLink, LinkRequest, Requested},
+    smtp::{self, Smtp},
     texts::Language,
 };
-use crate::credentials::stored;
 
 const RESET: &str = "reset";
 const RESET_LIFE: Duration = Duration::from_secs(3_600);
@@ -33,27 +39,56 @@ impl Mailer {
 
     /// What a link to reset a password rests on: it ends when the password or the address changes. An account that
     /// signs in only through a provider gets none, which would outlast its access there.
-    async fn reset_state(&self, user: &User) -> Result<Option<(Address, String)>, Refusal> {
-        let (address, hash) = (self.confirmed(user).await?, stored(self.hub.store().password_hash(user.id).await)?);
-        Ok(address
-            .zip(hash)
-            .map(|(found, hash)| (found.value.clone(), secrets::hash(&(found.value.address + &hash)))))
+    async fn reset_state(&self, user: &User) -> Result<Option<(MailAddress, String)>, Refusal> {
+        let (address, hash) =
+            (self.confirmed(user).await?, self.hub.store().password_hash(user.id).await.or_unavailable()?);
+        let with_state = |(found, hash): (MailAddress, String)| {
+            let state = secrets::hash(&format!("{}{hash}", found.address));
+            (found, state)
+        };
+        Ok(address.zip(hash).map(with_state))
     }
 
-    /// Mails a link for each account that has confirmed this address.
-    pub(crate) async fn send_resets(&self, email: &str, language: Option<Language>) -> Result<(), Refusal> {
-        let smtp = self.server(Self::RESET_BY_LINK)?;
-        for user in stored(self.hub.store().users_by_email(email, SHARING_MAX).await)? {
-            let Some((to, state)) = self.reset_state(&user).await? else { continue };
-            let url =
-                format!("{}/mail#reset.{}", smtp.origin, self.auth.issue(RESET, &(user.id, state), RESET_LIFE));
-            self.send_asked(
-                smtp,
-                &to.address,
-                &language.unwrap_or(to.language).reset(&smtp.site, &user.name, url),
-            )?;
+    /// Stores a request for links. Whether the address is known makes no difference to it.
+    pub(crate) async fn request_links(&self, request: &LinkRequest) -> Result<(), Refusal> {
+        self.enqueue(None, request).await
+    }
+
+    /// Requests a mail for each account that has confirmed the address, or for each imported person who has it.
+    pub(super) async fn answer_link_request(self: Arc<Self>, request: LinkRequest) -> Result<(), JobError> {
+        let (LinkRequest::Reset { email, .. } | LinkRequest::Claim { email, .. }) = &request;
+        for user in self.hub.store().users_by_email(email, SHARING_MAX).await? {
+            let mail = match request {
+                LinkRequest::Reset { language, .. } => self.reset_state(&user).await?.map(|(to, state)| {
+                    let language = language.unwrap_or_else(|| Language::of(&to.language));
+                    Requested::Reset { user: user.id, state, language }
+                }),
+                LinkRequest::Claim { language, .. } => {
+                    self.claimable_in(&user).await?.map(|_| Requested::Claim { person: user.id, language })
+                }
+            };
+            let Some(mail) = mail else { continue };
+            match self.request(user.id, email, &mail).await {
+                Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal.into()),
+                // Requests beyond a limit are dropped, so that strangers cannot pile them up.
+                Err(refusal) => tracing::debug!(%refusal, "a mail that was asked for is not sent"),
+                Ok(()) => {}
+            }
         }
         Ok(())
+    }
+
+    pub(super) async fn write_reset(
+        &self,
+        user: UserId,
+        state: String,
+        language: Language,
+    ) -> Result<(String, Letter), Refusal> {
+        let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(user).await?);
+        let (to, _) =
+            self.reset_state(&user).await?.filter(|(_, current)| *current == state).ok_or_else(link_is_over)?;
+        let url = format!("{origin}/mail#reset.{}", self.auth.issue(RESET, &(user.id, state), RESET_LIFE));
+        Ok((to.address, language.reset(site, &user.name, url)))
     }
 
     /// The account whose password a link may reset.
@@ -69,12 +104,12 @@ impl Mailer {
 
     /// Sets the password. Of two requests with one link, only one does.
     pub(crate) async fn reset(&self, user: UserId, wanted: &rest::ResetByMail) -> Result<(), Refusal> {
-        if !self.auth.credentials().claim_once(&wanted.token, 2 * RESET_LIFE).await? {
+        if !self.auth.locks().try_lock(&wanted.token, 2 * RESET_LIFE).await? {
             return Err(link_is_over());
         }
         let done = self.auth.recover(user, &wanted.password, wanted.totp.as_deref()).await;
         if done.is_err() {
-            self.auth.credentials().release(&wanted.token).await;
+            self.auth.locks().unlock(&wanted.token).await;
         }
         done
     }
@@ -92,27 +127,46 @@ impl Mailer {
         if self.hub.communities().preview_invite(code).await?.community.id != id {
             return Err(Refusal::not_found("invite"));
         }
-        let smtp = self.server("copy the invite's link and pass it on")?;
+        self.server("copy the invite's link and pass it on")?;
         self.by_user.take(by, self.hub.now())?;
-        let (name, url) = (self.account(by).await?.name, format!("{}/invite/{code}", smtp.origin));
-        self.send_asked(smtp, to, &language.invite(&smtp.site, &name, &context.community.name, url))
+        self.request(by, to, &Requested::Invite { by, code: code.to_owned(), to: to.to_owned(), language }).await
+    }
+
+    pub(super) async fn write_invite(
+        &self,
+        by: UserId,
+        code: &str,
+        to: String,
+        language: Language,
+    ) -> Result<(String, Letter), Refusal> {
+        let (Smtp { site, origin, .. }, name) = (self.smtp()?, self.account(by).await?.name);
+        let community = self.hub.communities().preview_invite(code).await?.community;
+        Ok((to, language.invite(site, &name, &community.name, format!("{origin}/invite/{code}"))))
+    }
+
+    /// Refuses unless `count` personal links can be mailed.
+    pub(crate) async fn check_claim_links(&self, count: usize) -> Result<(), Refusal> {
+        self.server(Self::CLAIM_BY_LINK)?;
+        let busy = Refusal::new(ErrorCode::RateLimited, "many mails wait to be sent: try again in a moment");
+        self.has_space::<ClaimLink>(count).await?.then_some(()).ok_or(busy.after_ms(5_000))
     }
 
     /// Mails personal links to the addresses in the export. One whose address is unfit is left out.
-    pub(crate) fn send_claim_links(
+    pub(crate) async fn mail_claim_links(
         &self,
-        community: &str,
         links: &mut Vec<rest::ClaimLink>,
         language: Language,
     ) -> Result<(), Refusal> {
-        let smtp = self.server(Self::CLAIM_BY_LINK)?;
-        links.retain(|rest::ClaimLink { person, path, .. }| {
-            let letter =
-                language.claim(&smtp.site, &person.user.display, community, format!("{}{path}", smtp.origin));
-            self.enqueue(smtp, person.email.as_deref().unwrap_or_default(), &Letter { is_bulk: true, ..letter })
-                .is_ok()
-        });
-        Ok(())
+        links.retain(|link| link.person.email.as_deref().is_some_and(smtp::is_address));
+        let job = |link: &rest::ClaimLink| {
+            let (person, path) = (link.person.user.id, link.path.clone());
+            self.hub.jobs().job(&ClaimLink { person, path, language })
+        };
+        self.hub.jobs().enqueue(links.iter().map(job).collect()).await.or_unavailable()
+    }
+
+    pub(super) async fn send_claim_link(self: Arc<Self>, link: ClaimLink) -> Result<(), JobError> {
+        self.send(self.write_claim(link.person, Some(link.path), link.language).await).await
     }
 
     /// The community of an imported person who can still be claimed.
@@ -121,17 +175,19 @@ impl Mailer {
         Ok(if is_open { self.hub.directory().communities_of(person.id).await?.pop() } else { None })
     }
 
-    /// Mails a link for each imported person with this address. The owner's links stay valid until it is opened.
-    pub(crate) async fn send_claims(&self, email: &str, language: Language) -> Result<(), Refusal> {
-        let smtp = self.server(Self::CLAIM_BY_LINK)?;
-        for person in stored(self.hub.store().users_by_email(email, SHARING_MAX).await)? {
-            let Some((community, to)) = self.claimable_in(&person).await?.zip(person.email.as_ref()) else {
-                continue;
-            };
-            let url = format!("{}/mail#claim.{}", smtp.origin, self.auth.issue(CLAIM, &person.id, CLAIM_LIFE));
-            self.send_asked(smtp, to, &language.claim(&smtp.site, &person.display, &community.name, url))?;
-        }
-        Ok(())
+    /// Without the `path` of a personal link, the mail has a link that makes one when it is opened. So a stranger's
+    /// request leaves the owner's links valid.
+    pub(super) async fn write_claim(
+        &self,
+        person: UserId,
+        path: Option<String>,
+        language: Language,
+    ) -> Result<(String, Letter), Refusal> {
+        let (Smtp { site, origin, .. }, person) = (self.smtp()?, self.account(person).await?);
+        let (community, to) = self.claimable_in(&person).await?.zip(person.email).ok_or_else(link_is_over)?;
+        let path =
+            path.unwrap_or_else(|| format!("/mail#claim.{}", self.auth.issue(CLAIM, &person.id, CLAIM_LIFE)));
+        Ok((to, language.claim(site, &person.display, &community.name, format!("{origin}{path}"))))
     }
 
     /// Turns such a link into the path of a personal one.

@@ -4,8 +4,9 @@ use std::{net::IpAddr, time::Duration};
 
 use hubbub_actors::secrets;
 use hubbub_archive::textfile;
+use hubbub_jobs::JobError;
 use lettre::{
-    AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor,
+    Address, AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor,
     message::{
         Mailbox, MultiPart,
         header::{HeaderName, HeaderValue},
@@ -44,28 +45,27 @@ impl std::fmt::Debug for Smtp {
     }
 }
 
-/// Why the server did not take a mail.
-#[derive(Debug)]
-pub(super) struct NotSent {
-    pub(super) reason: String,
-    /// Whether another attempt is pointless.
-    pub(super) is_final: bool,
+/// Whether a mail can be addressed to `to`.
+pub(super) fn is_address(to: &str) -> bool {
+    to.parse::<Address>().is_ok()
 }
 
 /// The server's own words are left out, since they may hold the recipient's address.
-fn not_sent(error: &Error) -> NotSent {
-    let reason = match error.status().map(u16::from) {
-        Some(code @ (530 | 534 | 535)) => format!(
+fn not_sent(error: &Error) -> JobError {
+    match error.status().map(u16::from) {
+        Some(code @ (530 | 534 | 535)) => JobError::transient(format!(
             "the mail server refuses to sign the node in ({code}): check the user and password in `mail.url`"
-        ),
-        Some(code) => format!(
-            "the mail server refuses the sender or the recipient ({code}): check `mail.from`, and the server's log"
-        ),
-        None => format!(
+        )),
+        Some(code) => {
+            let reason = format!(
+                "the mail server refuses the sender or the recipient ({code}): check `mail.from`, and the server's log"
+            );
+            if error.is_permanent() { JobError::permanent(reason) } else { JobError::transient(reason) }
+        }
+        None => JobError::transient(format!(
             "the mail server cannot be used ({error}): check `mail.url`, with smtps:// for port 465, and `mail.ca_file`"
-        ),
-    };
-    NotSent { reason, is_final: error.is_permanent() }
+        )),
+    }
 }
 
 fn decoded(text: &str) -> String {
@@ -123,7 +123,7 @@ impl Smtp {
     }
 
     /// The mail for a letter; `None` if `to` is no address.
-    pub(super) fn message(&self, to: &str, letter: &Letter) -> Option<Message> {
+    fn message(&self, to: &str, letter: &Letter) -> Option<Message> {
         let id = format!("<{}@{}>", secrets::token(), self.from.email.domain());
         let header = |name, value: &str| HeaderValue::new(HeaderName::new_from_ascii_str(name), value.to_owned());
         let mut builder = Message::builder()
@@ -138,9 +138,10 @@ impl Smtp {
         builder.multipart(MultiPart::alternative_plain_html(letter.text(), letter.html())).ok()
     }
 
-    pub(super) async fn send(&self, message: Message) -> Result<(), NotSent> {
-        let late =
-            |_| NotSent { reason: "the mail server does not answer: check `mail.url`".to_owned(), is_final: false };
+    pub(super) async fn send(&self, to: &str, letter: &Letter) -> Result<(), JobError> {
+        let message =
+            self.message(to, letter).ok_or_else(|| JobError::permanent("the recipient is no mail address"))?;
+        let late = |_| JobError::transient("the mail server does not answer: check `mail.url`");
         tokio::time::timeout(SENT_WITHIN, self.transport.send(message))
             .await
             .map_err(late)?
@@ -157,7 +158,7 @@ impl Smtp {
             let connected = tokio::time::timeout(Duration::from_secs(10), self.transport.test_connection()).await;
             let connected = connected
                 .map_err(|_| "the mail server does not answer: check `mail.url`, with smtps:// for port 465")?;
-            return connected.map(drop).map_err(|error| not_sent(&error).reason);
+            return connected.map(drop).map_err(|error| not_sent(&error).to_string());
         };
         let (subject, lead) =
             (format!("A test from {}", self.site), "Mail from Hubbub reaches this address.".to_owned());
@@ -168,8 +169,9 @@ impl Smtp {
             action: ("Open Hubbub".to_owned(), self.origin.clone()),
             ..Letter::default()
         };
-        self.send(self.message(to, &letter).ok_or_else(|| format!("{to} is no mail address"))?)
-            .await
-            .map_err(|failure| failure.reason)
+        if !is_address(to) {
+            return Err(format!("{to} is no mail address"));
+        }
+        self.send(to, &letter).await.map_err(|error| error.to_string())
     }
 }

@@ -28,6 +28,11 @@ impl Language {
         tags.split(',').find_map(known).unwrap_or_default()
     }
 
+    /// Its tag.
+    pub(super) fn tag(self) -> &'static str {
+        self.pick("en", "de")
+    }
+
     fn pick<T>(self, english: T, german: T) -> T {
         if self == Self::German { german } else { english }
     }
@@ -119,6 +124,6 @@ impl Language {
             &format!("Du bekommst das für dein Konto @{name}."),
         ];
         let stop = Some([self.pick("Stop these mails", "Diese Mails abbestellen").to_owned(), page, one_click]);
-        Letter { stop, is_bulk: true, ..self.letter(self.pick(english, german), url) }
+        Letter { stop, ..self.letter(self.pick(english, german), url) }
     }
 }

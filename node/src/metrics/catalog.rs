@@ -22,6 +22,8 @@ use crate::meters::{
 pub const SERIES_MAX: usize = 9_000;
 /// Peers that are shown, by number: a cluster is a few dozen nodes.
 pub const PEERS_MAX: usize = 64;
+/// Kinds of background work that are shown.
+pub const JOB_KINDS_MAX: usize = 48;
 /// Series of one histogram: its bounds, the one without, sum and count.
 const PER_HISTOGRAM: usize = BOUNDS_US.len() + 3;
 /// Kinds of connections to a database.
@@ -159,6 +161,13 @@ catalog! {
         BACKUP_BYTES: Gauge "hubbub_backup_last_bytes", "size of that backup";
         BACKUP_MISSED: Gauge "hubbub_backup_missed", "1 when the node is set to make backups (`backup.folder`) and one that was due is missing; see [backups](backups.md)";
         BACKUP_FAILED: Gauge "hubbub_backup_failed", "1 when the last try of this node to make one, or `backup.command` after it, failed";
+    }
+    "Background jobs" {
+        JOBS_WAITING: Gauge "hubbub_jobs_waiting" ["kind"] up to JOB_KINDS_MAX, "work that is due and not done, by [kind](jobs.md); the same on all nodes, except for followers of the log";
+        JOBS_OLDEST: Gauge "hubbub_jobs_oldest_seconds" ["kind"] up to JOB_KINDS_MAX, "how long the oldest of that work has waited";
+        JOBS_DONE: Counter "hubbub_jobs_done_total" ["kind"] up to JOB_KINDS_MAX, "work that this node has finished";
+        JOBS_FAILED: Counter "hubbub_jobs_failed_total" ["kind"] up to JOB_KINDS_MAX, "failed attempts on this node";
+        JOBS_GIVEN_UP: Counter "hubbub_jobs_given_up_total" ["kind"] up to JOB_KINDS_MAX, "work that this node has given up";
     }
     "Files" {
         FILES_READY: Counter "hubbub_files_ready_total", "uploads that this node has made ready";

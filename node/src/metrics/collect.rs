@@ -17,7 +17,7 @@ use hubbub_protocol::{peer::Class, time::Timestamp};
 
 use super::{
     catalog as name,
-    catalog::PEERS_MAX,
+    catalog::{JOB_KINDS_MAX, PEERS_MAX},
     page::{Page, number, seconds},
 };
 use crate::{
@@ -58,6 +58,7 @@ impl Parts {
         routes(&mut page, &self.app.routes);
         pools(&mut page, &self.app);
         backups(&mut page, &self.app);
+        jobs(&mut page, &self.app.hub);
         files(&mut page, &self.app);
         search(&mut page, &self.app);
         redis(&mut page, &self.app.hub);
@@ -114,6 +115,17 @@ fn backups(page: &mut Page, app: &App) {
     page.count(name::BACKUP_BYTES, &[], bytes);
     page.count(name::BACKUP_MISSED, &[], u64::from(standing.missed));
     page.count(name::BACKUP_FAILED, &[], u64::from(standing.failure.is_some()));
+}
+
+fn jobs(page: &mut Page, hub: &Hub) {
+    for status in hub.jobs().last_status().iter().take(JOB_KINDS_MAX) {
+        let kind = &[status.kind.as_str()];
+        page.count(name::JOBS_WAITING, kind, status.waiting);
+        page.count(name::JOBS_OLDEST, kind, status.oldest_s);
+        page.count(name::JOBS_DONE, kind, status.done_total);
+        page.count(name::JOBS_FAILED, kind, status.failed_total);
+        page.count(name::JOBS_GIVEN_UP, kind, status.given_up_total);
+    }
 }
 
 fn files(page: &mut Page, app: &App) {

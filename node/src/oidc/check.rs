@@ -5,7 +5,7 @@ use hubbub_protocol::time::Timestamp;
 use reqwest::{Method, StatusCode};
 use serde_json::json;
 
-use super::{flow::redirect_uri, jwt::text, provider::Provider, settings::Settings};
+use super::{flow::redirect_uri, provider::Provider, settings::Settings, tokens::text};
 use crate::config::NodeConfig;
 
 /// The difference between the clocks that is worth a word.

@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 
 use super::{
     Oidc, Outcome, Subject,
-    jwt::{Jwt, text},
     provider::{Answer, Provider},
+    tokens::{Token, text},
 };
 use crate::auth::sessions::Device;
 
@@ -164,27 +164,26 @@ impl Oidc {
                 info["id"].as_u64().ok_or_else(|| provider.fault("it does not say who has signed in"))?.to_string();
             let claims =
                 json!({"preferred_username": info["login"], "name": info["name"], "picture": info["avatar_url"]});
-            return Ok(Subject {
-                provider: provider.clone(),
-                issuer: provider.settings.issuer.clone(),
-                id,
-                claims,
-            });
+            return Ok(Subject::new(provider, provider.settings.issuer.clone(), id, None, &claims));
         }
         let invalid = |why: &str| {
             tracing::warn!("sign-in through {}: its ID token {why}", provider.settings.name);
             refused("the provider's answer is not valid: begin again, or tell the operator")
         };
-        let jwt = Jwt::read(text(&answer.body, "id_token"))
+        let jwt = Token::read(text(&answer.body, "id_token"))
             .ok_or_else(|| invalid("is missing: ask for the scope `openid`"))?;
         let (issuer, known) =
             provider.verify(&jwt, now).await?.ok_or_else(|| invalid("is not signed by the issuer's keys"))?;
-        let (client_id, id) = (&provider.settings.given.client_id, text(&jwt.claims, "sub").to_owned());
-        let is_ours = jwt.has_audience(client_id) && ["", client_id].contains(&text(&jwt.claims, "azp"));
-        if !is_ours || jwt.claims["nonce"] != *flow.nonce || id.is_empty() {
-            return Err(invalid("is for another client or another sign-in"));
-        }
-        if jwt.time("exp").is_none_or(|end| known.local(end).plus_ms(LEEWAY_MS) <= now) {
+        let (client_id, verified) = (&provider.settings.given.client_id, &jwt.claims);
+        let is_ours = verified.has_audience(client_id)
+            && verified.azp.as_ref().is_none_or(|party| party == client_id)
+            && verified.nonce.as_ref() == Some(&flow.nonce);
+        let id = verified
+            .sub
+            .clone()
+            .filter(|_| is_ours)
+            .ok_or_else(|| invalid("is for another client or another sign-in"))?;
+        if verified.exp.is_none_or(|end| known.local(end.ms()).plus_ms(LEEWAY_MS) <= now) {
             return Err(invalid("has expired: check both clocks"));
         }
         // The ID token decides; the rest only adds to it.
@@ -193,16 +192,16 @@ impl Oidc {
             .filter(|info| info["sub"] == *id)
             .and_then(|info| info.as_object().cloned())
             .unwrap_or_default();
-        claims.extend(jwt.claims.as_object().cloned().unwrap_or_default());
+        claims.extend(jwt.all_claims().as_object().cloned().unwrap_or_default());
         if provider.settings.preset == "keycloak"
-            && let Some(access) = Jwt::read(text(&answer.body, "access_token"))
+            && let Some(access) = Token::read(text(&answer.body, "access_token")).map(|access| access.all_claims())
         {
             // Keycloak puts roles only there, unless it is told otherwise.
             for name in ["realm_access", "resource_access"] {
-                claims.entry(name).or_insert_with(|| access.claims[name].clone());
+                claims.entry(name).or_insert_with(|| access[name].clone());
             }
         }
-        Ok(Subject { provider: provider.clone(), issuer, id, claims: claims.into() })
+        Ok(Subject::new(provider, issuer, id, verified.sid.clone(), &claims.into()))
     }
 
     /// Ends a flow, given the ticket from the cookie and what the provider has sent back. Returns the account as well.
@@ -218,7 +217,7 @@ impl Oidc {
         let flow =
             flow.ok_or_else(|| refused("this sign-in has expired, or began in another browser: begin again"))?;
         let subject = self.subject_of(provider, &flow, code).await?;
-        if !self.credentials().claim_once(&flow.nonce, 2 * FLOW_LIFE).await? {
+        if !self.locks().try_lock(&flow.nonce, 2 * FLOW_LIFE).await? {
             return Err(refused("this sign-in has expired or was used: begin again"));
         }
         let Purpose { next, invite, link } = flow.purpose;

@@ -9,15 +9,19 @@ use hubbub_protocol::{
     names, rest,
     time::Timestamp,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::{OrUnavailable as _, facts::User};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::{Oidc, Parts, Subject, jwt::text, profile, provider::Provider};
+use super::{
+    Oidc, Parts, Subject,
+    profile::{self, Profile},
+    provider::Provider,
+};
 use crate::{
     auth::accounts::NewAccount,
     config::{providers::role_rule, values::Registration},
-    credentials::{Kind, Stored, stored},
+    credentials::{Kind, Stored},
 };
 
 const PICTURE_BYTES_MAX: usize = 4 << 20;
@@ -46,8 +50,11 @@ fn name_of(issuer: &str, subject: &str) -> String {
 
 impl Subject {
     fn identity(&self, now: Timestamp, former: Option<UserId>) -> Identity {
-        let named = ["email", "preferred_username", "name"].map(|claim| text(&self.claims, claim));
-        let account = names::beginning_of(named.into_iter().find(|name| !name.is_empty()).unwrap_or(&self.id), "?");
+        let Profile { email, preferred_username, name, .. } = &self.profile;
+        let account = names::beginning_of(
+            [email, preferred_username, name].into_iter().flatten().next().unwrap_or(&self.id),
+            "?",
+        );
         Identity { issuer: self.issuer.clone(), account, created_at: now, former }
     }
 }
@@ -90,7 +97,13 @@ impl Oidc {
         for _ in 0..100 {
             if let Some(user) = self.user_of(&subject.provider, &subject.issuer, &subject.id).await? {
                 let disabled = || Refusal::new(ErrorCode::Forbidden, "this account is disabled: ask the operator");
-                return stored(self.0.hub.store().user(user).await)?
+                return self
+                    .0
+                    .hub
+                    .store()
+                    .user(user)
+                    .await
+                    .or_unavailable()?
                     .filter(|user| !user.disabled)
                     .ok_or_else(disabled);
             }
@@ -99,13 +112,13 @@ impl Oidc {
                 let message = "you have no account here yet: open an invite, or sign in another way and link this one in your settings";
                 return Err(Refusal::new(ErrorCode::RegistrationClosed, message));
             }
-            if self.credentials().claim_once(&making, MAKING_LIFE).await? {
+            if self.locks().try_lock(&making, MAKING_LIFE).await? {
                 let (this, subject, invite, making) =
                     (self.clone(), subject.clone(), invite.clone(), making.clone());
                 // In a task of its own, so that a client that disconnects leaves no account without its identity.
                 let made = tokio::spawn(async move {
                     let made = Box::pin(this.make_account(&subject, invite)).await;
-                    this.credentials().release(&making).await;
+                    this.locks().unlock(&making).await;
                     made
                 });
                 made.await.unwrap_or_else(|_| Err(unavailable()))?;
@@ -117,17 +130,17 @@ impl Oidc {
     }
 
     /// The names for a new account. A display name that could pass for somebody else gets the account's name added.
-    async fn names_for(&self, claims: &Value) -> Result<(String, Option<String>), Refusal> {
-        let (store, wanted) = (self.0.hub.store(), profile::account_name(claims));
+    async fn names_for(&self, given: &Profile) -> Result<(String, Option<String>), Refusal> {
+        let (store, wanted) = (self.0.hub.store(), profile::account_name(given));
         let mut name = wanted.clone();
-        while name == "member" || stored(store.user_by_name(&name).await)?.is_some() {
+        while name == "member" || store.user_by_name(&name).await.or_unavailable()?.is_some() {
             name = format!("{wanted}-{}", rand::random_range(1_000..100_000));
         }
-        let Some(display) = profile::display_name(claims) else { return Ok((name, None)) };
+        let Some(display) = profile::display_name(given) else { return Ok((name, None)) };
         let as_name: String = unicode_security::skeleton(&names::folded(&display)).collect();
-        let mut others = stored(store.owners(None, 100).await)?;
+        let mut others = store.owners(None, 100).await.or_unavailable()?;
         for candidate in [&wanted, &as_name, &names::folded(&display)] {
-            others.extend(stored(store.user_by_name(candidate).await)?);
+            others.extend(store.user_by_name(candidate).await.or_unavailable()?);
         }
         let is_alike =
             others.iter().any(|other| look_alike(&display, &other.display) || look_alike(&display, &other.name));
@@ -139,15 +152,15 @@ impl Oidc {
         if self.user_of(&subject.provider, &subject.issuer, &subject.id).await?.is_some() {
             return Ok(());
         }
-        let (name, display) = self.names_for(&subject.claims).await?;
+        let (name, display) = self.names_for(&subject.profile).await?;
         let account =
-            NewAccount { name, display, email: profile::email(&subject.claims), password: None, owner: false };
+            NewAccount { name, display, email: profile::email(&subject.profile), password: None, owner: false };
         let (user, invite) =
             auth.register(account, (subject.provider.settings.registration, invite.as_deref()), false).await?;
         let identity = subject.identity(hub.now(), None);
         self.credentials().add(&name_of(&subject.issuer, &subject.id), Some(user.id), &identity, None).await?;
         auth.log().record(auth.log().event("account.created", Some(user.id), &subject.issuer)).await;
-        let (this, picture) = (self.clone(), text(&subject.claims, "picture").to_owned());
+        let (this, picture) = (self.clone(), subject.profile.picture.clone().unwrap_or_default());
         // A slow picture follows the sign-in.
         drop(
             tokio::time::timeout(
@@ -176,10 +189,10 @@ impl Oidc {
     /// Gives and takes the roles that the provider's rules name. A rule that cannot be applied is logged.
     pub(super) async fn sync_roles(&self, subject: &Subject, user: UserId) -> Result<(), Refusal> {
         let (settings, log) = (&subject.provider.settings, self.0.auth.log());
-        let values = profile::values(&subject.claims, &settings.roles_claim).unwrap_or_default();
+        let values = subject.roles.as_deref().unwrap_or_default();
         let mut wanted: BTreeMap<(CommunityId, Option<&str>), bool> = BTreeMap::new();
         for (value, community, role) in settings.given.roles.0.iter().filter_map(|rule| role_rule(rule)) {
-            *wanted.entry((community, role)).or_default() |= value == "*" || values.contains(&value);
+            *wanted.entry((community, role)).or_default() |= value == "*" || values.iter().any(|one| one == value);
         }
         for ((community, role), holds) in wanted {
             let place = format!("{community}/{}", role.unwrap_or_default());

@@ -2,32 +2,63 @@
 
 use hubbub_protocol::names;
 use icu_normalizer::DecomposingNormalizerBorrowed;
+use serde::Deserialize;
 use serde_json::Value;
 
-use super::jwt::text;
+use super::tokens::optional_text;
 use crate::auth::name::{check_display, check_email, check_name, check_not_reserved};
 
+/// The claims that describe a person.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Profile {
+    #[serde(deserialize_with = "optional_text")]
+    pub(super) preferred_username: Option<String>,
+    #[serde(deserialize_with = "optional_text")]
+    username: Option<String>,
+    #[serde(deserialize_with = "optional_text")]
+    nickname: Option<String>,
+    #[serde(deserialize_with = "optional_text")]
+    pub(super) name: Option<String>,
+    #[serde(deserialize_with = "optional_text")]
+    given_name: Option<String>,
+    #[serde(deserialize_with = "optional_text")]
+    family_name: Option<String>,
+    #[serde(deserialize_with = "optional_text")]
+    pub(super) email: Option<String>,
+    #[serde(deserialize_with = "optional_text")]
+    pub(super) picture: Option<String>,
+    /// Some providers send it as a text.
+    email_verified: Value,
+}
+
+impl Profile {
+    pub(super) fn of(claims: &Value) -> Self {
+        Self::deserialize(claims).unwrap_or_default()
+    }
+}
+
 /// A name for an account that leaves space for a number.
-pub(super) fn account_name(claims: &Value) -> String {
-    let fit = |claim: &str| {
-        let local =
-            text(claims, claim).split('@').next().unwrap_or_default().trim().to_lowercase().replace(' ', ".");
+pub(super) fn account_name(profile: &Profile) -> String {
+    let fit = |claim: &Option<String>| {
+        let local = claim.as_ref()?.split('@').next()?.trim().to_lowercase().replace(' ', ".");
         let plain = DecomposingNormalizerBorrowed::new_nfkd().normalize(&local).into_owned();
         let name: String =
             plain.chars().filter(|char| matches!(char, 'a'..='z' | '0'..='9' | '_' | '.' | '-')).take(26).collect();
         let is_whole = !plain.chars().any(|char| char.is_alphabetic() && !char.is_ascii() && char > '\u{36f}');
         (is_whole && check_name(&name).is_ok()).then_some(name)
     };
-    ["preferred_username", "username", "nickname", "name", "email"]
+    [&profile.preferred_username, &profile.username, &profile.nickname, &profile.name, &profile.email]
         .into_iter()
         .find_map(fit)
         .unwrap_or_else(|| "member".to_owned())
 }
 
 /// A display name, unless there is none that shows what it is.
-pub(super) fn display_name(claims: &Value) -> Option<String> {
-    let parts = format!("{} {}", text(claims, "given_name"), text(claims, "family_name"));
-    let given = [text(claims, "name"), &parts].into_iter().find(|name| !name.trim().is_empty())?;
+pub(super) fn display_name(profile: &Profile) -> Option<String> {
+    let parts =
+        [&profile.given_name, &profile.family_name].map(|part| part.as_deref().unwrap_or_default()).join(" ");
+    let given = profile.name.iter().chain([&parts]).find(|name| !name.trim().is_empty())?;
     let is_shown =
         |char: &char| !matches!(char, '\u{200b}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}');
     let name = names::beginning_of(&given.chars().filter(is_shown).take(60).collect::<String>(), "");
@@ -40,16 +71,16 @@ pub(super) fn display_name(claims: &Value) -> Option<String> {
 }
 
 /// The address, if the provider has verified it.
-pub(super) fn email(claims: &Value) -> Option<String> {
-    let is_verified = claims["email_verified"] == true || claims["email_verified"] == "true";
-    Some(text(claims, "email").to_owned()).filter(|email| is_verified && check_email(email).is_ok())
+pub(super) fn email(profile: &Profile) -> Option<String> {
+    let is_verified = profile.email_verified == true || profile.email_verified == "true";
+    profile.email.clone().filter(|email| is_verified && check_email(email).is_ok())
 }
 
 /// The values of the claim at `path`, if it is there. A claim's own name may contain dots.
-pub(super) fn values<'a>(claims: &'a Value, path: &str) -> Option<Vec<&'a str>> {
+pub(super) fn values(claims: &Value, path: &str) -> Option<Vec<String>> {
     match claims.get(path).unwrap_or_else(|| path.split('.').fold(claims, |inner, name| &inner[name])) {
-        Value::Array(items) => Some(items.iter().filter_map(Value::as_str).collect()),
-        Value::String(one) => Some(vec![one]),
+        Value::Array(items) => Some(items.iter().filter_map(Value::as_str).map(str::to_owned).collect()),
+        Value::String(one) => Some(vec![one.clone()]),
         _ => None,
     }
 }
@@ -62,7 +93,10 @@ mod tests {
 
     #[test]
     fn names_become_plain_or_are_passed_over() {
-        let of = |name: &str| (account_name(&json!({"name": name})), display_name(&json!({"name": name})));
+        let of = |name: &str| {
+            let profile = Profile::of(&json!({"name": name, "nickname": 7, "email": null}));
+            (account_name(&profile), display_name(&profile))
+        };
         assert_eq!(of("Zoë Müller"), ("zoe.muller".to_owned(), Some("Zoë Müller".to_owned())));
         assert_eq!(of("Иван Петров"), ("member".to_owned(), Some("Иван Петров".to_owned())));
         assert_eq!(of("\u{430}dmin"), ("member".to_owned(), None));

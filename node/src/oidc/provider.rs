@@ -18,8 +18,8 @@ use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
 use super::{
-    jwt::{Jwk, Jwt, keys_in, text},
     settings::Settings,
+    tokens::{Jwk, Token, keys_in, text},
 };
 use crate::{
     clock::millis,
@@ -216,15 +216,15 @@ impl Provider {
     /// The issuer of a token and what is known of the provider, if the provider has signed it.
     pub(super) async fn verify(
         self: &Arc<Self>,
-        jwt: &Jwt<'_>,
+        jwt: &Token<'_>,
         now: Timestamp,
     ) -> Result<Option<(String, Arc<Known>)>, Refusal> {
         let Some(issuer) = self.issuer_of(jwt) else { return Ok(None) };
         let known = self.known(now, |known| jwt.names_one_of(&known.keys)).await?;
-        Ok(jwt.is_signed_by(&known.keys).then_some((issuer, known)))
+        Ok(jwt.is_signed_by_one_of(&known.keys).then_some((issuer, known)))
     }
 
-    pub(super) fn issuer_of(&self, jwt: &Jwt<'_>) -> Option<String> {
-        self.settings.issuer_of(text(&jwt.claims, "iss"), text(&jwt.claims, "tid"))
+    pub(super) fn issuer_of(&self, jwt: &Token<'_>) -> Option<String> {
+        self.settings.issuer_of(&jwt.claims.iss, jwt.claims.tid.as_deref().unwrap_or_default())
     }
 }

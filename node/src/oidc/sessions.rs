@@ -9,20 +9,19 @@ use hubbub_protocol::{
     rest,
     time::Timestamp,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::{OrUnavailable as _, facts::User};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use super::{
     Oidc, Outcome, Parts, Subject,
-    jwt::{Jwt, text},
-    profile,
     provider::Provider,
+    tokens::{NumericDate, Token, text},
 };
 use crate::{
     auth::{Verified, VerifyError, sessions::Device, token::TokenError},
-    credentials::{Kind, stored},
+    credentials::Kind,
     webhooks::signing::signature,
 };
 
@@ -34,6 +33,8 @@ const CLOCK_LEEWAY_MS: i64 = 360_000;
 const TOKENS_LIFE: Duration = Duration::from_secs(7 * 24 * 3_600);
 /// How long a link to the provider's session is kept after its last sign-in.
 const KEPT: Duration = Duration::from_secs(400 * 24 * 3_600);
+/// Browsers that can rest on one session at a provider. The oldest is signed out, since no logout could reach it.
+const BROWSERS_MAX: usize = 200;
 const CODE_LIFE: Duration = Duration::from_secs(600);
 const NEEDS_CODE: &str = "second factor";
 
@@ -53,13 +54,34 @@ impl Kind for ProviderSession {
     const KIND: &'static str = "provider_session";
 }
 
-fn name_of(issuer: &str, subject: &str, sid: &str) -> String {
-    secrets::hash(&json!([issuer, if sid.is_empty() { subject } else { "" }, sid]).to_string())
+fn name_of(issuer: &str, subject: &str, sid: Option<&str>) -> String {
+    secrets::hash(&sid.map_or_else(|| json!([issuer, subject, ""]), |sid| json!([issuer, "", sid])).to_string())
+}
+
+/// A provider's notice that somebody has signed out.
+struct Logout<'a> {
+    /// The same for every repeat of the notice.
+    id: &'a str,
+    issuer: &'a str,
+    subject: Option<&'a str>,
+    /// The session that has ended; without one, all of the subject's have.
+    sid: Option<&'a str>,
+}
+
+/// The headers with which Clerk signs a webhook.
+#[derive(Debug, Clone, Copy)]
+pub struct SvixHeaders<'a> {
+    /// `svix-id`.
+    pub id: &'a str,
+    /// `svix-timestamp`.
+    pub timestamp: &'a str,
+    /// `svix-signature`.
+    pub signatures: &'a str,
 }
 
 impl Subject {
     fn session_name(&self) -> String {
-        name_of(&self.issuer, &self.id, text(&self.claims, "sid"))
+        name_of(&self.issuer, &self.id, self.sid.as_deref())
     }
 }
 
@@ -71,13 +93,15 @@ impl Oidc {
         device: Device<'_>,
     ) -> Result<rest::SignedIn, Refusal> {
         let (sid, signed) = self.0.auth.begin_session(user, device).await?;
+        let mut oldest = Vec::new();
         let add = |session: &mut ProviderSession| {
             issuer.clone_into(&mut session.issuer);
             session.browsers.insert(0, sid);
-            session.browsers.truncate(200);
+            oldest = session.browsers.split_off(BROWSERS_MAX.min(session.browsers.len()));
             Ok(())
         };
-        self.credentials().update(name, Some(user.id), Some(KEPT), add).await.map(|_| signed)
+        self.credentials().update(name, Some(user.id), Some(KEPT), add).await?;
+        self.end_devices(&oldest).await.map(|()| signed)
     }
 
     pub(super) async fn sign_in(
@@ -108,7 +132,7 @@ impl Oidc {
         let (user, name, issuer): (UserId, String, String) =
             self.0.auth.redeem(NEEDS_CODE, ticket).ok_or_else(over)?;
         self.0.auth.check_second_factor(user, Some(code)).await?;
-        if !self.credentials().claim_once(ticket, 2 * CODE_LIFE).await? {
+        if !self.locks().try_lock(ticket, 2 * CODE_LIFE).await? {
             return Err(over());
         }
         self.begin_session(&self.0.auth.enabled(user).await?, (&name, &issuer), device).await
@@ -127,7 +151,7 @@ impl Oidc {
         let verified = match self.0.verified.get(&digest) {
             Some(verified) => verified,
             None => {
-                let Some(jwt) = Jwt::read(token).filter(|jwt| jwt.claims["iss"] != *auth.config().issuer) else {
+                let Some(jwt) = Token::read(token).filter(|jwt| jwt.claims.iss != auth.config().issuer) else {
                     return auth.verify(token).await;
                 };
                 let verified = Box::pin(self.verify_anew(&jwt)).await?;
@@ -145,33 +169,33 @@ impl Oidc {
         }
     }
 
-    async fn verify_anew(&self, jwt: &Jwt<'_>) -> Result<Verified, VerifyError> {
-        let (now, id) = (self.0.hub.now(), text(&jwt.claims, "sub"));
+    async fn verify_anew(&self, jwt: &Token<'_>) -> Result<Verified, VerifyError> {
+        let (now, id) = (self.0.hub.now(), jwt.claims.sub.clone().ok_or(TokenError::Invalid)?);
         let is_meant = |one: &&Arc<Provider>| {
             one.issuer_of(jwt).is_some()
                 && jwt.is_access_token_for(&one.settings.audience, &one.settings.given.client_id)
         };
-        let provider =
-            self.0.providers.iter().find(is_meant).filter(|_| !id.is_empty()).ok_or(TokenError::Invalid)?;
+        let provider = self.0.providers.iter().find(is_meant).ok_or(TokenError::Invalid)?;
         let (issuer, known) = provider.verify(jwt, now).await?.ok_or(TokenError::Invalid)?;
-        let time = |name| jwt.time(name).map(|ms| known.local(ms));
-        let expires_at = time("exp").ok_or(TokenError::Invalid)?.plus_ms(EXPIRED_LEEWAY_MS);
+        let time = |claim: Option<NumericDate>| claim.map(|date| known.local(date.ms()));
+        let issued = time(jwt.claims.iat);
+        let expires_at = time(jwt.claims.exp).ok_or(TokenError::Invalid)?.plus_ms(EXPIRED_LEEWAY_MS);
         if expires_at <= now {
             return Err(TokenError::Expired.into());
         }
-        if time("nbf").max(time("iat")) > Some(now.plus_ms(CLOCK_LEEWAY_MS)) {
+        if time(jwt.claims.nbf).max(issued) > Some(now.plus_ms(CLOCK_LEEWAY_MS)) {
             return Err(TokenError::Invalid.into());
         }
-        let subject = Subject { provider: provider.clone(), issuer, id: id.to_owned(), claims: jwt.claims.clone() };
+        let subject = Subject::new(provider, issuer, id, jwt.claims.sid.clone(), &jwt.all_claims());
         let name = subject.session_name();
         // A session that was begun after an earlier one ended takes no tokens from before that end.
         if let Some((caller, since)) = self.0.callers.get(&name)
-            && time("iat") >= since
+            && issued >= since
             && self.0.auth.is_signed_in(caller.user, caller.device).await?
         {
             return Ok(Verified { caller, expires_at });
         }
-        let (caller, since) = self.session_for_tokens(&subject, time("iat")).await?;
+        let (caller, since) = self.session_for_tokens(&subject, issued).await?;
         self.0.callers.insert(name, (caller, since));
         Ok(Verified { caller, expires_at })
     }
@@ -190,8 +214,8 @@ impl Oidc {
         }
         let record =
             self.credentials().get::<ProviderSession>(&name).await?.map(|found| found.value).unwrap_or_default();
-        let whole = self.credentials().get::<ProviderSession>(&name_of(&subject.issuer, &subject.id, "")).await?;
-        let before = stored(hub.store().sessions(record.tokens.as_slice()).await)?.pop();
+        let whole = self.credentials().get::<ProviderSession>(&name_of(&subject.issuer, &subject.id, None)).await?;
+        let before = hub.store().sessions(record.tokens.as_slice()).await.or_unavailable()?.pop();
         let since = record
             .ended_at
             .max(whole.and_then(|whole| whole.value.all_ended_at))
@@ -199,7 +223,7 @@ impl Oidc {
         if issued < since {
             return Err(TokenError::Invalid.into());
         }
-        if profile::values(&subject.claims, &subject.provider.settings.roles_claim).is_some() {
+        if subject.roles.is_some() {
             self.sync_roles(subject, user.id).await?;
         }
         if let Some(session) =
@@ -237,8 +261,19 @@ impl Oidc {
         let ProviderSession { browsers, tokens, .. } =
             self.credentials().update(name, None, Some(KEPT), mark).await?;
         let ids: Vec<DeviceId> = browsers.into_iter().filter(|_| with_browsers).chain(tokens).collect();
-        for session in
-            stored(self.0.hub.store().sessions(&ids).await)?.iter().filter(|session| session.ended_at.is_none())
+        self.end_devices(&ids).await
+    }
+
+    async fn end_devices(&self, ids: &[DeviceId]) -> Result<(), Refusal> {
+        for session in self
+            .0
+            .hub
+            .store()
+            .sessions(ids)
+            .await
+            .or_unavailable()?
+            .iter()
+            .filter(|session| session.ended_at.is_none())
         {
             self.0.auth.end(session.id).await?;
         }
@@ -272,29 +307,33 @@ impl Oidc {
         Ok(())
     }
 
-    /// Carries out a provider's notice, once for each `id`, that a subject has signed out: of `sid`, or everywhere.
-    async fn signed_out(&self, provider: &Provider, [issuer, subject, sid, id]: [&str; 4]) -> Result<(), Refusal> {
+    /// Carries out a notice, once.
+    async fn signed_out(&self, provider: &Provider, logout: Logout<'_>) -> Result<(), Refusal> {
+        let Logout { id, issuer, subject, sid } = logout;
         let once = format!("logout {issuer} {id}");
-        if !self.credentials().claim_once(&once, Duration::from_secs(3_600)).await? {
+        if !self.locks().try_lock(&once, Duration::from_secs(3_600)).await? {
             return Ok(());
         }
         let ending = async {
-            let user = self.user_of(provider, issuer, subject).await?;
-            if !sid.is_empty() {
-                self.end_session(&name_of(issuer, subject, sid), true, false).await?;
+            let user = match subject {
+                Some(subject) => self.user_of(provider, issuer, subject).await?,
+                None => None,
+            };
+            if sid.is_some() {
+                self.end_session(&name_of(issuer, "", sid), true, false).await?;
             } else if let Some(user) = user {
                 self.end_sessions_of(user, issuer).await?;
             }
             // What names no session may belong to this one.
-            if !subject.is_empty() {
-                self.end_session(&name_of(issuer, subject, ""), true, sid.is_empty()).await?;
+            if let Some(subject) = subject {
+                self.end_session(&name_of(issuer, subject, None), true, sid.is_none()).await?;
             }
             self.0.auth.log().record(self.0.auth.log().event("sign_out.provider", user, issuer)).await;
             Ok(())
         };
         let ended = ending.await;
         if ended.is_err() {
-            self.credentials().release(&once).await;
+            self.locks().unlock(&once).await;
         }
         ended
     }
@@ -304,26 +343,26 @@ impl Oidc {
         let (provider, now) = (self.provider(name)?, self.0.hub.now());
         let invalid =
             || Refusal::field("logout_token", "this is no current logout token of that provider for this client");
-        let jwt = Jwt::read(token).ok_or_else(invalid)?;
+        let jwt = Token::read(token).ok_or_else(invalid)?;
         let (issuer, known) = provider.verify(&jwt, now).await?.ok_or_else(invalid)?;
-        let (subject, sid) = (text(&jwt.claims, "sub"), text(&jwt.claims, "sid"));
-        let is_valid = jwt.has_audience(&provider.settings.given.client_id)
-            && jwt.claims["events"]["http://schemas.openid.net/event/backchannel-logout"].is_object()
-            && jwt.claims["nonce"].is_null()
-            && jwt.time("iat").is_some_and(|issued| (known.local(issued).0 - now.0).abs() <= CLOCK_LEEWAY_MS)
-            && !(subject.is_empty() && sid.is_empty());
+        let (claims, subject, sid) = (&jwt.claims, jwt.claims.sub.as_deref(), jwt.claims.sid.as_deref());
+        let is_valid = claims.has_audience(&provider.settings.given.client_id)
+            && claims.events.as_ref().is_some_and(|events| events.logout.is_some())
+            && claims.nonce.is_none()
+            && claims.iat.is_some_and(|issued| (known.local(issued.ms()).0 - now.0).abs() <= CLOCK_LEEWAY_MS)
+            && subject.or(sid).is_some();
         is_valid.then_some(()).ok_or_else(invalid)?;
-        self.signed_out(provider, [&issuer, subject, sid, &jwt.claims.to_string()]).await
+        self.signed_out(provider, Logout { id: jwt.signed, issuer: &issuer, subject, sid }).await
     }
 
-    /// A webhook of Clerk, which has no back-channel logout, with the headers `svix-id`, `-timestamp` and `-signature`.
+    /// A webhook of Clerk, which has no back-channel logout.
     pub(crate) async fn clerk_event(
         &self,
         name: &str,
-        [id, seconds, signatures]: [&str; 3],
+        SvixHeaders { id, timestamp, signatures }: SvixHeaders<'_>,
         body: &[u8],
     ) -> Result<(), Refusal> {
-        let (provider, seconds) = (self.provider(name)?, seconds.parse::<i64>().unwrap_or_default());
+        let (provider, seconds) = (self.provider(name)?, timestamp.parse::<i64>().unwrap_or_default());
         let (secret, now) = (&provider.settings.given.webhook_secret.0, self.0.hub.now());
         let expected = secrets::hash(&signature(secret, id, seconds, body));
         let is_fresh = seconds.saturating_mul(1_000).abs_diff(now.0) <= CLOCK_LEEWAY_MS.unsigned_abs();
@@ -334,13 +373,12 @@ impl Oidc {
             ));
         }
         let event: Value = serde_json::from_slice(body).unwrap_or_default();
+        let field = |name: &str| event["data"][name].as_str().filter(|value| !value.is_empty());
         let (subject, sid) = match text(&event, "type") {
-            "session.ended" | "session.removed" | "session.revoked" => {
-                (text(&event["data"], "user_id"), text(&event["data"], "id"))
-            }
-            "user.deleted" => (text(&event["data"], "id"), ""),
+            "session.ended" | "session.removed" | "session.revoked" => (field("user_id"), field("id")),
+            "user.deleted" => (field("id"), None),
             _ => return Ok(()),
         };
-        self.signed_out(provider, [&provider.settings.issuer, subject, sid, id]).await
+        self.signed_out(provider, Logout { id, issuer: &provider.settings.issuer, subject, sid }).await
     }
 }

@@ -1,29 +1,30 @@
-//! Reads the tokens and the key sets of providers. Pure.
+//! The claims of providers' tokens, and the key sets that verify them. Pure.
 
-use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use serde::{Deserialize, Deserializer, de::IgnoredAny};
 use serde_json::Value;
 
-use crate::public_key::PublicKey;
+use crate::{
+    jwt::{Jwt, base64url},
+    public_key::PublicKey,
+};
 
-/// Tokens with many groups reach several thousand bytes.
-const TOKEN_BYTES_MAX: usize = 16 * 1024;
 const KEYS_MAX: usize = 100;
 
-/// A text in a JSON object; empty if there is none.
+/// A text in a provider's JSON document; empty if there is none.
 pub(super) fn text<'a>(object: &'a Value, name: &str) -> &'a str {
     object[name].as_str().unwrap_or_default()
 }
 
-fn bytes(text: &str) -> Option<Vec<u8>> {
-    URL_SAFE_NO_PAD.decode(text.trim_end_matches('=')).ok()
+/// Reads a claim that counts as absent if it is empty or no text.
+pub(super) fn optional_text<'de, D: Deserializer<'de>>(claim: D) -> Result<Option<String>, D::Error> {
+    Ok(Value::deserialize(claim)?.as_str().filter(|text| !text.is_empty()).map(str::to_owned))
 }
 
 /// A key that a provider signs with.
 #[derive(Debug, Clone)]
 pub struct Jwk {
-    kid: String,
-    /// Empty if the provider names none.
-    alg: String,
+    kid: Option<String>,
+    alg: Option<String>,
     key: PublicKey,
 }
 
@@ -31,7 +32,7 @@ pub struct Jwk {
 #[must_use]
 pub fn keys_in(set: &Value) -> Vec<Jwk> {
     let read = |jwk: &Value| {
-        let part = |name| bytes(jwk[name].as_str()?);
+        let part = |name| base64url(jwk[name].as_str()?);
         let key = match (text(jwk, "use"), text(jwk, "kty"), text(jwk, "crv")) {
             ("enc", ..) => return None,
             (_, "RSA", _) => PublicKey::Rsa { n: part("n")?, e: part("e")? },
@@ -39,41 +40,81 @@ pub fn keys_in(set: &Value) -> Vec<Jwk> {
             (_, "OKP", "Ed25519") => PublicKey::Ed25519(part("x")?),
             _ => return None,
         };
-        Some(Jwk { kid: text(jwk, "kid").to_owned(), alg: text(jwk, "alg").to_owned(), key })
+        Some(Jwk { kid: optional_text(&jwk["kid"]).ok()?, alg: optional_text(&jwk["alg"]).ok()?, key })
     };
     set["keys"].as_array().into_iter().flatten().filter_map(read).take(KEYS_MAX).collect()
 }
 
-/// A token that has been read, and not verified.
-pub struct Jwt<'a> {
-    header: Value,
-    /// What it claims.
-    pub claims: Value,
-    signed: &'a str,
-    signature: Vec<u8>,
+#[derive(Debug, Deserialize)]
+#[serde(untagged)]
+enum Audience {
+    One(String),
+    Several(Vec<String>),
 }
 
-impl std::fmt::Debug for Jwt<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Jwt")
+/// The events of a security event token, of which only logout is known.
+#[derive(Debug, Deserialize)]
+pub(super) struct Events {
+    #[serde(rename = "http://schemas.openid.net/event/backchannel-logout")]
+    pub(super) logout: Option<serde_json::Map<String, Value>>,
+}
+
+/// A time in seconds since the Unix epoch, by the provider's clock.
+#[derive(Debug, Clone, Copy, Deserialize)]
+pub(super) struct NumericDate(f64);
+
+impl NumericDate {
+    pub(super) fn ms(self) -> i64 {
+        (self.0.clamp(0.0, 1e12) * 1e3) as i64
     }
 }
 
-impl<'a> Jwt<'a> {
-    /// Reads a token. One whose header brings keys of its own, or critical extensions, is none.
-    #[must_use]
-    pub fn read(token: &'a str) -> Option<Self> {
-        let (signed, signature) = token.rsplit_once('.').filter(|_| token.len() <= TOKEN_BYTES_MAX)?;
-        let (header, claims) = signed.split_once('.')?;
-        let object = |part| serde_json::from_slice(&bytes(part)?).ok().filter(Value::is_object);
-        let header = object(header)
-            .filter(|header| ["crit", "jku", "jwk", "x5u"].iter().all(|name| header[name].is_null()))?;
-        Some(Self { header, claims: object(claims)?, signed, signature: bytes(signature)? })
-    }
+/// The claims of an ID token, an access token or a logout token that decide whether it is accepted.
+#[derive(Debug, Deserialize)]
+pub struct Claims {
+    pub(super) iss: String,
+    #[serde(default, deserialize_with = "optional_text")]
+    pub(super) sub: Option<String>,
+    /// The session at the provider.
+    #[serde(default, deserialize_with = "optional_text")]
+    pub(super) sid: Option<String>,
+    /// The tenant, at Microsoft.
+    #[serde(default, deserialize_with = "optional_text")]
+    pub(super) tid: Option<String>,
+    /// The client that it was issued to.
+    #[serde(default, deserialize_with = "optional_text")]
+    pub(super) azp: Option<String>,
+    /// The type of the token, at Keycloak.
+    #[serde(default, deserialize_with = "optional_text")]
+    typ: Option<String>,
+    aud: Option<Audience>,
+    pub(super) nonce: Option<String>,
+    pub(super) exp: Option<NumericDate>,
+    pub(super) nbf: Option<NumericDate>,
+    pub(super) iat: Option<NumericDate>,
+    pub(super) events: Option<Events>,
+    at_hash: Option<IgnoredAny>,
+    scope: Option<IgnoredAny>,
+    scp: Option<IgnoredAny>,
+}
 
+/// A token of a provider.
+pub type Token<'a> = Jwt<'a, Claims>;
+
+impl Claims {
+    pub(super) fn has_audience(&self, wanted: &str) -> bool {
+        match &self.aud {
+            Some(Audience::One(one)) => one == wanted,
+            Some(Audience::Several(all)) => all.iter().any(|one| one == wanted),
+            None => false,
+        }
+    }
+}
+
+impl Token<'_> {
     fn candidates<'k>(&self, keys: &'k [Jwk]) -> impl Iterator<Item = &'k Jwk> {
-        let kid = text(&self.header, "kid");
-        keys.iter().filter(move |key| kid.is_empty() || key.kid == kid).take(3)
+        let kid = self.header.kid.as_ref().filter(|kid| !kid.is_empty());
+        keys.iter().filter(move |key| kid.is_none() || key.kid.as_ref() == kid).take(3)
     }
 
     pub(super) fn names_one_of(&self, keys: &[Jwk]) -> bool {
@@ -82,31 +123,24 @@ impl<'a> Jwt<'a> {
 
     /// Whether one of `keys` has signed it, with that key's algorithm.
     #[must_use]
-    pub fn is_signed_by(&self, keys: &[Jwk]) -> bool {
-        let alg = text(&self.header, "alg");
-        let mut fitting = self.candidates(keys).filter(|key| key.alg.is_empty() || key.alg == alg);
-        fitting.any(|key| key.key.verifies_jwt(alg, self.signed.as_bytes(), &self.signature))
-    }
-
-    pub(super) fn has_audience(&self, wanted: &str) -> bool {
-        let aud = &self.claims["aud"];
-        aud == wanted || aud.as_array().is_some_and(|all| all.iter().any(|one| one == wanted))
+    pub fn is_signed_by_one_of(&self, keys: &[Jwk]) -> bool {
+        let fits = |key: &&Jwk| key.alg.as_ref().is_none_or(|alg| *alg == self.header.alg);
+        self.candidates(keys).filter(fits).any(|key| self.is_signed_by(&key.key))
     }
 
     /// Whether it is an access token for one of `audience`, and neither an ID token nor a logout token.
     pub(super) fn is_access_token_for(&self, audience: &[String], client_id: &str) -> bool {
-        let has = |name: &str| !self.claims[name].is_null();
-        let is_declared = text(&self.header, "typ").ends_with("at+jwt") || self.claims["typ"] == "Bearer";
-        let is_other =
-            has("events") || !is_declared && (has("nonce") || has("at_hash") || self.claims["typ"] == "ID");
+        let (claims, typ) = (&self.claims, self.claims.typ.as_deref());
+        let is_declared =
+            self.header.typ.as_ref().is_some_and(|typ| typ.ends_with("at+jwt")) || typ == Some("Bearer");
+        let is_id_token = claims.nonce.is_some() || claims.at_hash.is_some() || typ == Some("ID");
         // An ID token need not say that it is one, but its audience is always the client.
-        let may_be_id_token = !is_declared && self.has_audience(client_id) && !has("scope") && !has("scp");
-        let is_meant = |one: &String| if has("aud") { self.has_audience(one) } else { self.claims["azp"] == **one };
-        !is_other && !may_be_id_token && audience.iter().any(is_meant)
-    }
-
-    /// A time among its claims, in milliseconds by the provider's clock.
-    pub(super) fn time(&self, name: &str) -> Option<i64> {
-        self.claims[name].as_f64().map(|seconds| (seconds.clamp(0.0, 1e12) * 1e3) as i64)
+        let may_be_id_token = claims.has_audience(client_id) && claims.scope.is_none() && claims.scp.is_none();
+        let is_meant = |one: &String| {
+            if claims.aud.is_some() { claims.has_audience(one) } else { claims.azp.as_ref() == Some(one) }
+        };
+        claims.events.is_none()
+            && (is_declared || !is_id_token && !may_be_id_token)
+            && audience.iter().any(is_meant)
     }
 }

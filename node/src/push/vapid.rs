@@ -10,6 +10,8 @@ use ring::{
 };
 use serde_json::json;
 
+use crate::jwt;
+
 const SECRET: &str = "web push key";
 /// How long a token is valid: half of what push services accept, which leaves room for a wrong clock.
 const VALID_S: i64 = 12 * 3_600;
@@ -34,10 +36,8 @@ impl Vapid {
     /// The `Authorization` header for the push service at the origin `audience`.
     pub(super) fn authorization(&self, audience: &str, contact: Option<&str>, now: Timestamp) -> Option<String> {
         let claims = json!({"aud": audience, "exp": now.0 / 1_000 + VALID_S, "sub": contact.unwrap_or(NO_CONTACT)});
-        let signed = [json!({"typ": "JWT", "alg": "ES256"}), claims]
-            .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
-            .join(".");
-        let signature = self.0.sign(&SystemRandom::new(), signed.as_bytes()).ok()?;
-        Some(format!("vapid t={signed}.{}, k={}", URL_SAFE_NO_PAD.encode(signature), self.public_key()))
+        let input = jwt::signing_input(&json!({"typ": "JWT", "alg": "ES256"}), &claims);
+        let token = jwt::with_signature(&input, self.0.sign(&SystemRandom::new(), input.as_bytes()).ok()?);
+        Some(format!("vapid t={token}, k={}", self.public_key()))
     }
 }

@@ -7,10 +7,11 @@
 
 use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
 
+use hubbub_jobs::{JobError, Runner};
 use hubbub_protocol::{ids::NodeId, shard::ShardId};
 use hubbub_search::{Searcher, Settings, remove_index};
-use tokio::time::Instant;
-use tokio_util::sync::CancellationToken;
+use parking_lot::Mutex;
+use tokio::{sync::OnceCell, time::Instant};
 
 use super::{
     SearchService, Spread,
@@ -21,32 +22,60 @@ use crate::datadir::make_private;
 /// How often the node looks which others there are.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
-/// Opens the index in `folder`, which may be missing, and keeps it up to date until `stopping`. Where search is off, it
-/// only removes an index that was left there: nobody would erase deleted words from it.
-pub async fn follow(search: Arc<SearchService>, folder: PathBuf, stopping: CancellationToken) {
-    if !search.enabled {
-        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || remove_index(&folder)).await {
-            tracing::warn!(%error, "search is off, but its index cannot be removed: delete `search` in the data directory");
-        }
-        return;
+/// The kind of job that keeps the index. The index reads the logs itself, since it stores its own positions.
+const KIND: &str = "search_index";
+
+/// The index of a serving node.
+#[derive(Debug)]
+pub struct Indexing {
+    search: Arc<SearchService>,
+    folder: PathBuf,
+    searcher: OnceCell<Searcher>,
+    recent: Mutex<RecentNodes>,
+}
+
+impl Indexing {
+    /// Registers the upkeep of the index in `folder`, which may be missing. Where search is off, it only removes an
+    /// index that was left there: nobody would erase deleted words from it.
+    pub fn register(search: &Arc<SearchService>, folder: PathBuf, runner: &mut Runner) -> Arc<Self> {
+        let indexing =
+            Arc::new(Self { search: search.clone(), folder, searcher: OnceCell::new(), recent: Mutex::default() });
+        runner.repeat(KIND, &indexing, Self::round);
+        indexing
     }
-    // It holds what people write. Where its rights cannot be changed it is used as it is.
-    let _ = make_private(&folder);
-    let (store, bits) = (search.hub.store().clone(), search.placement.shard_bits());
-    let searcher = Searcher::open(Settings::in_folder(folder), store, bits).await;
-    let mut recent = RecentNodes::default();
-    loop {
+
+    pub(super) async fn round(self: Arc<Self>) -> Result<Duration, JobError> {
+        let (search, folder) = (&self.search, self.folder.clone());
+        if !search.enabled {
+            if let Ok(Err(error)) = tokio::task::spawn_blocking(move || remove_index(&folder)).await {
+                tracing::warn!(%error, "search is off, but its index cannot be removed: delete `search` in the data directory");
+            }
+            return Ok(Duration::MAX);
+        }
+        let open = async || {
+            // It holds what people write. Where its mode cannot be changed it is used as it is.
+            let _ = make_private(&folder);
+            Searcher::open(Settings::in_folder(folder), search.hub.store().clone(), search.placement.shard_bits())
+                .await
+        };
+        let searcher = self.searcher.get_or_init(open).await;
         let live = search.placement.live_peers();
         let nodes = live.iter().copied().chain([search.placement.this_node()]);
-        search.place(&searcher, recent.update(nodes, Instant::now())).await;
+        let nodes = self.recent.lock().update(nodes, Instant::now());
+        search.place(searcher, nodes).await;
         // Set once; from now on it is searched.
         let _ = search.searcher.set(searcher.clone());
-        tokio::select! {
-            () = tokio::time::sleep(LOOK_EVERY) => {}
-            () = stopping.cancelled() => break,
+        let status = search.status();
+        search.hub.jobs().meter(KIND).set_lag(status.behind, search.hub.now());
+        status.failure.map_or(Ok(LOOK_EVERY), |failure| Err(JobError::transient(failure)))
+    }
+
+    /// Puts what was read on disk.
+    pub async fn close(&self) {
+        if let Some(searcher) = self.searcher.get() {
+            searcher.close().await;
         }
     }
-    searcher.close().await;
 }
 
 impl SearchService {

@@ -11,6 +11,7 @@ use std::{
 
 use axum::http::StatusCode;
 use hubbub_actors::Caller;
+use hubbub_jobs::Runner;
 use hubbub_protocol::{
     error::ErrorCode,
     ids::{DeviceId, NodeId, UserId},
@@ -21,7 +22,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
-use super::{SearchService, SearchState, follow};
+use super::{Indexing, SearchService, SearchState};
 use crate::{
     config::{SearchSettings, values::Registration},
     testing::{Answer, World},
@@ -48,7 +49,7 @@ impl Scene {
     async fn new() -> Self {
         let (world, folder) = (World::with(Registration::Open, false).await, TempDir::new().expect("a folder"));
         let stopping = CancellationToken::new();
-        tokio::spawn(follow(world.app.search.clone(), folder.path().join("search"), stopping.clone()));
+        follow(&world.app.search, folder.path().join("search"), &stopping);
         while world.app.search.status().state == SearchState::Closed {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
@@ -266,10 +267,20 @@ async fn where_search_is_off_nothing_is_indexed_and_a_search_says_so() {
     let off = SearchSettings { enabled: false };
     let service = SearchService::new(&app.hub, app.placement.clone(), nobody, false, &off);
     let index = folder.path().join("search");
-    follow(service.clone(), index.clone(), CancellationToken::new()).await;
+    Indexing::register(&service, index.clone(), &mut app.runner()).round().await.expect("a round");
     assert!(!index.exists() && !service.rebuild());
     assert_eq!(service.status().state, SearchState::Off);
     let caller = Caller { user: UserId::from_raw(1), device: DeviceId::from_raw(1) };
     let refused = service.answer(caller, &typed("tide")).await.expect_err("it is off");
     assert_eq!((refused.code, refused.message.as_str()), (ErrorCode::NotFound, "search is off on this server"));
+}
+
+/// Keeps the index in `folder` up to date until `stopping`.
+fn follow(search: &Arc<SearchService>, folder: std::path::PathBuf, stopping: &CancellationToken) {
+    let (mut runner, stopping) = (Runner::new(search.hub.jobs()), stopping.clone());
+    let indexing = Indexing::register(search, folder, &mut runner);
+    tokio::spawn(async move {
+        runner.run(stopping).await;
+        indexing.close().await;
+    });
 }

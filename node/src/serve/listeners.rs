@@ -116,17 +116,18 @@ impl Listeners {
         self.startup.clone()
     }
 
+    /// What orders the certificate, if the node gets its own.
+    pub(super) const fn acme(&self) -> Option<&Arc<Acme>> {
+        self.acme.as_ref()
+    }
+
     /// Passes requests to the node from now on, and says where it listens.
     pub(super) async fn open(&self, app: &App, edge: &Arc<Edge>) -> Result<(), Failure> {
         let parts =
             Parts { app: app.clone(), edge: edge.clone(), limit: self.limit.clone(), started: self.started };
         let metrics = Metrics::new(parts).map_err(|error| Failure::Failed(error.to_string()))?;
         self.readiness.set_started(app.clone(), metrics);
-        if let Some(acme) = self.acme.clone() {
-            let app = app.clone();
-            let renewing = async move { acme.run(app.auth.credentials(), &*app.clock).await };
-            tokio::spawn(edge.stopping.clone().run_until_cancelled_owned(Box::pin(renewing)));
-        } else if let Some(tls) = &self.tls {
+        if let Some(tls) = self.tls.as_ref().filter(|_| self.acme.is_none()) {
             tokio::spawn(tls.clone().watch(app.clock.clone(), edge.stopping.clone()));
         }
         self.operators.open(http::over_socket(app).merge(health::router(&self.readiness)));

@@ -12,13 +12,13 @@ use hubbub_protocol::{
     text::Text,
     time::Timestamp,
 };
-use hubbub_storage::integrations::IntegrationKind;
+use hubbub_storage::{OrUnavailable as _, integrations::IntegrationKind};
 use ring::hmac;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use uuid::Uuid;
 
-use super::{Webhooks, incoming::Posted, is_allowed, signing, stored};
+use super::{Webhooks, incoming::Posted, is_allowed, signing};
 
 /// How long a bot may answer: 15 minutes.
 const ANSWER_MS: i64 = 15 * 60 * 1_000;
@@ -40,7 +40,8 @@ pub struct Asked {
 
 impl Webhooks {
     async fn answer_key(&self) -> Result<hmac::Key, Refusal> {
-        let read = || async { stored(self.hub.store().secret_or(KEY_NAME, &rand::random::<[u8; 32]>()).await) };
+        let read =
+            || async { self.hub.store().secret_or(KEY_NAME, &rand::random::<[u8; 32]>()).await.or_unavailable() };
         Ok(hmac::Key::new(hmac::HMAC_SHA256, self.answer_key.get_or_try_init(read).await?))
     }
 
@@ -62,7 +63,9 @@ impl Webhooks {
         }
         let text = Text::parse_caption(text)?.into_string();
         let found =
-            stored(self.hub.store().integrations(community).await)?.into_iter().find_map(|one| match &one.kind {
+            self.hub.store().integrations(community).await.or_unavailable()?.into_iter().find_map(|one| match &one
+                .kind
+            {
                 IntegrationKind::Bot { secret, commands } => {
                     Some((one.user(), secret.clone(), commands.get(&name)?.url.clone()))
                 }

@@ -14,10 +14,14 @@ use hubbub_protocol::{
     ids::{EntryId, Seq},
     rest::{DeliveryState, WebhookDelivery},
 };
-use hubbub_storage::integrations::{Delivery, Integration, Outgoing};
+use hubbub_storage::{
+    OrUnavailable as _,
+    integrations::{Delivery, Integration, Outgoing},
+    jobs::{Lease, WEBHOOK_DELIVERY},
+};
 use serde_json::{Value, json};
 
-use super::{Webhooks, signing, stored};
+use super::{Webhooks, signing};
 
 /// Seconds between attempts, as Standard Webhooks suggests: ten attempts in a little over three days.
 const RETRY_S: [i64; 9] = [5, 300, 1_800, 7_200, 18_000, 36_000, 50_400, 72_000, 86_400];
@@ -26,10 +30,6 @@ const BATCH: usize = 200;
 const LEASE_MS: i64 = 60_000;
 /// After this time no further delivery of a batch is begun, so that a slow receiver delays the others only briefly.
 const BATCH_TIME: Duration = Duration::from_secs(2);
-const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// How long the log of deliveries is kept: seven days.
-const KEEP_MS: i64 = 7 * 24 * 3_600 * 1_000;
-const FORGET_EVERY: Duration = Duration::from_secs(600);
 
 fn rest_delivery(delivery: Delivery) -> WebhookDelivery {
     let Delivery { id, room, seq, event, created_at, attempts, due_at, status, error, .. } = delivery;
@@ -42,21 +42,12 @@ fn rest_delivery(delivery: Delivery) -> WebhookDelivery {
 }
 
 impl Webhooks {
-    pub(super) async fn deliver(&self) {
-        loop {
-            match Box::pin(self.deliver_once()).await {
-                Ok(true) => continue,
-                Ok(false) => {}
-                Err(refusal) => tracing::debug!(%refusal, "webhooks are delayed"),
-            }
-            let _ = tokio::time::timeout(self.placement.shared_pause(CHECK_EVERY), self.due.notified()).await;
-        }
-    }
-
     /// Makes one attempt at each of a batch of due deliveries. Returns whether there were any.
-    pub(super) async fn deliver_once(&self) -> Result<bool, Refusal> {
+    pub(super) async fn deliver_due(&self) -> Result<bool, Refusal> {
         let (now, mut by_webhook) = (self.hub.now(), BTreeMap::<EntryId, Vec<Delivery>>::new());
-        for delivery in stored(self.hub.store().lease_deliveries(now, now.plus_ms(LEASE_MS), BATCH).await)? {
+        for delivery in
+            self.hub.store().lease_deliveries(Lease::new(now, LEASE_MS, BATCH)).await.or_unavailable()?
+        {
             by_webhook.entry(delivery.webhook).or_default().push(delivery);
         }
         let sent: Vec<_> =
@@ -67,7 +58,7 @@ impl Webhooks {
     }
 
     async fn deliver_to(&self, id: EntryId, mut deliveries: Vec<Delivery>) -> Result<(), Refusal> {
-        let (webhook, began) = (stored(self.hub.store().integration(id).await)?, Instant::now());
+        let (webhook, began) = (self.hub.store().integration(id).await.or_unavailable()?, Instant::now());
         let (mut postponed, mut is_gone) = (None, false);
         for delivery in &mut deliveries {
             let sending =
@@ -88,7 +79,7 @@ impl Webhooks {
                 .map(|at| at.min(self.hub.now().plus_ms(LEASE_MS)));
             is_gone = delivery.status == Some(410);
         }
-        stored(self.hub.store().update_deliveries(&deliveries).await)?;
+        self.hub.store().update_deliveries(&deliveries).await.or_unavailable()?;
         match webhook.filter(|_| is_gone) {
             Some(webhook) => self.pause(&webhook, "the receiver has answered 410 Gone").await,
             None => Ok(()),
@@ -101,8 +92,13 @@ impl Webhooks {
         outgoing: &Outgoing,
         delivery: &mut Delivery,
     ) -> Result<(), Refusal> {
-        let event =
-            stored(self.hub.store().events(delivery.room, Seq(delivery.seq.0.saturating_sub(1)), 1).await)?.pop();
+        let event = self
+            .hub
+            .store()
+            .events(delivery.room, Seq(delivery.seq.0.saturating_sub(1)), 1)
+            .await
+            .or_unavailable()?
+            .pop();
         let (Some(event), true) = (event, self.may_send(webhook, delivery.room).await?) else {
             (delivery.due_at, delivery.error) =
                 (None, Some("the webhook's creator can no longer read this event".to_owned()));
@@ -125,23 +121,14 @@ impl Webhooks {
             .filter(|_| delivery.error.is_some() && delivery.status != Some(410));
         delivery.due_at = wait.map(|seconds| self.hub.now().plus_ms(seconds * 1_000));
         delivery.attempts += 1;
-        Ok(())
-    }
-
-    pub(super) async fn forget_old(&self) {
-        loop {
-            tokio::time::sleep(FORGET_EVERY).await;
-            // What a failure leaves behind is removed the next time.
-            while self
-                .hub
-                .store()
-                .forget_deliveries(self.hub.now().plus_ms(-KEEP_MS), 2_000)
-                .await
-                .is_ok_and(|count| count > 0)
-            {
-                tokio::time::sleep(CHECK_EVERY).await;
-            }
+        let meter = self.hub.jobs().meter(WEBHOOK_DELIVERY);
+        let why = |error| format!("webhook {} of community {}: {error}", webhook.id, webhook.community);
+        match (&delivery.error, wait) {
+            (None, _) => meter.done(1),
+            (Some(error), Some(_)) => meter.failed(&why(error)),
+            (Some(error), None) => meter.given_up(&why(error)),
         }
+        Ok(())
     }
 
     /// A webhook's deliveries before `before`, newest first.
@@ -156,7 +143,15 @@ impl Webhooks {
         limit: usize,
     ) -> Result<Vec<WebhookDelivery>, Refusal> {
         self.hub.communities().webhook(action, id).await?;
-        Ok(stored(self.hub.store().deliveries(id, before, limit).await)?.into_iter().map(rest_delivery).collect())
+        Ok(self
+            .hub
+            .store()
+            .deliveries(id, before, limit)
+            .await
+            .or_unavailable()?
+            .into_iter()
+            .map(rest_delivery)
+            .collect())
     }
 
     /// Makes a delivery due now, whatever became of it.
@@ -170,15 +165,18 @@ impl Webhooks {
         delivery: EntryId,
     ) -> Result<WebhookDelivery, Refusal> {
         let (webhook, store) = (self.hub.communities().webhook(action, id).await?, self.hub.store());
-        let found =
-            stored(store.deliveries(id, Some(EntryId::from_raw(delivery.raw().saturating_add(1))), 1).await)?.pop();
+        let found = store
+            .deliveries(id, Some(EntryId::from_raw(delivery.raw().saturating_add(1))), 1)
+            .await
+            .or_unavailable()?
+            .pop();
         let found = found.filter(|found| found.id == delivery).ok_or_else(|| Refusal::not_found("delivery"))?;
         if webhook.sending().is_none() {
             return Err(Refusal::new(ErrorCode::Conflict, "this webhook is paused: resume it first"));
         }
         let due = Delivery { due_at: Some(self.hub.now()), ..found };
-        stored(store.update_deliveries(std::slice::from_ref(&due)).await)?;
-        self.due.notify_one();
+        store.update_deliveries(std::slice::from_ref(&due)).await.or_unavailable()?;
+        self.hub.jobs().wake(WEBHOOK_DELIVERY);
         Ok(rest_delivery(due))
     }
 }

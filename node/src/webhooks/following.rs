@@ -1,42 +1,27 @@
 //! Turns the events of this node's shards into deliveries. While no webhook sends, the logs are not read.
 
-use std::{
-    collections::{BTreeMap, HashMap, hash_map::Entry},
-    time::{Duration, Instant},
-};
+use std::collections::{HashMap, hash_map::Entry};
 
+use async_trait::async_trait;
+use hubbub_jobs::{Follower, Positions};
 use hubbub_protocol::{
     error::Refusal,
     event::{Event, EventBody, Imported},
-    ids::{CommunityId, EntryId, ShardSeq},
+    ids::{CommunityId, EntryId},
     rest::WebhookFilter,
     shard::ShardId,
 };
 use hubbub_storage::{
-    StoredEvent,
+    OrUnavailable as _, StoredEvent,
     facts::Room,
-    feed,
     integrations::{Delivery, Integration, Outgoing},
+    jobs::WEBHOOK_DELIVERY,
 };
 
-use super::{Webhooks, stored};
+use super::Webhooks;
 
-/// Events read from one shard at a time.
-const PAGE: usize = 500;
-/// The pause between rounds, while a webhook sends and while none does. Both grow with the number of nodes.
-const PAUSE: Duration = Duration::from_millis(200);
-const IDLE_PAUSE: Duration = Duration::from_secs(1);
-/// How often positions are stored when no delivery is. After a crash, events that gave none are read again.
-const SAVE_EVERY: Duration = Duration::from_secs(30);
 /// A webhook with so many waiting deliveries is paused.
 const PENDING_MAX: u64 = 10_000;
-
-/// What is remembered between rounds.
-#[derive(Debug, Default)]
-pub(super) struct Follower {
-    positions: BTreeMap<ShardId, ShardSeq>,
-    saved_at: Option<Instant>,
-}
 
 fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room) -> bool {
     let WebhookFilter { events, rooms, words } = &outgoing.filter;
@@ -57,67 +42,44 @@ fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room) -> bool {
         && (words.is_empty() || has_word())
 }
 
+#[async_trait]
+impl Follower for Webhooks {
+    async fn positions(&self, _owned: &[ShardId], _gained: &[ShardId]) -> Result<Positions, Refusal> {
+        self.hub.store().webhook_positions().await.or_unavailable()
+    }
+
+    async fn wants_events(&self) -> Result<bool, Refusal> {
+        Ok(!self.hub.store().sending_communities().await.or_unavailable()?.is_empty())
+    }
+
+    async fn handle(
+        &self,
+        events: &[StoredEvent],
+        positions: &Positions,
+        must_store: bool,
+    ) -> Result<bool, Refusal> {
+        let deliveries = self.deliveries_for(events).await?;
+        let stores = must_store || !deliveries.is_empty();
+        if stores {
+            self.hub
+                .store()
+                .add_deliveries(&deliveries, &Vec::from_iter(positions.clone()))
+                .await
+                .or_unavailable()?;
+            self.hub.jobs().wake(WEBHOOK_DELIVERY);
+        }
+        Ok(stores)
+    }
+}
+
 impl Webhooks {
-    /// Makes one attempt at everything that has happened and is due.
-    ///
-    /// # Errors
-    /// `unavailable`.
-    #[cfg(test)]
-    pub(crate) async fn catch_up(&self) -> Result<(), Refusal> {
-        self.follow_once(&mut Follower::default()).await?;
-        self.deliver_once().await.map(drop)
-    }
-
-    pub(super) async fn follow(&self) {
-        let mut follower = Follower::default();
-        loop {
-            let pause = Box::pin(self.follow_once(&mut follower)).await.unwrap_or_else(|refusal| {
-                tracing::debug!(%refusal, "webhooks are delayed");
-                IDLE_PAUSE
-            });
-            tokio::time::sleep(pause).await;
-        }
-    }
-
-    /// Reads a page of each shard that has new events, and says how long to wait before the next round.
-    pub(super) async fn follow_once(&self, follower: &mut Follower) -> Result<Duration, Refusal> {
-        let store = &**self.hub.store();
-        if stored(store.sending_communities().await)?.is_empty() {
-            return Ok(self.placement.shared_pause(IDLE_PAUSE));
-        }
-        let all = (0..self.placement.shard_bits().count()).map(ShardId);
-        let owned: Vec<ShardId> =
-            all.filter(|shard| self.placement.ownership(*shard).owner == self.placement.this_node()).collect();
-        let (saved, mut pause) = (stored(store.webhook_positions().await)?, self.placement.shared_pause(PAUSE));
-        for (shard, head) in stored(feed::heads(store, &owned).await)? {
-            let position = saved.get(&shard).max(follower.positions.get(&shard)).copied().unwrap_or_default();
-            let events =
-                if position < head { stored(store.feed(shard, position, PAGE).await)? } else { Vec::new() };
-            let Some(reached) = events.last().map(|last| last.shard_seq) else { continue };
-            let deliveries = self.deliveries_for(&events).await?;
-            if !deliveries.is_empty() {
-                stored(store.add_deliveries(&deliveries, &[(shard, reached)]).await)?;
-                self.due.notify_one();
-            }
-            follower.positions.insert(shard, reached);
-            pause = if reached < head { Duration::ZERO } else { pause };
-        }
-        let ahead: Vec<_> =
-            follower.positions.clone().into_iter().filter(|(shard, seq)| saved.get(shard) < Some(seq)).collect();
-        if !ahead.is_empty() && follower.saved_at.is_none_or(|at| at.elapsed() >= SAVE_EVERY) {
-            stored(store.add_deliveries(&[], &ahead).await)?;
-            follower.saved_at = Some(Instant::now());
-        }
-        Ok(pause)
-    }
-
     /// The webhooks of a community that send. They are read after the events, so that a new one misses none.
     async fn sending(&self, community: CommunityId) -> Result<Vec<Integration>, Refusal> {
         let (store, mut sending) = (self.hub.store(), Vec::new());
         for webhook in
-            stored(store.integrations(community).await)?.into_iter().filter(|one| one.sending().is_some())
+            store.integrations(community).await.or_unavailable()?.into_iter().filter(|one| one.sending().is_some())
         {
-            if stored(store.pending_deliveries(webhook.id).await)? < PENDING_MAX {
+            if store.pending_deliveries(webhook.id).await.or_unavailable()? < PENDING_MAX {
                 sending.push(webhook);
             } else {
                 self.pause(&webhook, "too many deliveries are waiting: repair the receiver, then resume").await?;
@@ -127,7 +89,7 @@ impl Webhooks {
     }
 
     async fn deliveries_for(&self, events: &[StoredEvent]) -> Result<Vec<Delivery>, Refusal> {
-        let communities = stored(self.hub.store().sending_communities().await)?;
+        let communities = self.hub.store().sending_communities().await.or_unavailable()?;
         let (mut webhooks, mut deliveries) = (HashMap::new(), Vec::new());
         for event in events.iter().filter(|event| !Imported::is_in(&event.push)) {
             let Some(room) = self.hub.directory().room(event.room).await? else { continue };

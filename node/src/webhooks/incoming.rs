@@ -15,12 +15,13 @@ use hubbub_protocol::{
     message::Message,
 };
 use hubbub_storage::{
+    OrUnavailable as _,
     effect::ImportKind,
     integrations::{Integration, IntegrationKind},
 };
 use serde_json::Value;
 
-use super::{Webhooks, stored};
+use super::Webhooks;
 
 /// A body that was posted.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -101,7 +102,7 @@ impl Webhooks {
         });
         let (named, mut ids): (Vec<String>, _) = (named.into_iter().collect(), HashMap::new());
         for kind in [ImportKind::PersonId, ImportKind::RoomId].into_iter().filter(|_| !named.is_empty()) {
-            ids.extend(stored(self.hub.store().imported(community, kind, &named).await)?);
+            ids.extend(self.hub.store().imported(community, kind, &named).await.or_unavailable()?);
         }
         let claims =
             Claims::of(self.hub.directory(), ids.values().map(|(id, _)| UserId::from_raw(*id)).collect::<Vec<_>>())
@@ -146,7 +147,7 @@ impl Webhooks {
     /// # Errors
     /// `not_found`, `unavailable`.
     pub async fn incoming(&self, id: EntryId, secret: &str) -> Result<(Integration, RoomId), Refusal> {
-        match stored(self.hub.store().integration(id).await)? {
+        match self.hub.store().integration(id).await.or_unavailable()? {
             Some(webhook @ Integration { kind: IntegrationKind::Incoming { room, .. }, .. })
                 if webhook.kind == (IntegrationKind::Incoming { room, secret_hash: secrets::hash(secret) }) =>
             {

@@ -1,10 +1,12 @@
 //! The task that reads the logs in rounds and keeps the index up to date.
 
 use std::{
+    panic::AssertUnwindSafe,
     sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 
+use futures_util::FutureExt as _;
 use hubbub_storage::{ErrorChain, StoreError};
 use tokio::time::Instant;
 
@@ -30,7 +32,7 @@ impl Follower {
         let closed = async { closing.wait_for(|closing| *closing).await.is_ok() };
         // A round can be cancelled anywhere: it advances the watermarks and the tail in one step.
         tokio::select! {
-            () = self.follow_logs(&mut upkeep) => {}
+            () = self.follow_logs_despite_panics(&mut upkeep) => {}
             _ = closed => {}
         }
         let _urgency = self.rounds.urge();
@@ -45,6 +47,12 @@ impl Follower {
         };
         if tokio::time::timeout(CLOSE_WITHIN, last).await.is_err() {
             tracing::info!("stopped waiting for the search index; it catches up after the next start");
+        }
+    }
+
+    async fn follow_logs_despite_panics(self: &Arc<Self>, upkeep: &mut Upkeep) {
+        while AssertUnwindSafe(self.follow_logs(upkeep)).catch_unwind().await.is_err() {
+            tokio::time::sleep(RETRY_AFTER).await;
         }
     }
 

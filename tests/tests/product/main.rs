@@ -16,6 +16,7 @@ mod edge_slow;
 mod files;
 mod full_disk;
 mod imports;
+mod jobs;
 mod kill_import;
 mod logs;
 mod majority;

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 /// Most series of a node, as docs/metrics.md states it.
 const SERIES_MAX: usize = 9_000;
 
-fn metrics(node: &Node) -> String {
+pub(crate) fn metrics(node: &Node) -> String {
     let (head, body) = get(node.admin(), "/metrics", "");
     assert!(head.starts_with("HTTP/1.1 200"), "{head}");
     body

@@ -31,15 +31,16 @@ const RULES: [(&str, Reach, &[&str]); 10] = [
 ];
 
 /// `(crate, the crates of ours that it may name)`. Those of tests and benches are free.
-const OURS: [(&str, &[&str]); 8] = [
+const OURS: [(&str, &[&str]); 9] = [
     ("hubbub-protocol", &[]),
     ("hubbub-storage", &["hubbub-protocol"]),
+    ("hubbub-jobs", &["hubbub-protocol", "hubbub-storage"]),
     ("hubbub-search", &["hubbub-protocol", "hubbub-storage"]),
     ("hubbub-files", &["hubbub-protocol"]),
     ("hubbub-cluster", &["hubbub-protocol"]),
-    ("hubbub-actors", &["hubbub-protocol", "hubbub-storage"]),
+    ("hubbub-actors", &["hubbub-protocol", "hubbub-storage", "hubbub-jobs"]),
     ("hubbub-client", &["hubbub-protocol"]),
-    ("hubbub-archive", &["hubbub-protocol", "hubbub-storage", "hubbub-actors", "hubbub-client"]),
+    ("hubbub-archive", &["hubbub-protocol", "hubbub-storage", "hubbub-jobs", "hubbub-actors", "hubbub-client"]),
 ];
 
 type Graph = BTreeMap<String, BTreeSet<String>>;

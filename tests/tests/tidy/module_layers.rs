@@ -7,7 +7,7 @@ use crate::{
 
 /// The modules of the node by layer, lowest first. A module imports from its own layer and from lower ones.
 const NODE: [&[&str]; 7] = [
-    &["clock", "failure", "output", "public_key", "scratch"],
+    &["clock", "failure", "jwt", "output", "public_key", "scratch"],
     &["config"],
     &[
         "cache",
@@ -15,6 +15,7 @@ const NODE: [&[&str]; 7] = [
         "datadir",
         "disk",
         "limits",
+        "locks",
         "logs",
         "membership",
         "meters",
@@ -28,6 +29,7 @@ const NODE: [&[&str]; 7] = [
         "acme",
         "auth",
         "backup",
+        "erasure",
         "files",
         "imports",
         "link_previews",

@@ -19,7 +19,6 @@ type Reasons = BTreeMap<UserId, NotifyReason>;
 impl Notifier {
     /// Takes note of an event that is on disk: the author has read it, the mentioned have not.
     pub(crate) fn committed(self: &Arc<Self>, event: &Event, mention_change: Option<&MentionChange>) {
-        self.changed_shards.note(self.env.shard_of(event.room));
         if let Some(mention_change) = mention_change {
             self.mentions_changed(mention_change, event.seq);
         }

@@ -117,17 +117,19 @@ impl RoomState {
                     self.claims.get(&seq).map_or(author, |claims| claims.acting_as(author, change, message));
                 match change::decide(change, acting, access.permissions, message, core.pins(), now) {
                     Ok(Verdict::Store(body)) => {
-                        if let (Some(screening), Change::Edit(text)) = (&access.screening, change)
-                            && let Err(refusal) = self.screen(screening, seq, text, 1)
-                        {
-                            return pending.refuse(refusal);
+                        let mut effects = Vec::from_iter(self.audit_deletion(&access, acting, change, message));
+                        if let (Some(screening), Change::Edit(text)) = (&access.screening, change) {
+                            let screened = self.screen(screening, seq, text, 1);
+                            if screened.is_refused() {
+                                return self.refuse_screened(screened, (permit, pending));
+                            }
+                            effects.extend(screened.effects());
                         }
-                        let audited = self.audit_deletion(&access, acting, change, message);
                         // A reaction is taken back in the name that it was made in.
                         let by = if matches!(change, Change::Unreact(_)) { acting } else { author };
                         let event = core.event(by, None, body, now);
                         let reply = Some((pending.answer, RoomReply::Changed(Some(event.seq))));
-                        self.append(permit.since(), vec![Accepted { event, reply }], audited.into_iter().collect());
+                        self.append(permit.since(), vec![Accepted { event, reply }], effects);
                     }
                     Ok(Verdict::Repeat) => pending.answer.give(Ok(RoomReply::Changed(None))),
                     Err(refusal) => pending.refuse(refusal),
@@ -139,12 +141,13 @@ impl RoomState {
                 None => match thread.clone().open() {
                     Ok(thread) => {
                         let NewThread { room: mut thread, is_untitled } = *thread;
-                        if let Some(screening) =
-                            pending.access.as_ref().and_then(|access| access.screening.as_ref())
-                            && !is_untitled
-                            && let Err(refusal) = self.deps.screen_title(screening, self.room, &thread.name)
-                        {
-                            return pending.refuse(refusal);
+                        let screening = pending.access.as_ref().and_then(|access| access.screening.as_ref());
+                        let screened = screening
+                            .filter(|_| !is_untitled)
+                            .map(|screening| self.deps.screen_title(screening, self.room, &thread.name))
+                            .unwrap_or_default();
+                        if screened.is_refused() {
+                            return self.refuse_screened(screened, (permit, pending));
                         }
                         if is_untitled && !thread_title::is_beginning_of(&thread.name, &message.text) {
                             let name = |named| self.deps.directory.cached_name(self.room, named);
@@ -154,7 +157,7 @@ impl RoomState {
                         let body = EventBody::ThreadCreated { target: seq, room, title };
                         let event = core.event(*by, None, body, now);
                         let reply = Some((pending.answer, RoomReply::Thread { room, created: true }));
-                        let effects = vec![Effect::PutRoom(Box::new(thread))];
+                        let effects = [vec![Effect::PutRoom(Box::new(thread))], screened.effects()].concat();
                         self.append(permit.since(), vec![Accepted { event, reply }], effects);
                     }
                     Err(refusal) => pending.refuse(refusal),

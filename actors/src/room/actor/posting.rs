@@ -69,15 +69,18 @@ impl RoomState {
         };
         match core.decide_post(author, rights, post, self.deps.env.now(), key_searched) {
             Ok(Decision::Accept(event)) => {
+                let mut effects = Vec::new();
                 if let Some(screening) = screening {
                     let repeats = self.repeats.count(author, &identity_of(post), event.ts);
-                    if let Err(refusal) = self.screen(&screening, event.seq, &words_of(post), repeats) {
-                        return pending.refuse(refusal);
+                    let screened = self.screen(&screening, event.seq, &words_of(post), repeats);
+                    if screened.is_refused() {
+                        return self.refuse_screened(screened, (permit, pending));
                     }
+                    effects = screened.effects();
                 }
                 let reply = RoomReply::Sent { seq: event.seq, ts: event.ts, repeat: false };
                 let accepted = Accepted { event: *event, reply: Some((pending.answer, reply)) };
-                self.append(permit.since(), vec![accepted], Vec::new());
+                self.append(permit.since(), vec![accepted], effects);
             }
             Ok(Decision::Repeat(seq, ts)) => self.answer_repeat(seq, ts, pending.answer),
             Ok(Decision::Search(since)) => self.search_key(author, post.key, since, (permit, pending)),

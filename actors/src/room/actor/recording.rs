@@ -57,6 +57,7 @@ impl RoomState {
         let changes_rooms = changes_rooms(&record.body, &effects);
         effects
             .extend(record.audit.map(|entry| ModerationEffect::AddAuditEntry(*entry).of(self.room.as_community())));
+        effects.extend(record.job.map(Effect::AddJob));
         let event = core.event(record.by, None, record.body, self.deps.env.now());
         let reply = Some((answer, RoomReply::Seq(event.seq)));
         self.append(Stamp::NONE, vec![Accepted { event, reply }], effects);

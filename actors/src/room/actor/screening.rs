@@ -1,49 +1,94 @@
 //! Applies automod to a text that the room's own rules have accepted.
+//!
+//! The job for a report or a timeout is stored with the message, or before the author hears that it is refused.
 
 use hubbub_protocol::{
     automod::AutomodAction,
     error::Refusal,
-    ids::{RoomId, Seq},
+    ids::{EntryId, RoomId, Seq},
 };
+use hubbub_storage::{Effect, ErrorChain, jobs::Job};
 
-use super::RoomState;
+use super::{QueuedRequest, RoomState};
 use crate::{
-    automod::{Screening, Violation, excerpt},
+    answer::OrUnavailable as _,
+    automod::{Enforcement, Screening, Violation, excerpt},
     room::Dependencies,
 };
 
+/// What automod makes of a text.
+#[derive(Debug, Default)]
+pub(super) struct Screened {
+    /// `blocked_by_automod`, unless the text is accepted.
+    refusal: Option<Refusal>,
+    job: Option<Box<Job>>,
+}
+
+impl Screened {
+    pub(super) const fn is_refused(&self) -> bool {
+        self.refusal.is_some()
+    }
+
+    /// What is stored together with an accepted text.
+    pub(super) fn effects(self) -> Vec<Effect> {
+        self.job.map(Effect::AddJob).into_iter().collect()
+    }
+}
+
 impl RoomState {
     /// Checks the text of message `seq`, which its author has now sent `repeats` times in a row.
-    ///
-    /// # Errors
-    /// `blocked_by_automod`.
-    pub(super) fn screen(&self, screening: &Screening, seq: Seq, text: &str, repeats: u32) -> Result<(), Refusal> {
-        let Some(violation) = screening.check(self.room, text, repeats) else { return Ok(()) };
+    pub(super) fn screen(&self, screening: &Screening, seq: Seq, text: &str, repeats: u32) -> Screened {
+        let Some(violation) = screening.check(self.room, text, repeats) else { return Screened::default() };
         let is_stored = violation.action == AutomodAction::Alert;
-        self.deps.enforce(Violation { seq: is_stored.then_some(seq), ..violation })
+        self.deps.screened(Violation { seq: is_stored.then_some(seq), ..violation })
+    }
+
+    /// Answers a request whose text is refused. It keeps its place in the room's queue until its job is stored.
+    pub(super) fn refuse_screened(&self, screened: Screened, (permit, pending): QueuedRequest) {
+        let Screened { refusal: Some(refusal), job } = screened else { return };
+        let Some(job) = job else { return pending.refuse(refusal) };
+        pending.answer.mark_refused();
+        let jobs = self.deps.env.jobs.clone();
+        tokio::spawn(async move {
+            if let Err(error) = jobs.enqueue(vec![*job]).await {
+                tracing::warn!(error = %ErrorChain(&error), "a text that automod refused causes no timeout");
+            }
+            pending.refuse(refusal);
+            drop(permit);
+        });
     }
 }
 
 impl Dependencies {
     /// Checks the title that somebody has chosen for a thread.
+    pub(super) fn screen_title(&self, screening: &Screening, room: RoomId, title: &str) -> Screened {
+        let Some(violation) = screening.check(room, title, 1) else { return Screened::default() };
+        self.screened(Violation { excerpt: Some(excerpt(title)), ..violation })
+    }
+
+    /// The same outside the room's actor.
     ///
     /// # Errors
-    /// `blocked_by_automod`.
-    pub(in crate::room) fn screen_title(
+    /// `blocked_by_automod`, `unavailable`.
+    pub(in crate::room) async fn check_title(
         &self,
         screening: &Screening,
         room: RoomId,
         title: &str,
     ) -> Result<(), Refusal> {
-        let Some(violation) = screening.check(room, title, 1) else { return Ok(()) };
-        self.enforce(Violation { excerpt: Some(excerpt(title)), ..violation })
+        let Screened { refusal, job } = self.screen_title(screening, room, title);
+        self.env.jobs.enqueue(Vec::from_iter(job.map(|job| *job))).await.or_unavailable()?;
+        refusal.map_or(Ok(()), Err)
     }
 
-    fn enforce(&self, violation: Violation) -> Result<(), Refusal> {
-        let (room, refusal) = (violation.room, violation.refusal());
-        if violation.action != AutomodAction::Block && self.violations.try_send(violation).is_err() {
-            tracing::warn!(room.id = %room, "too many automod violations at once: one gets no report or timeout");
-        }
-        refusal.map_or(Ok(()), Err)
+    fn screened(&self, violation: Violation) -> Screened {
+        let (refusal, Violation { room, user, seq, action, .. }) = (violation.refusal(), &violation);
+        // A flood from one member makes one job for each room.
+        let (key, user) = (format!("{room} {user} {} {action:?}", seq.unwrap_or_default()), Some(*user));
+        let job = (*action != AutomodAction::Block).then(|| {
+            let (report, at) = (EntryId::from_raw(self.env.next_id()), self.env.now());
+            Box::new(Job { key, user, ..self.env.jobs.job(&Enforcement { violation, report, at }) })
+        });
+        Screened { refusal, job }
     }
 }

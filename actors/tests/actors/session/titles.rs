@@ -129,7 +129,7 @@ async fn titles_of_earlier_releases_are_corrected_when_a_node_starts() {
         wanted.push((target, new_title));
     }
     world.hub.drain(0).await;
-    world.store.forget_secret("thread_titles_corrected").await.expect("a write");
+    world.store.delete_secret("thread_titles_corrected").await.expect("a write");
     let world = World::with_cache(HubConfig::default(), world.store.clone(), Arc::new(NoCache)).await;
     for (seq, wanted) in wanted {
         assert_eq!(title(&world, ada, room, seq).await, wanted);

@@ -20,12 +20,15 @@ use hubbub_storage::{
     ModerationStore, NewestMessage, NotificationStore, ReadStateStore, RecentKey, ResumeStore, RoomStore,
     SecretStore, SecurityLogStore, SessionStore, StoreError, StoredEvent, Window,
     claims::{Claim, ClaimLink, ClaimRequest, ClaimStore},
-    credentials::Credential,
+    credentials::{Credential, CredentialChange},
     effect::ImportKind,
     facts::{Community, Invite, Member, Policy, Report, ResumeState, Room, Sanction, SanctionKind, Session, User},
     files::{File, FileFilter, FileStore, FileUse},
     inbox::{Decisions, Deferred, InboxPlace, InboxStore, Notification},
     integrations::{Delivery, Integration, IntegrationStore},
+    jobs::{Backlog, Job, JobStore, Lease},
+    locks::LockStore,
+    mail::{MailAddress, MailStore},
     members::{Grants, Person},
     notifications::ChosenLevel,
     preferences::{PreferenceLimits, PreferenceStore, StoredPreferences},
@@ -114,8 +117,9 @@ part! {
 part! {
     SecretStore {}
     secret_or(&str, &[u8]) -> Vec<u8>;
+    put_secret(&str, &[u8]) -> ();
     secret(&str) -> Option<Vec<u8>>;
-    forget_secret(&str) -> bool;
+    delete_secret(&str) -> bool;
 }
 
 part! {
@@ -178,7 +182,7 @@ part! {
     ResumeStore {}
     put_resume_states(&[ResumeState]) -> ();
     resume_states(&[SessionId]) -> Vec<ResumeState>;
-    forget_resume_states(Timestamp) -> u64;
+    prune_resume_states(Timestamp) -> u64;
 }
 
 part! {
@@ -251,7 +255,7 @@ part! {
     saved_messages(UserId) -> Vec<Saved>;
     put_saved(Saved) -> ();
     delete_saved(UserId, RoomId, Seq) -> ();
-    due_reminders(Timestamp, usize) -> Vec<Saved>;
+    lease_reminders(Lease) -> Vec<Saved>;
     finish_reminder(Saved) -> ();
 }
 
@@ -260,7 +264,7 @@ part! {
     scheduled_messages(UserId) -> Vec<Scheduled>;
     put_scheduled(&Scheduled) -> ();
     delete_scheduled(UserId, MessageKey) -> ();
-    due_scheduled(Timestamp, usize) -> Vec<Scheduled>;
+    lease_scheduled(Lease) -> Vec<Scheduled>;
 }
 
 part! {
@@ -278,9 +282,10 @@ part! {
     deferred_events() -> Vec<Deferred>;
     notifications_about(RoomId, Seq, Seq, usize) -> Vec<Notification>;
     inbox(&[UserId], Option<InboxPlace>, usize) -> Vec<Notification>;
-    due_pushes(Option<Timestamp>, Timestamp, usize) -> Vec<Notification>;
+    next_push_at(Timestamp) -> Option<Timestamp>;
+    lease_pushes(Lease) -> Vec<Notification>;
     set_push_at(&[Notification], Option<Timestamp>) -> ();
-    forget_notifications(Timestamp, usize) -> u64;
+    prune_notifications(Timestamp, usize) -> u64;
 }
 
 part! {
@@ -297,7 +302,7 @@ part! {
     due_files(Timestamp, usize) -> Vec<File>;
     lease_file(FileId, Timestamp, Timestamp) -> bool;
     file_uses(FileId, usize) -> Vec<FileUse>;
-    stale_file_uses(usize) -> Vec<FileUse>;
+    stale_file_uses(Option<FileUse>, usize) -> Vec<FileUse>;
     file_bytes_of_user(UserId) -> (u64, u64);
     file_bytes_of_community(CommunityId) -> u64;
     file_removals(&str, usize) -> Vec<String>;
@@ -321,11 +326,44 @@ part! {
     CredentialStore {}
     credential(&str, &str) -> Option<Credential>;
     credentials(&str, Option<UserId>, &str, usize) -> Vec<Credential>;
-    put_credential(&Credential) -> ();
+    change_credentials(&[CredentialChange]) -> ();
     add_credential(&Credential, Timestamp) -> bool;
     replace_credential(&Credential, &str) -> bool;
-    delete_credential(&str, &str) -> bool;
-    forget_credentials(Timestamp, usize) -> u64;
+    prune_credentials(Timestamp, usize) -> u64;
+}
+
+part! {
+    JobStore {}
+    job(EntryId) -> Option<Job>;
+    job_by_key(&str, &str) -> Option<Job>;
+    jobs(Option<&str>, Option<EntryId>, usize) -> Vec<Job>;
+    job_count(&str) -> u64;
+    due_job_kinds(&[String], Timestamp) -> Vec<String>;
+    due_jobs(&str, Timestamp, usize) -> Vec<Job>;
+    update_job(&Job, u64) -> bool;
+    delete_job(EntryId, u64) -> bool;
+    backlogs(Timestamp) -> Vec<Backlog>;
+    prune_jobs(Timestamp, usize) -> u64;
+}
+
+part! {
+    LockStore {}
+    try_lock(&str, Timestamp, Timestamp) -> bool;
+    unlock(&str) -> ();
+    prune_locks(Timestamp, usize) -> u64;
+    rate_limit(&str) -> Timestamp;
+    set_rate_limit(&str, Timestamp, Timestamp) -> bool;
+    reset_rate_limit(&str) -> ();
+    prune_rate_limits(Timestamp, usize) -> u64;
+}
+
+part! {
+    MailStore {}
+    mail_address(UserId) -> Option<MailAddress>;
+    put_mail_address(&MailAddress) -> ();
+    set_mail_settings(UserId, Option<bool>, Option<String>) -> ();
+    due_digests(Timestamp, usize) -> Vec<MailAddress>;
+    set_digested(UserId, Timestamp, Option<&Job>) -> ();
 }
 
 part! {
@@ -342,9 +380,9 @@ part! {
     sending_communities() -> BTreeSet<CommunityId>;
     webhook_positions() -> BTreeMap<ShardId, ShardSeq>;
     add_deliveries(&[Delivery], &[(ShardId, ShardSeq)]) -> ();
-    lease_deliveries(Timestamp, Timestamp, usize) -> Vec<Delivery>;
+    lease_deliveries(Lease) -> Vec<Delivery>;
     update_deliveries(&[Delivery]) -> ();
     deliveries(EntryId, Option<EntryId>, usize) -> Vec<Delivery>;
     pending_deliveries(EntryId) -> u64;
-    forget_deliveries(Timestamp, usize) -> u64;
+    prune_deliveries(Timestamp, usize) -> u64;
 }

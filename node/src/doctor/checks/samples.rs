@@ -36,6 +36,7 @@ pub(super) fn alone() -> Facts {
         backups: None,
         search: None,
         uploads: None,
+        jobs: None,
         identity: None,
         cluster: None,
     }

@@ -10,14 +10,9 @@ use super::{
     rooms::{Lab, id_of},
 };
 
-/// Waits until the queue has so many reports: they follow the message.
-async fn reports(lab: &Lab, count: usize) -> Vec<Value> {
-    let filled = async {
-        while lab.items("~/reports").await.len() < count {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(10), filled).await.expect("the reports arrive");
+/// The reports once automod's jobs have run.
+async fn reports(lab: &Lab) -> Vec<Value> {
+    lab.world.app.runner().run_due().await.expect("the store answers");
     lab.items("~/reports").await
 }
 
@@ -73,7 +68,7 @@ async fn an_alert_reports_the_message_and_a_timeout_silences_its_author() {
     for code in ["", "", "blocked_by_automod"] {
         assert_eq!(lab.say_in(bob, general, "https://example.org").await.code(), code);
     }
-    let queue = reports(&lab, 3).await;
+    let queue = reports(&lab).await;
     let shown: Vec<Value> = queue.iter().map(|report| json!([report["reason"], report["seq"].is_u64()])).collect();
     assert_eq!(json!(shown), json!([["Links", true], ["Links", true], ["Flood", false]]));
     assert!(queue.iter().all(|report| report["text"] == "https://example.org" && report["reporter"].is_null()));

@@ -32,7 +32,7 @@ async fn an_owner_has_a_backup_made_one_at_a_time_and_not_again_at_once() {
     );
     let last = LastBackup { cut: world.clock.now(), file: "/b".to_owned(), bytes: 1, node: NodeId(1) };
     backups.store_last(&*world.store, Kind::Routine, last).await.expect("a store in memory");
-    backups.finish(None);
+    backups.end();
     world.clock.advance(Duration::from_secs(60));
     let refused = run(&root).await;
     assert_eq!((refused.code(), &refused.body["error"]["retry_after_ms"]), ("rate_limited", &json!(540_000)));

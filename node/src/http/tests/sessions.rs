@@ -5,6 +5,7 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use serde_json::{Value, json};
 
+use crate::oidc::tokens::{Token, keys_in};
 use crate::testing::{Answer, PASSWORD, World};
 
 async fn refresh(world: &World, token: &Value) -> Answer {
@@ -247,14 +248,10 @@ async fn the_published_keys_verify_our_tokens() {
     let token = ada["access_token"].as_str().expect("a token");
     let jwks = world.request("GET", "/v1/.well-known/jwks.json").send().await;
     assert_eq!(jwks.status, StatusCode::OK);
-    let set: jsonwebtoken::jwk::JwkSet = serde_json::from_value(jwks.body).expect("a JWK set");
-    let header = jsonwebtoken::decode_header(token).expect("a JWT");
-    let jwk = set.find(&header.kid.expect("a key id")).expect("the key is published");
-    let key = jsonwebtoken::DecodingKey::from_jwk(jwk).expect("a key");
-    let mut rules = jsonwebtoken::Validation::new(jsonwebtoken::Algorithm::EdDSA);
-    rules.set_audience(&["hubbub"]);
-    rules.validate_exp = false;
-    let claims = jsonwebtoken::decode::<Value>(token, &key, &rules).expect("it verifies").claims;
+    let jwt = Token::read(token).expect("a JWT");
+    assert!(jwt.is_signed_by_one_of(&keys_in(&jwks.body)));
+    let claims = jwt.all_claims();
+    assert_eq!(claims["aud"], "hubbub");
     assert_eq!(claims["sub"], ada["user"]["id"]);
     assert_eq!(claims["exp"].as_i64().expect("exp") - claims["iat"].as_i64().expect("iat"), 900);
 }

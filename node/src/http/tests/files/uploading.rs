@@ -84,7 +84,7 @@ async fn work_that_a_crash_has_interrupted_goes_on_when_its_lease_ends() {
         lab.world.store.advance_file(&file, FileState::Uploading).await.expect("a write");
         lab.world = lab.world.restarted().await;
         lab.world.clock.advance(Duration::from_secs(10));
-        lab.world.app.files.round().await.expect("a round");
+        lab.world.app.files.continue_due().await.expect("a round");
         assert_eq!(lab.complete(&lab.bob, &slot).await.text("state"), "ready");
         assert_eq!(lab.fetch(&lab.bob, &id(&slot)).await.bytes, b"hello");
     }

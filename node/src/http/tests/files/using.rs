@@ -52,7 +52,7 @@ async fn a_removed_file_leaves_its_messages_and_their_forwards_by_an_event() {
     lab.done(&lab.bob, &format!("DELETE /v1/files/{file}"), Null).await;
     lab.has_objects(0).await;
     for _ in 0..2 {
-        lab.world.app.files.round().await.expect("a round");
+        lab.world.app.hub.rooms().announce_files().await.expect("a round");
     }
     let events = lab.list(&lab.ada, &lab.room("/events")).await;
     assert_eq!(events.iter().filter(|event| event["type"] == "file.removed").count(), 2);

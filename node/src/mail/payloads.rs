@@ -1,0 +1,74 @@
+//! The jobs of mail. Each kind has a queue of its own, so that bulk mail delays none that somebody waits for.
+
+use std::{ops::Range, time::Duration};
+
+use hubbub_jobs::{Payload, Queue};
+use hubbub_protocol::{ids::UserId, time::Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::texts::Language;
+
+/// For how long a mail is tried.
+const TRIED_FOR: Duration = Duration::from_hours(3 * 24);
+
+/// A mail that somebody waits for.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Requested {
+    Confirmation { user: UserId, address_hash: String, language: Language },
+    Reset { user: UserId, state: String, language: Language },
+    Invite { by: UserId, code: String, to: String, language: Language },
+    Claim { person: UserId, language: Language },
+}
+
+impl Payload for Requested {
+    const QUEUE: Queue = Queue::new("mail", 2).giving_up_after(TRIED_FOR);
+}
+
+/// A stranger's request for links. The address is looked up by the job, so that neither the time nor the status of
+/// the response says who has it.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LinkRequest {
+    /// For a new password.
+    Reset {
+        /// The address.
+        email: String,
+        /// The language, unless it is the account's.
+        language: Option<Language>,
+    },
+    /// For an imported person's history.
+    Claim {
+        /// The address.
+        email: String,
+        /// The language.
+        language: Language,
+    },
+}
+
+impl Payload for LinkRequest {
+    const QUEUE: Queue = Queue::new("mail_request", 2).giving_up_after(TRIED_FOR);
+}
+
+/// A personal link that the owner of a community mails to an imported person.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ClaimLink {
+    pub(super) person: UserId,
+    pub(super) path: String,
+    pub(super) language: Language,
+}
+
+impl Payload for ClaimLink {
+    const QUEUE: Queue = Queue::new("claim_mail", 1).giving_up_after(TRIED_FOR);
+}
+
+/// What a member has missed within a time.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Digest {
+    pub(super) user: UserId,
+    pub(super) time: Range<Timestamp>,
+}
+
+impl Payload for Digest {
+    const QUEUE: Queue = Queue::new("digest", 1).giving_up_after(TRIED_FOR);
+}

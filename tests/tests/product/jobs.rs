@@ -1,0 +1,102 @@
+//! Background jobs of a real node: mail across an outage of its server and a `kill -9`, and what operators see.
+
+use std::{fs, path::Path, time::Duration};
+
+use hubbub_tests::{Node, PASSWORD, free_port};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tokio::{
+    io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader},
+    net::TcpListener,
+};
+
+use super::{backup::json as command, metrics::metrics};
+
+const WITHIN: Duration = Duration::from_secs(60);
+
+/// Speaks SMTP until it has taken one mail, and returns that.
+async fn receive(listener: &TcpListener) -> String {
+    let (reader, mut writer) = listener.accept().await.expect("a connection").0.into_split();
+    let (mut lines, mut mail) = (BufReader::new(reader).lines(), None::<String>);
+    writer.write_all(b"220 ready\r\n").await.expect("a write");
+    while let Some(line) = lines.next_line().await.expect("a line") {
+        let reply: &[u8] = match (&mut mail, line.as_str()) {
+            (None, "DATA") => b"354 go on\r\n",
+            (None, _) | (Some(_), ".") => b"250 ok\r\n",
+            (Some(mail), line) => {
+                mail.push_str(line.strip_suffix('=').unwrap_or(&format!("{line}\n")));
+                continue;
+            }
+        };
+        writer.write_all(reply).await.expect("a write");
+        match line.as_str() {
+            "DATA" => mail = Some(String::new()),
+            "." => break,
+            _ => {}
+        }
+    }
+    mail.expect("a mail")
+}
+
+/// The jobs of a kind, once they are as wanted.
+async fn jobs_when(data: &Path, kind: &str, wanted: impl Fn(&Value) -> bool) -> Value {
+    let listed = async {
+        loop {
+            let jobs = command(data, &["job", "list", "--kind", kind, "--json"]);
+            if wanted(&jobs) {
+                return jobs;
+            }
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    tokio::time::timeout(WITHIN, listed).await.expect("the jobs come to that")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mail_outlasts_its_server_and_its_node_and_the_operator_sees_why_it_waits() {
+    let (folder, smtp_port) = (TempDir::new().expect("a temporary folder"), free_port());
+    let (data, config) = (folder.path().join("data"), folder.path().join("hubbub.toml"));
+    let settings =
+        format!("[listen]\nurl = 'https://chat.example'\n[mail]\nurl = 'smtp://127.0.0.1:{smtp_port}'\n");
+    fs::write(&config, settings).expect("a writable folder");
+    let flags = ["--config", config.to_str().expect("a path")];
+    let mut node = Node::over(&data, free_port(), &flags);
+    for name in ["ada", "bob"] {
+        let account = json!({"name": name, "password": PASSWORD, "email": format!("{name}@lab.example")});
+        node.rest().post::<Value>("/v1/auth/register", &account).await.expect("registration is open");
+    }
+
+    let jobs = jobs_when(&data, "mail", |jobs| jobs[0]["error"].is_string() && jobs[1]["error"].is_string()).await;
+    assert!(!jobs.to_string().contains("lab.example"), "{jobs}");
+    let report = command(&data, &["doctor", "--json"]).to_string();
+    assert!(report.contains("`mail` is failing (the mail server cannot be used"), "{report}");
+    let counted = async {
+        while !metrics(&node).contains("hubbub_jobs_waiting{kind=\"mail\"} 2") {
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    };
+    tokio::time::timeout(WITHIN, counted).await.expect("the metrics count both");
+
+    node.kill();
+    let cancelled = command(&data, &["job", "cancel", jobs[1]["id"].as_str().expect("an id"), "--json"]);
+    assert_eq!(cancelled[0]["kind"], "mail");
+    let listener = TcpListener::bind(("127.0.0.1", smtp_port)).await.expect("a free port");
+    let node = Node::over(&data, free_port(), &flags);
+    command(&data, &["job", "retry", "--kind", "mail", "--json"]);
+    let mail = tokio::time::timeout(WITHIN, receive(&listener)).await.expect("the mail arrives");
+    assert!(mail.contains("To: ada@lab.example"), "{mail}");
+    let token = mail.split("/mail#confirm.").nth(1).and_then(|rest| rest.lines().next()).expect("a link");
+    let confirm =
+        reqwest::Client::new().post(format!("{}/v1/mail/confirm", node.url())).json(&json!({"token": token}));
+    assert!(confirm.send().await.expect("an answer").status().is_success());
+    jobs_when(&data, "mail", |jobs| *jobs == json!([])).await;
+
+    let manual = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/jobs.md")).expect("the manual");
+    let kinds = command(&data, &["job", "kinds", "--json"]);
+    let names: Vec<&str> =
+        kinds.as_array().expect("a list").iter().filter_map(|kind| kind["kind"].as_str()).collect();
+    assert!(names.len() > 25, "{names:?}");
+    for name in names {
+        assert!(manual.contains(&format!("`{name}`")), "docs/jobs.md does not list `{name}`");
+    }
+}
