@@ -51,6 +51,8 @@ export type {
     InboxItem,
     Invite,
     InvitePreview,
+    Job,
+    JobKind,
     Joined,
     JoinTokenFacts as JoinToken,
     LinkPreview,

@@ -41,7 +41,7 @@ export function Health() {
             }
         >
             {[...of("fault"), ...of("warning")].map((finding) => (
-                <FindingRow key={finding.check} finding={finding} />
+                <FindingRow key={`${finding.check} ${finding.found}`} finding={finding} />
             ))}
             {of("ok").length > 0 && (
                 <details className={css.fine} open={worst === "ok"}>
@@ -50,7 +50,7 @@ export function Health() {
                         {text("health.fine", { count: of("ok").length })}
                     </summary>
                     {of("ok").map((finding) => (
-                        <FindingRow key={finding.check} finding={finding} />
+                        <FindingRow key={`${finding.check} ${finding.found}`} finding={finding} />
                     ))}
                 </details>
             )}

@@ -1,4 +1,4 @@
-import { DatabaseBackup, FolderInput, Gauge, LayoutGrid, Server, UsersRound } from "lucide-react";
+import { DatabaseBackup, FolderInput, Gauge, LayoutGrid, ListChecks, Server, UsersRound } from "lucide-react";
 import { type ComponentType, type ReactNode, useRef } from "react";
 import { useMe } from "@/lib/client.ts";
 import { timeOf } from "@/lib/format.ts";
@@ -10,6 +10,7 @@ import { Empty, Failed, Loading } from "@/ui/states.tsx";
 import { Accounts } from "./accounts.tsx";
 import { Backups } from "./backups.tsx";
 import { Import } from "./import.tsx";
+import { Jobs } from "./jobs.tsx";
 import { NodeList } from "./node-list.tsx";
 import css from "./operator.module.css";
 import { Overview } from "./overview.tsx";
@@ -21,6 +22,7 @@ const SECTIONS = {
     nodes: { view: NodeList, icon: <Server /> },
     rooms: { view: Rooms, icon: <LayoutGrid /> },
     accounts: { view: Accounts, icon: <UsersRound /> },
+    jobs: { view: Jobs, icon: <ListChecks /> },
     backups: { view: Backups, icon: <DatabaseBackup /> },
     import: { view: Import, icon: <FolderInput /> },
 } satisfies Record<string, { view: ComponentType<{ now: NodesNow }>; icon: ReactNode }>;

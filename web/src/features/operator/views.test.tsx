@@ -5,6 +5,7 @@ import { click, node, page, refusal, show, type, user } from "@/testing/views.ts
 import { Toasts } from "@/ui/toasts.tsx";
 import { Accounts } from "./accounts.tsx";
 import { Backups } from "./backups.tsx";
+import { Jobs } from "./jobs.tsx";
 import { NodeTable } from "./node-table.tsx";
 
 describe("Accounts", () => {
@@ -230,5 +231,25 @@ describe("NodeTable", () => {
         await click("button", "Take back into service");
         await waitFor(() => expect(screen.getByRole("dialog").textContent).toContain("The cluster has no leader."));
         expect(onChange).not.toHaveBeenCalled();
+    });
+});
+
+describe("Jobs", () => {
+    test("a job that was given up is shown with its reason until it is retried", async () => {
+        const counts = { waiting: 0, oldest_s: 0, done_total: 7, failed_total: 1, given_up_total: 1 };
+        const kind = { kind: "mail", shape: "queue", error: null, given_up: 1, ...counts };
+        const since = "2026-11-22T12:00:00.000Z";
+        const job = { id: "1", kind: "mail", state: "given_up", since, attempts: 3, error: "the server refuses" };
+        node.on("GET /v1/admin/job-kinds", () => ({ kinds: [{ ...kind }] }));
+        node.on("GET /v1/admin/jobs", () => page([job]));
+        node.on("POST /v1/admin/jobs/1/retry", () => {
+            kind.given_up = 0;
+            return job;
+        });
+        await show(<Jobs />);
+        await screen.findByText("The server refuses.");
+        expect(screen.queryByText("Nothing is failing")).toBeNull();
+        await click("button", "Retry now");
+        await screen.findByText("Nothing is failing");
     });
 });

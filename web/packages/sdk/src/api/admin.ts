@@ -7,6 +7,8 @@ import type {
     DoctorReport,
     HotBy,
     HotRooms,
+    Job,
+    JobKind,
     LogLevel,
     NamedRoom,
     Nodes,
@@ -54,6 +56,19 @@ export const listBackups = (api: Api): Promise<BackupFiles> => api.call("GET", "
 
 /** Has the node that answers make one; `readBackups` tells how far it is. */
 export const startBackup = (api: Api): Promise<BackupStanding> => api.call("POST", "/v1/admin/backups/run");
+
+/** What waits and what fails, for each kind of background work. */
+export const readJobKinds = async (api: Api): Promise<JobKind[]> =>
+    (await api.call<{ kinds: JobKind[] }>("GET", "/v1/admin/job-kinds")).kinds;
+
+/** The oldest stored jobs of a kind. */
+export const listJobs = (api: Api, kind: string, limit = 10): Promise<Page<Job>> =>
+    api.call("GET", `/v1/admin/jobs${query({ kind, limit })}`);
+
+/** Makes a job due now, also one that was given up. */
+export const retryJob = (api: Api, id: string): Promise<Job> => api.call("POST", `/v1/admin/jobs/${id}/retry`);
+
+export const cancelJob = (api: Api, id: string): Promise<Job> => api.call("POST", `/v1/admin/jobs/${id}/cancel`);
 
 export const readLogLevel = (api: Api): Promise<LogLevel> => api.call("GET", "/v1/admin/log-level");
 

@@ -1120,6 +1120,62 @@ export type InvitePreview = {
     community: Community;
 };
 
+/** A stored job, without its payload. */
+export type Job = {
+    /** Attempts so far. */
+    attempts: number;
+    /** Why the last attempt failed. */
+    error: string | null;
+    /** Its id. */
+    id: EntryId;
+    /** Its kind. */
+    kind: string;
+    /** When its next attempt is due. */
+    next_at: Timestamp | null;
+    /** The node that is running it. */
+    node: NodeId | null;
+    /** Whether it runs at intervals. Such a job cannot be cancelled. */
+    periodic: boolean;
+    /** When its first attempt was or is due. */
+    since: Timestamp;
+    /** Where it stands. */
+    state: JobState;
+};
+
+/** One kind of background work. */
+export type JobKind = {
+    /** What the responding node has finished since it started. */
+    done_total: number;
+    /** Why it is failing, if it is. */
+    error: string | null;
+    /** Its failed attempts since then. */
+    failed_total: number;
+    /** Stored jobs that were given up, and can be retried. */
+    given_up: number;
+    /** What it has given up since then. */
+    given_up_total: number;
+    /** Its name. */
+    kind: string;
+    /** For how many seconds the oldest of that has waited. */
+    oldest_s: number;
+    /** How the responding node runs it; null if that node does not. */
+    shape: JobShape | null;
+    /** What is due and not done in the cluster; for a follower of the log, the events that this node is behind. */
+    waiting: number;
+};
+
+/** All kinds of background work. */
+export type JobKinds = {
+    /** The kinds, by name. */
+    kinds: JobKind[];
+};
+
+/** How a kind of work is run. */
+export type JobShape = "queue" | "periodic" | "loop";
+
+/** Where a stored job stands. */
+export type JobState = "scheduled" | "waiting" | "running" | "retrying" | "given_up";
+
 /** A token, without its secret. */
 export type JoinTokenFacts = {
     /** Whether it can still be used. */
