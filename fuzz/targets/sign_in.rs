@@ -4,7 +4,7 @@
 
 use hubbub::{
     auth::{token, webauthn},
-    oidc::jwt::{Jwt, keys_in},
+    oidc::tokens::{Token, keys_in},
 };
 use libfuzzer_sys::fuzz_target;
 
@@ -26,7 +26,7 @@ fuzz_target!(init: hubbub_fuzz::plant(seeds()), |bytes: &[u8]| {
     let _ = serde_json::from_slice(bytes).map(|set| keys_in(&set));
     let text = String::from_utf8_lossy(bytes);
     let _ = token::key_id(&text);
-    if let Some(jwt) = Jwt::read(&text) {
-        assert!(!jwt.is_signed_by(&keys_in(&serde_json::from_str(KEYS).expect("JSON"))));
+    if let Some(jwt) = Token::read(&text) {
+        assert!(!jwt.is_signed_by_one_of(&keys_in(&serde_json::from_str(KEYS).expect("JSON"))));
     }
 });
