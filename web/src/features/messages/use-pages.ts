@@ -16,13 +16,16 @@ interface Pages {
 export function usePages(room: RoomId, line: Timeline, scroller: RefObject<HTMLElement | null>): Pages {
     const [failure, setFailure] = useState<Refusal | null>(null);
     const isBusy = useRef(false);
+    /** The messages at the time of the last call that was skipped because a page was loading. */
+    const skippedAt = useRef<Timeline["messages"] | null>(null);
     const isStopped = useRef(false);
     const { phase } = useConnection();
 
     const look = useCallback(() => {
         const element = scroller.current;
+        const { messages, moreBefore, moreAfter } = client.timelines.get(room);
+        skippedAt.current = isBusy.current ? messages : null;
         if (!element || isBusy.current || isStopped.current) return;
-        const { moreBefore, moreAfter } = client.timelines.get(room);
         const { scrollTop, scrollHeight, clientHeight } = element;
         const isNearStart = moreBefore && scrollTop < clientHeight * AHEAD;
         const isNearEnd = moreAfter && scrollHeight - scrollTop - clientHeight < clientHeight * AHEAD;
@@ -34,6 +37,8 @@ export function usePages(room: RoomId, line: Timeline, scroller: RefObject<HTMLE
             setFailure(asRefusal(error));
         }).finally(() => {
             isBusy.current = false;
+            // A page is discarded if a jump has replaced the window meanwhile. No render follows then, so check here.
+            if (skippedAt.current === client.timelines.get(room).messages) look();
         });
     }, [room, scroller]);
 
