@@ -90,8 +90,12 @@ impl Webhooks {
 
     async fn deliveries_for(&self, events: &[StoredEvent]) -> Result<Vec<Delivery>, Refusal> {
         let communities = self.hub.store().sending_communities().await.or_unavailable()?;
+        // Any node may have moved the stored positions past what happened while no webhook was sending.
+        let (stored, bits) =
+            (self.hub.store().webhook_positions().await.or_unavailable()?, self.placement.shard_bits());
+        let is_new = |event: &StoredEvent| stored.get(&bits.shard_of(event.room)) < Some(&event.shard_seq);
         let (mut webhooks, mut deliveries) = (HashMap::new(), Vec::new());
-        for event in events.iter().filter(|event| !Imported::is_in(&event.push)) {
+        for event in events.iter().filter(|event| is_new(event) && !Imported::is_in(&event.push)) {
             let Some(room) = self.hub.directory().room(event.room).await? else { continue };
             let Some(community) = room.community.filter(|id| communities.contains(id)) else { continue };
             if let Entry::Vacant(unread) = webhooks.entry(community) {

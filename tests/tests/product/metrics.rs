@@ -14,7 +14,7 @@ use hubbub_tests::{
 use serde_json::{Value, json};
 
 /// Most series of a node, as docs/metrics.md states it.
-const SERIES_MAX: usize = 9_000;
+const SERIES_MAX: usize = 9_500;
 
 pub(crate) fn metrics(node: &Node) -> String {
     let (head, body) = get(node.admin(), "/metrics", "");

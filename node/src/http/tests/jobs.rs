@@ -92,6 +92,9 @@ async fn operators_see_retry_and_cancel_jobs_without_their_payloads() {
     let report = lab.done(&root, "GET /v1/admin/doctor", Null).await.to_string();
     assert!(report.contains("`mail` has 1 given up"), "{report}");
     assert_eq!(lab.done(&root, retry, Null).await["state"], "retrying");
+    let other = Job::new("0AXS751X00W7D".parse().expect("an id"), "mail", "null".to_owned(), app.now());
+    lab.world.store.apply(&[Effect::AddJob(Box::new(other))]).await.expect("a write");
+    assert_eq!(lab.one_by_one(&root, "/v1/admin/jobs").await.len(), 2);
     lab.done(&root, cancel, Null).await;
     assert_eq!(lab.code(&root, retry, Null).await, "not_found");
 }

@@ -86,7 +86,8 @@ const ALL: [(PagedList, &str, &str); 34] = [
 /// Lists whose entries are never added or removed while a node runs.
 const STANDING: [&str; 1] = ["/v1/admin/shards"];
 /// Lists whose entries need an import, a bot, a receiver or a sign-in. Their own tests read them with `Lab::one_by_one`.
-const WITH_THEIR_FEATURES: [&str; 8] = [
+const WITH_THEIR_FEATURES: [&str; 9] = [
+    "/v1/admin/jobs",
     "/v1/admin/security-log",
     "/v1/admin/communities/{c}/people",
     "/v1/communities/{c}/people",

@@ -139,7 +139,9 @@ async fn a_push_has_the_plain_text_and_is_tried_again_while_the_service_is_busy(
     let content = json!({"reason": "mention", "room": lab.general, "seq": 1, "room_name": "general", "author": "ada", "text": "@bob high (spoiler)"});
     assert_eq!(json!(due[0].content), content);
     service.status.store(201, Ordering::Relaxed);
-    assert_eq!([pushed(&lab, &service, 0).await, pushed(&lab, &service, 60).await], [1, 0]);
+    // The lease above is never finished, as if its node had died.
+    assert_eq!([pushed(&lab, &service, 29).await, pushed(&lab, &service, 1).await], [0, 1]);
+    assert_eq!(pushed(&lab, &service, 60).await, 0);
 }
 
 #[tokio::test]

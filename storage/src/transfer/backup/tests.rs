@@ -203,6 +203,10 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         "webhook_position",
         "credential",
         "security_log",
+        "job",
+        "named_lock",
+        "rate_limit",
+        "mail_address",
     ];
     let without = newer.map(|name| shapes.iter().position(|shape| shape.name == name).expect("a table"));
     let earlier = changed(&whole, &without, |header| {
