@@ -118,7 +118,7 @@ export default defineConfig(({ command, mode }) => ({
             { find: /^\.\.\/createLucideIcon\.mjs$/, replacement: path("./src/ui/icon.ts") },
             // Only React 17 needs this shim.
             { find: /^use-sync-external-store\/shim\/index\.js$/, replacement: "preact/compat" },
-            { find: "\0vite/preload-helper.js", replacement: path("./src/lib/load-part.ts") },
+            { find: "\0vite/preload-helper.js", replacement: path("./src/lib/load-chunk.ts") },
             { find: /^@\//, replacement: path("./src/") },
             // The package exports compiled JavaScript for programs; the page uses the source.
             { find: /^@hubbub\/sdk$/, replacement: path("./packages/sdk/src/index.ts") },

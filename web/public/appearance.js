@@ -1,5 +1,5 @@
 // Runs before everything else, so that a page in the dark never flashes white, and asks for what the page's own script will
-// want first (src/lib/asked.ts), while that is on its way.
+// want first (src/lib/prefetched.ts), while that is on its way.
 let mark = {};
 try {
     const kept = (name) => JSON.parse(localStorage.getItem(`hubbub.${name}`) ?? "{}");

@@ -14,11 +14,11 @@ const CHUNKS = {
     "sign-in": ["features/sign-in/sign-in.tsx"],
     /** The parts of a room that load right after its messages (`src/lib/soon.ts`). */
     soon: [
-        "app/afterwards.ts",
+        "app/after-first-paint.ts",
         "app/banners.tsx",
-        "app/later.tsx",
+        "app/deferred-features.tsx",
         "app/side-pane.tsx",
-        "features/messages/later.ts",
+        "features/messages/deferred-views.ts",
         "features/messages/list-overlays.tsx",
         "features/messages/start-thread.ts",
         "features/people/my-card.tsx",
@@ -26,7 +26,7 @@ const CHUNKS = {
         "parts/composer/composer-tools.tsx",
         "parts/emoji/custom-emoji.tsx",
 "parts/markdown/code-tools.tsx",
-        "parts/moderation/why-closed.tsx",
+        "parts/moderation/read-only-reason.tsx",
         "parts/roles/role-name.tsx",
         "ui/tooltips.tsx",
         "../packages/sdk/src/notices.ts",

@@ -19,7 +19,7 @@ export default async function accessible({ open, as, isShort, community: { commu
             ["/setup#token", "Welcome to Hubbub"],
             ["/reset#ana:word", "Choose a new password"],
             [`/invite/${code}`, "Rivermouth"],
-            ["/invite/none", "This invite is over"],
+            ["/invite/none", "This invite is no longer valid"],
         ]) {
             await go(page, path, heading);
             await judge(page, path, findings);
@@ -47,7 +47,7 @@ export default async function accessible({ open, as, isShort, community: { commu
 function screensOf(community, rooms) {
     const general = `/rooms/${rooms.general}`;
     const sections = (path, names) =>
-        names.map((name) => [`${path}/${name.toLowerCase()}`, name === "Tokens" ? "Tokens for programs" : name]);
+        names.map((name) => [`${path}/${name.toLowerCase()}`, name === "Tokens" ? "API tokens" : name]);
     return [
         [`${general}/thread/${rooms.thread}`, "Thread"],
         [`${general}/pins`, "Pinned messages"],
@@ -65,7 +65,8 @@ function screensOf(community, rooms) {
             "Shortcuts",
         ]),
         ...sections(`/communities/${community}/settings`, ["Overview", "Rooms", "Members", "Invites", "Ownership"]),
-        ...sections(`/communities/${community}/settings`, ["Roles", "Permissions", "Explain", "Reports", "Automod"]),
+        ...sections(`/communities/${community}/settings`, ["Roles", "Permissions", "Reports", "Automod"]),
+        [`/communities/${community}/settings/explain`, "Check permissions"],
         [`/communities/${community}/settings/sanctions`, "Bans and timeouts"],
         [`/communities/${community}/settings/raid`, "Raid mode"],
         [`/communities/${community}/settings/audit`, "Audit log"],

@@ -30,7 +30,7 @@ async function begin(page, names) {
     await page.getByRole("button", { name: "New message…" }).first().click();
     const dialog = page.getByRole("dialog", { name: "New message" });
     for (const name of names) await dialog.getByRole("checkbox", { name }).click();
-    await dialog.getByRole("button", { name: "Begin" }).click();
+    await dialog.getByRole("button", { name: "Start conversation" }).click();
     await page.getByRole("heading", { level: 1, name: names.at(-1) }).waitFor();
     await composer(page).waitFor();
 }

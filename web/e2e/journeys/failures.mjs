@@ -45,7 +45,7 @@ async function answersOfOthers(page, between) {
     const news = { ev: "weather", wind: 7 };
     between.trouble = { frame: (frame) => (frame.ev === "hello" ? [{ ...frame, version: "99.0.0" }, news] : frame) };
     between.cut();
-    await page.getByText("A new version of Hubbub is here.").waitFor();
+    await page.getByText("A new version of Hubbub is available.").waitFor();
     await write(page, "Still here.");
     await article(page, "Still here.").getByText("Sending").waitFor({ state: "detached" });
     between.trouble = {};
@@ -116,6 +116,6 @@ async function forbiddenStorage(page, address) {
     });
     await page.goto(address);
     await signIn(page, "yuki");
-    await page.getByText("This browser keeps nothing for Hubbub").waitFor();
+    await page.getByText("Browser storage is unavailable").waitFor();
     await sees(page, "The drill is back");
 }

@@ -12,14 +12,14 @@ export default async function firstSteps({ visit }) {
         await page.getByLabel("Username").fill("mira");
         await page.getByLabel("Password", { exact: true }).fill("the first long one");
         await page.getByRole("button", { name: "Continue" }).click();
-        await page.getByLabel("What is it called?").fill("Lighthouse");
+        await page.getByLabel("Community name").fill("Lighthouse");
         await page.getByRole("button", { name: "Create community" }).click();
 
         await page.getByRole("heading", { name: "Welcome to Lighthouse" }).waitFor();
         await page.getByRole("button", { name: "Get a link" }).click();
         await page
             .getByRole("dialog")
-            .getByText(/^The link ends/)
+            .getByText(/^The link expires/)
             .waitFor();
         await page.keyboard.press("Escape");
         await write(page, "Is this thing on?");

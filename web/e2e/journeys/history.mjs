@@ -124,7 +124,7 @@ export const deleted = (journey) =>
             .waitFor();
         assert.equal(await page.getByRole("article").count(), 3);
         assert.equal(await log(page).getByText("New", { exact: true }).count(), 0);
-        await page.getByRole("button", { name: "Answer to Sol Okafor Before the spam" }).waitFor();
+        await page.getByRole("button", { name: "Reply to Sol Okafor Before the spam" }).waitFor();
 
         await choose(page, "My answer", "Delete");
         await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();

@@ -36,5 +36,5 @@ export default async function invites({ open, community: { rooms } }) {
     await sees(ana, "Thank you for having me!");
 
     const late = await open(null, { path: pathname });
-    await late.getByRole("heading", { name: "This invite is over" }).waitFor();
+    await late.getByRole("heading", { name: "This invite is no longer valid" }).waitFor();
 }

@@ -79,7 +79,7 @@ export default async function keyboard({ open, community: { rooms } }) {
     await page.getByText("Replying to Yuki Tanaka").waitFor();
     await type("Behind the door.", "Enter");
     await article(page, "Behind the door.")
-        .getByRole("button", { name: /^Answer to Yuki Tanaka/ })
+        .getByRole("button", { name: /^Reply to Yuki Tanaka/ })
         .waitFor();
 
     await toLast("Behind the door.");

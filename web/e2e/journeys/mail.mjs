@@ -40,7 +40,7 @@ export default async function mail({ visit }) {
         const olga = await open("olga", { path: `/rooms/${room.id}` });
         await olga.getByRole("button", { name: "Lab <b>" }).first().click();
         await olga.getByRole("menuitem", { name: /Invite/ }).click();
-        await olga.getByLabel("Or send it by mail").fill("new@lab.example");
+        await olga.getByLabel("Or send it by email").fill("new@lab.example");
         await button(olga.getByRole("dialog"), "Send").click();
         const invite = await mailbox.next("new@lab.example");
         assert.ok(invite.html.includes("Lab &lt;b&gt;") && invite.text.includes("Lab <b>"), invite.html);
@@ -52,7 +52,7 @@ export default async function mail({ visit }) {
         assert.match(confirmation.subject, /^Bestätige/);
         const page = await open(null);
         await page.goto(confirmation.link);
-        await page.getByRole("heading", { name: "Your address is confirmed" }).waitFor();
+        await page.getByRole("heading", { name: "Your email address is confirmed" }).waitFor();
 
         const direct = await as("olga", "POST", "/v1/dms", { users: [greta.user.id] });
         await as("olga", "POST", `/v1/rooms/${room.id}/messages`, { text: `<@${greta.user.id}> look <script>` });
@@ -69,7 +69,7 @@ export default async function mail({ visit }) {
 
         await page.goto(`${node.url}/sign-in`);
         await page.getByRole("link", { name: "Forgotten your password?" }).click();
-        await page.getByLabel("E-mail").fill(GRETA.toUpperCase());
+        await page.getByLabel("Email").fill(GRETA.toUpperCase());
         await button(page, "Send a link").click();
         // As if the server had accepted the first and lost it.
         const lost = await mailbox.next(GRETA);
@@ -91,12 +91,12 @@ export default async function mail({ visit }) {
         await writeFile(file, EXPORT.map((line) => JSON.stringify(line)).join("\n"));
         assert.equal((await command(["import", file, "--community", "Lab <b>", "--data-dir", node.data]))[0], 0);
         await olga.goto(`${node.url}/communities/${id}/settings/people`);
-        await button(olga, "Mail everyone their link").click();
+        await button(olga, "Email everyone their link").click();
         await confirm(olga, "Send");
         assert.match((await mailbox.next("Olaf@lab.example")).link, /\/claim#/);
         const olaf = await open(null);
         await olaf.getByRole("link", { name: "Has your community moved here?" }).click();
-        await olaf.getByLabel("E-mail").fill("olaf@lab.example");
+        await olaf.getByLabel("Email").fill("olaf@lab.example");
         await button(olaf, "Send a link").click();
         await olaf.goto((await mailbox.next("Olaf@lab.example")).link);
         await olaf.getByRole("heading", { name: /olaf/ }).waitFor();

@@ -24,6 +24,6 @@ export default async function moderation({ node, open, community: { community, r
     await ana.getByRole("article").getByRole("button", { name: "Gull", exact: true }).last().click();
     await dialog.getByRole("button", { name: "Remove…" }).click();
     await dialog.getByRole("button", { name: "Remove", exact: true }).click();
-    await gull.getByText("You cannot see this room, or it is not there any more.").waitFor();
+    await gull.getByText("This room does not exist, or you do not have access to it.").waitFor();
     await roomLink(gull, /^general/).waitFor({ state: "detached" });
 }

@@ -47,13 +47,13 @@ export default async function moving({ node, open, as }) {
     assert.equal(await ana.getByLabel("Community", { exact: true }).inputValue(), "Marsh");
     await button(ana, "Import").click();
     await ana.getByText("2 messages were imported").waitFor();
-    await section(ana, "Invite its people");
+    await section(ana, "Invite imported people");
     const settings = new URL(ana.url()).pathname;
     const api = `/v1/communities/${settings.split("/")[2]}`;
 
     await ana.getByLabel("Find a name").fill("dunlin");
     await ana.getByText("Otter of old").waitFor({ state: "detached" });
-    await button(ana, "Make link").click();
+    await button(ana, "Create link").click();
     const link = new URL(await ana.getByRole("textbox", { name: "Link for Dunlin of old" }).inputValue());
     await confirm(ana, "I have copied it");
     const claimant = await open(null, { path: link.pathname + link.hash });
@@ -78,7 +78,7 @@ export default async function moving({ node, open, as }) {
     await confirm(lutra, "Ask the owner");
     await ana.reload();
     await button(ana, "Accept").click();
-    await ana.getByRole("dialog").getByText("Before the move").waitFor();
+    await ana.getByRole("dialog").getByText("Imported person").waitFor();
     await confirm(ana, "Accept");
     await lutra.goto(`${node.url}/rooms/${room}`);
     await article(lutra, "As in").getByText("Lutra").waitFor();
@@ -97,10 +97,10 @@ export default async function moving({ node, open, as }) {
     const [download] = await Promise.all([lutra.waitForEvent("download"), button(lutra, "Download").click()]);
     assert.equal(await download.failure(), null);
     assert.match(download.suggestedFilename(), /\.zip$/);
-    await button(lutra, "Erase").click();
+    await button(lutra, "Delete account").click();
     await lutra.getByRole("dialog").getByLabel("Password", { exact: true }).fill(PASSWORD);
     await lutra.getByRole("dialog").getByRole("textbox", { name: /lutra/ }).fill("lutra");
-    await confirm(lutra, "Erase");
+    await confirm(lutra, "Delete account");
     await button(lutra, "Sign in").waitFor();
     await assert.rejects(call(node.url, null, "POST", "/v1/auth/login", account));
     await as("ana", "DELETE", api);

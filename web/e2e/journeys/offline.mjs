@@ -24,7 +24,7 @@ export default async function offline({ node, open, community: { rooms } }) {
     const texts = ["It is dark in here.", "I can see the end."];
     for (const text of texts) {
         await write(inTunnel, text);
-        await article(inTunnel, text).getByText("Sent when you are connected again").waitFor();
+        await article(inTunnel, text).getByText("Will be sent when you reconnect").waitFor();
     }
     await inTunnel.getByText(/^Reconnecting/).waitFor();
 
@@ -32,7 +32,7 @@ export default async function offline({ node, open, community: { rooms } }) {
     const outside = await reopen(inTunnel);
     for (const page of [outside, tomas]) assert.deepEqual(await orderOf(page, texts), texts);
     await outside
-        .getByText(/^Sent when/)
+        .getByText(/^Will be sent when/)
         .first()
         .waitFor({ state: "detached" });
 }

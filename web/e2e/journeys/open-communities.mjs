@@ -24,7 +24,7 @@ export default async function openCommunities({ node, open, as }) {
     const olga = await open("olga", { path: `/communities/${choir.id}/settings/overview` });
     await olga.getByRole("switch", { name: "Open to everybody" }).click();
     await olga.getByRole("button", { name: /^Save/ }).click();
-    const address = await olga.getByRole("textbox", { name: "Address to share" }).inputValue();
+    const address = await olga.getByRole("textbox", { name: "Community URL" }).inputValue();
     assert.equal(address, `${node.url}/communities/${choir.id}`);
 
     // A visitor follows the link to a message, makes an account, joins, and stands at that message.
@@ -56,9 +56,9 @@ export default async function openCommunities({ node, open, as }) {
 
     // A member of another community searches the directory.
     await nils.goto(`${node.url}/communities/${secret.id}`);
-    await nils.getByText("You cannot see this community").waitFor();
+    await nils.getByText("This community is unavailable").waitFor();
     await nils.goto(`${node.url}/rooms/${secret.room}`);
-    await nils.getByText("You cannot see this room").waitFor();
+    await nils.getByText("This room does not exist").waitFor();
     const maren = await open("maren");
     await composer(maren).waitFor();
     await chooseFrom(maren, "Add a community", "Browse open communities…");
@@ -72,7 +72,7 @@ export default async function openCommunities({ node, open, as }) {
 
     // Ctrl-K finds it by name, and its address works on a phone, where the lists would take the whole screen.
     await leave("maren");
-    await maren.getByText("You cannot see this room").waitFor();
+    await maren.getByText("This room does not exist").waitFor();
     await maren.getByRole("link", { name: "Go to your rooms" }).click();
     await maren.keyboard.press("Control+k");
     await maren.keyboard.type("harbour cho\n");

@@ -17,7 +17,7 @@ export default async function passwords({ node, open }) {
     await laptop.getByText("That is not your current password.").waitFor();
     await current.fill(PASSWORD);
     await change.click();
-    await laptop.getByText("Your password is changed.").waitFor();
+    await laptop.getByText("Your password has been changed.").waitFor();
 
     await signIn(phone, PASSWORD);
     await phone.getByText("That username and password do not match.").waitFor();

@@ -21,14 +21,14 @@ export default async function restart({ node, open, community: { rooms } }) {
     for (const page of pages) await page.getByText(/^Reconnecting/).waitFor();
     await write(ana, "The light is out.");
     await write(ana, "I have a candle.");
-    await article(ana, "I have a candle.").getByText("Sent when you are connected again").waitFor();
+    await article(ana, "I have a candle.").getByText("Will be sent when you reconnect").waitFor();
 
     await node.restart();
     const texts = ["Do you hear the thunder?", "That was close.", "The light is out.", "I have a candle."];
     const orders = [];
     for (const page of pages) {
         await page
-            .getByText(/^Reconnecting|^Sent when/)
+            .getByText(/^Reconnecting|^Will be sent when/)
             .first()
             .waitFor({ state: "detached" });
         orders.push(await orderOf(page, texts));

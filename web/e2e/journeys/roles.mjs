@@ -43,7 +43,7 @@ export default function roles({ node, open }) {
         await say(`Welcome back, <@&${crew}>.`);
         await sees(mats, "Welcome back, @Crew.");
 
-        await section(odile, "Explain");
+        await section(odile, "Check permissions");
         await odile.getByLabel("Where").selectOption({ label: "#bridge" });
         await button(odile, "Person: Odile").click();
         await odile.getByRole("dialog").getByText("@mats").click();

@@ -47,7 +47,7 @@ export default async function rooms({ open, as, community: { community } }) {
     await ana.getByRole("button", { name: "Settings of gloves" }).click();
     await dialog.getByRole("button", { name: "Delete room" }).click();
     await dialog.getByLabel("Type gloves to confirm").fill("gloves");
-    await dialog.getByRole("button", { name: "Delete for good" }).click();
-    await tomas.getByText("You cannot see this room, or it is not there any more.").waitFor();
+    await dialog.getByRole("button", { name: "Delete permanently" }).click();
+    await tomas.getByText("This room does not exist, or you do not have access to it.").waitFor();
     await roomLink(tomas, /^gloves/).waitFor({ state: "detached" });
 }

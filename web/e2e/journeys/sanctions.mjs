@@ -29,10 +29,10 @@ export default function sanctions({ node, open }) {
         await button(article(mona, "An insult."), "Time out…").click();
         await mona.getByLabel("Reason").fill("Cool off.");
         await confirm(mona, "Time out");
-        await rudi.getByText(/You are in a timeout until .* Reason: Cool off\./).waitFor();
+        await rudi.getByText(/You are timed out until .* Reason: Cool off\./).waitFor();
         await button(mona, "Uphold").click();
         await confirm(mona, "Uphold");
-        await mona.getByText("No reports are waiting.").waitFor();
+        await mona.getByText("No open reports.").waitFor();
 
         // A timeout that runs out sends no push.
         await as("mona", "PUT", `${api}/timeouts/${idOf("rudi")}`, { for_s: 2 });
@@ -42,7 +42,7 @@ export default function sanctions({ node, open }) {
         await button(mona, "New rule").click();
         await mona.getByLabel("Name", { exact: true }).fill("No insults");
         await mona.getByLabel("Words and phrases").fill("barnacle*");
-        await button(mona, "Try on the last 1,000 messages").click();
+        await button(mona, "Test on the last 1,000 messages").click();
         await mona.getByText("Matches 1 of 1 message.").waitFor();
         await mona.getByRole("switch", { name: "Rule is on" }).check();
         await confirm(mona, "Save");

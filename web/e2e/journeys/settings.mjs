@@ -25,7 +25,7 @@ export default async function settings({ open, community: { rooms } }) {
     await chooseFrom(tomas, /^Notifications/, "Nothing");
     await roomLink(tomas, /^general.*muted/).waitFor();
     await tomas.goto(new URL("/settings/notifications", tomas.url()).href);
-    await tomas.getByLabel("Notifications of general").selectOption("Mentions and replies");
+    await tomas.getByLabel("Notifications for general").selectOption("Mentions and replies");
     await tomas.getByRole("link", { name: "Back to chat" }).click();
     await roomLink(tomas, /^general$/).waitFor();
 }

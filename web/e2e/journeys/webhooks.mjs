@@ -39,14 +39,14 @@ export default function webhooks({ node, open }) {
         await section(wanda, "Webhooks");
         await button(wanda, "New outgoing webhook").click();
         await dialog.getByRole("textbox", { name: "Name" }).fill("Inside");
-        await dialog.getByLabel("Address").fill(node.url);
+        await dialog.getByLabel("URL").fill(node.url);
         await button(dialog, "Create").click();
         await dialog.getByText("private or local network").waitFor();
         await confirm(wanda, "Cancel");
         await button(wanda, "New incoming webhook").click();
         await dialog.getByRole("textbox", { name: "Name" }).fill("Deploys");
         await button(dialog, "Create").click();
-        const address = await dialog.getByRole("textbox", { name: "Address of the webhook" }).inputValue();
+        const address = await dialog.getByRole("textbox", { name: "Webhook URL" }).inputValue();
         await confirm(wanda, "I have copied it");
 
         const wilf = await open("wilf", { path: `/rooms/${room}` });

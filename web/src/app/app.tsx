@@ -6,7 +6,7 @@ import { routes } from "@/lib/routes.ts";
 import { useSession } from "@/lib/session.ts";
 import { soon } from "@/lib/soon.ts";
 import { useLanguage } from "@/lib/text/language.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { Toasts } from "@/ui/toasts.tsx";
 import { Shell } from "./shell.tsx";
 
@@ -22,7 +22,7 @@ export function App() {
     const oldInvite = new URLSearchParams(useSearch()).get("invite");
     return (
         <>
-            <Part>
+            <Boundary>
                 <Switch>
                     {oldInvite && (
                         <Route path="/">
@@ -37,11 +37,11 @@ export function App() {
                     </Route>
                     <Route component={Shell} />
                 </Switch>
-            </Part>
+            </Boundary>
             <Toasts />
-            <Part instead={null}>
+            <Boundary instead={null}>
                 <Tooltips />
-            </Part>
+            </Boundary>
         </>
     );
 }

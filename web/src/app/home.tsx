@@ -1,4 +1,4 @@
-/** For addresses without a room: redirects to the last open room, or shows a newcomer's first steps. */
+/** For URLs without a room: redirects to the last open room, or shows a newcomer's first steps. */
 
 import type { CommunityId } from "@hubbub/sdk";
 import { lazy } from "react";
@@ -19,7 +19,7 @@ import { Empty, Loading } from "@/ui/states.tsx";
 const Welcome = lazy(() => import("@/features/rooms/welcome.tsx"));
 const JoinOffer = lazy(() => import("@/features/rooms/join-offer.tsx"));
 
-/** `community` comes from the address; it is `null` for direct messages. */
+/** `community` comes from the URL; it is `null` for direct messages. */
 export function Home({ community }: { community?: CommunityId | null }) {
     const isLoaded = useMe() !== null;
     const communities = useCommunities();

@@ -1,11 +1,11 @@
 import "./trusted-scripts.ts";
-import "./stale-parts.ts";
+import "./stale-chunks.ts";
 import "@fontsource-variable/figtree/wght.css";
 import "@/styles/tokens.css";
 import "@/styles/base.css";
 import { createRoot } from "react-dom/client";
-import { areAsking } from "@/lib/asked.ts";
 import { client } from "@/lib/client.ts";
+import { prefetchStarted } from "@/lib/prefetched.ts";
 import { session } from "@/lib/session.ts";
 import { isReadable } from "@/lib/soon.ts";
 import { chooseLanguage } from "@/lib/text/language.ts";
@@ -20,7 +20,7 @@ if (room && !document.hidden && session.get() === "signed-in" && !client.timelin
     // The room repeats a failed request and shows the error.
     client.timelines.loadNewest(room).catch(() => {});
 }
-void Promise.all([chooseLanguage(), areAsking()]).finally(() => createRoot(page).render(<App />));
+void Promise.all([chooseLanguage(), prefetchStarted()]).finally(() => createRoot(page).render(<App />));
 
-const later = () => import("./afterwards.ts").catch(() => {});
+const later = () => import("./after-first-paint.ts").catch(() => {});
 void isReadable.then(() => setTimeout(later, 1_000));

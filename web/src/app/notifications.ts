@@ -11,7 +11,7 @@ import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
 import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
-import { hearMyStatus, myStatus } from "@/parts/person/my-status.ts";
+import { myStatus, receiveMyStatus } from "@/parts/person/my-status.ts";
 import { allowNotifications } from "@/parts/room/allow-notifications.ts";
 import { isQuiet, notificationSettings } from "@/parts/room/quiet-hours.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
@@ -103,7 +103,7 @@ async function isUndisturbed(): Promise<boolean> {
     const me = client.state.me.get()?.id ?? "";
     if (document.hidden || !client.state.presence.get(me)) await client.people.glance([me]).catch(() => {});
     const presence = client.state.presence.get(me);
-    if (presence) hearMyStatus(presence);
+    if (presence) receiveMyStatus(presence);
     return myStatus().status === "dnd";
 }
 

@@ -4,7 +4,7 @@ import { type ComponentType, lazy } from "react";
 import { useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { type OpenDialog, openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { toast } from "@/ui/toasts.tsx";
 
 const loadSwitcher = () => import("@/features/rooms/quick-switcher.tsx");
@@ -47,9 +47,9 @@ export function OpenDialogs() {
     const open = useValue(openedDialog);
     return (
         open && (
-            <Part key={JSON.stringify(open)} instead={null} onFail={fail}>
+            <Boundary key={JSON.stringify(open)} instead={null} onFail={fail}>
                 <One open={open} />
-            </Part>
+            </Boundary>
         )
     );
 }

@@ -1,7 +1,7 @@
 import type { RefusedChange } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 const KEYS = {
@@ -13,7 +13,7 @@ const KEYS = {
     delete: "notSent.delete",
 } as const;
 
-const show = ({ change, refusal }: RefusedChange) => toast(`${text(KEYS[change.op])} ${why(refusal)}`);
+const show = ({ change, refusal }: RefusedChange) => toast(`${text(KEYS[change.op])} ${errorMessage(refusal)}`);
 
 /** Reports changes from an earlier visit or another tab that the server has refused, once the page is in view. */
 export function showRefusedChanges(): void {

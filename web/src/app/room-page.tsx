@@ -10,16 +10,16 @@ import { client, useCommunities, useMe, useValue } from "@/lib/client.ts";
 import { usePageTitle } from "@/lib/page-title.ts";
 import { usePreferences } from "@/lib/preferences.ts";
 import { rememberRoom } from "@/lib/recent-rooms.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { seqOf } from "@/lib/seq-of.ts";
 import { roomIsReadable } from "@/lib/soon.ts";
-import { dropStandIn, standIn } from "@/lib/stand-in.ts";
+import { dropTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/core.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
 import { awaitThreadField } from "@/parts/composer/thread-field.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { Failed } from "@/ui/states.tsx";
 import css from "./room-page.module.css";
 
@@ -30,7 +30,7 @@ const FirstSteps = lazy(() => import("@/features/rooms/first-steps.tsx"));
 
 interface RoomPageProps {
     room: RoomId;
-    /** What follows the room in the address: a message's seq, or the name of a pane. */
+    /** What follows the room in the URL: a message's seq, or the name of a pane. */
     path: readonly string[];
 }
 
@@ -40,12 +40,12 @@ export function RoomPage({ room, path }: RoomPageProps) {
     const [first, second] = path;
     useEffect(() => client.timelines.open(room), [room]);
     useEffect(() => rememberRoom(room), [room]);
-    const entry = useRoomFacts(room);
+    const entry = useRoomMetadata(room);
     const community = useCommunities().get(entry?.community ?? "");
     const name = nameOfRoom(entry);
     usePageTitle([name, community?.name].filter(Boolean).join(" · "));
     useThreadBesideItsRoom(room, entry, seqOf(first));
-    useLayoutEffect(() => dropStandIn, []);
+    useLayoutEffect(() => dropTempField, []);
     const failure = useValue(client.state.failures.of(room));
     const wasThere = useIsGone(entry);
     const isGone = wasThere || GONE.has(failure?.code ?? "");
@@ -66,9 +66,9 @@ export function RoomPage({ room, path }: RoomPageProps) {
     }, [hasMessages]);
     if (isGone) {
         return (
-            <Part>
+            <Boundary>
                 <NoRoom room={room} wasThere={wasThere} />
-            </Part>
+            </Boundary>
         );
     }
     return (
@@ -84,35 +84,35 @@ export function RoomPage({ room, path }: RoomPageProps) {
                     {failure ? (
                         <Failed refusal={failure} onRetry={() => void client.timelines.enter(room)} />
                     ) : isForum ? (
-                        <Part>
+                        <Boundary>
                             <Forum room={room} />
-                        </Part>
+                        </Boundary>
                     ) : isNew ? (
-                        <Part>
+                        <Boundary>
                             <FirstSteps community={community} />
-                        </Part>
+                        </Boundary>
                     ) : (
-                        <Part key={restores}>
+                        <Boundary key={restores}>
                             <MessageList room={room} target={seq} hasPane={!!pane} />
-                        </Part>
+                        </Boundary>
                     )}
                 </div>
                 {!failure && !isForum && (
                     <div id="composer" data-region="composer">
-                        <Part>
+                        <Boundary>
                             <Composer
                                 room={room}
                                 label={name ? text("composer.placeholder", { room: name }) : text("composer.label")}
                             />
                             <TypingLine room={room} />
-                        </Part>
+                        </Boundary>
                     </div>
                 )}
             </main>
             {pane && (
-                <Part key={pane + restores}>
+                <Boundary key={pane + restores}>
                     <SidePane room={room} path={path} />
-                </Part>
+                </Boundary>
             )}
         </div>
     );
@@ -134,7 +134,7 @@ function useIsEmpty(room: RoomId): boolean {
     });
 }
 
-/** Redirects a thread's own address to its parent room, with the thread in the side pane. */
+/** Redirects a thread's own URL to its parent room, with the thread in the side pane. */
 function useThreadBesideItsRoom(room: RoomId, entry: RoomEntry | undefined, seq: Seq | null): void {
     const isKnown = entry !== undefined;
     const parent = entry?.parent?.room;
@@ -149,8 +149,8 @@ function useThreadBesideItsRoom(room: RoomId, entry: RoomEntry | undefined, seq:
 function ThreadTakesCaret({ thread }: { thread: RoomId }) {
     useLayoutEffect(() => {
         // It may have been opened only to be read, so a phone's keyboard stays down.
-        if (standIn.get()?.place !== thread) awaitThreadField(thread).area.inputMode = "none";
-        return () => dropStandIn(thread);
+        if (tempField.get()?.place !== thread) awaitThreadField(thread).area.inputMode = "none";
+        return () => dropTempField(thread);
     }, [thread]);
     return null;
 }

@@ -5,12 +5,12 @@ import { Route, Switch, useLocation } from "wouter";
 import { CommunityRail } from "@/features/rooms/community-rail.tsx";
 import { RoomList } from "@/features/rooms/room-list.tsx";
 import { useCommunities, useMe } from "@/lib/client.ts";
-import { focusWriting } from "@/lib/focus-writing.ts";
+import { keepOpeningKey } from "@/lib/early-shortcuts.ts";
+import { focusRoomComposer } from "@/lib/focus-composer.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
-import { keepOpeningKey } from "@/lib/opening-keys.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { RoomPage } from "./room-page.tsx";
 import css from "./shell.module.css";
 
@@ -19,7 +19,7 @@ const Inbox = lazy(() => import("@/features/inbox/inbox.tsx"));
 const Home = lazy(() => import("./home.tsx").then(({ Home }) => ({ default: Home })));
 const MyCard = soon(() => import("@/features/people/my-card.tsx").then(({ MyCard }) => ({ default: MyCard })));
 const Banners = soon(() => import("./banners.tsx").then(({ Banners }) => ({ default: Banners })));
-const Later = soon(() => import("./later.tsx"));
+const DeferredFeatures = soon(() => import("./deferred-features.tsx"));
 
 export function Shell() {
     useEffect(keepOpeningKey, []);
@@ -34,9 +34,9 @@ export function Shell() {
                     <Chat />
                 </Route>
             </Switch>
-            <Part instead={null}>
-                <Later />
-            </Part>
+            <Boundary instead={null}>
+                <DeferredFeatures />
+            </Boundary>
         </>
     );
 }
@@ -51,21 +51,21 @@ function Chat() {
     const view = place === "rooms" || place === "inbox" ? "room" : isLoaded && isOutside ? "welcome" : "list";
     return (
         <div className={css.shell} data-view={view}>
-            <button type="button" className={css.skip} onClick={focusWriting}>
+            <button type="button" className={css.skip} onClick={focusRoomComposer}>
                 {text("shell.skip")}
             </button>
-            <Part instead={<div className={css.banners} />}>
+            <Boundary instead={<div className={css.banners} />}>
                 <Banners />
-            </Part>
+            </Boundary>
             <CommunityRail />
             <RoomList>
-                <Part instead={<div className={css.card} />}>
+                <Boundary instead={<div className={css.card} />}>
                     <MyCard />
-                </Part>
+                </Boundary>
             </RoomList>
             <div className={css.main}>
                 {/* The key clears a failure when another room is opened. */}
-                <Part key={id}>
+                <Boundary key={id}>
                     <Switch>
                         <Route path="/rooms/:room/*?">
                             {({ room, "*": rest }) => (
@@ -81,7 +81,7 @@ function Chat() {
                             <Home key="home" />
                         </Route>
                     </Switch>
-                </Part>
+                </Boundary>
             </div>
         </div>
     );

@@ -4,11 +4,11 @@ import { isUnread } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
-import { focusComposer, focusWriting } from "@/lib/focus-writing.ts";
+import { opensSearch, opensSwitcher, takeOpeningKey } from "@/lib/early-shortcuts.ts";
+import { focusComposer, focusRoomComposer } from "@/lib/focus-composer.ts";
 import { levelOf } from "@/lib/notification-levels.ts";
-import { opensSearch, opensSwitcher, takeOpeningKey } from "@/lib/opening-keys.ts";
 import { routes } from "@/lib/routes.ts";
-import { standIn } from "@/lib/stand-in.ts";
+import { tempField } from "@/lib/temp-field.ts";
 import { takeTyped } from "@/lib/typed-ahead.ts";
 import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
 import { takeFind } from "@/parts/search/open-search.ts";
@@ -37,7 +37,7 @@ function catchLetter({ key, ctrlKey, metaKey, altKey }: KeyboardEvent): void {
     if (focused !== document.body && !(thread && isAtThread)) return;
     // Beside an open thread the room's field is never guessed: a reply would go to everybody.
     if (thread) focusComposer(thread.dataset.composer ?? "");
-    else if (!standIn.get() && !location.pathname.includes("/thread/")) focusWriting();
+    else if (!tempField.get() && !location.pathname.includes("/thread/")) focusRoomComposer();
 }
 
 /** Does what the key is for. Says whether it was for anything. */

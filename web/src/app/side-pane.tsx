@@ -1,4 +1,4 @@
-/** The pane beside a room. The address selects its content. */
+/** The pane beside a room. The URL selects its content. */
 
 import type { RoomId } from "@hubbub/sdk";
 import { lazy } from "react";
@@ -6,7 +6,7 @@ import { useRoom } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { seqOf } from "@/lib/seq-of.ts";
 import { text } from "@/lib/text/text.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { PaneResizer } from "./pane-resizer.tsx";
 import css from "./room-page.module.css";
 
@@ -26,7 +26,7 @@ const LABELS = {
 
 interface SidePaneProps {
     room: RoomId;
-    /** The part of the address after the room. */
+    /** The part of the URL after the room. */
     path: readonly string[];
 }
 
@@ -39,19 +39,19 @@ export default function SidePane({ room, path: [pane = "", second = "", third] }
             {pane === "search" && third && (
                 // A reply found by search opens in the message area, so that the results stay visible.
                 <main className={css.thread} data-region="messages">
-                    <Part key={second}>
+                    <Boundary key={second}>
                         <ThreadPane
                             room={room}
                             thread={second}
                             target={seqOf(third)}
                             back={routes.pane(room, "search") + location.search}
                         />
-                    </Part>
+                    </Boundary>
                 </main>
             )}
             <aside className={css.pane} data-region="pane" aria-label={label && text(label)}>
                 <PaneResizer />
-                <Part>
+                <Boundary>
                     {pane === "thread" && second && (
                         <ThreadPane key={second} room={room} thread={second} target={seqOf(third)} />
                     )}
@@ -59,7 +59,7 @@ export default function SidePane({ room, path: [pane = "", second = "", third] }
                     {pane === "pins" && <PinsPane key={room} room={room} />}
                     {pane === "members" && <MembersPane key={`${room} ${isPrivate}`} room={room} />}
                     {pane === "search" && <SearchPane room={room} />}
-                </Part>
+                </Boundary>
             </aside>
         </>
     );

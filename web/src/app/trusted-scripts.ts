@@ -1,5 +1,5 @@
 /**
- * The page's policy lets no text become markup or the address of a script. The exceptions: workers from this server, and
+ * The page's policy lets no text become markup or the URL of a script. The exceptions: workers from this server, and
  * markup for who asks for it by name, as the field for rich text does to read what is pasted, in a document of its own.
  * To be imported before everything else.
  */
@@ -8,7 +8,7 @@ interface TrustedTypes {
     createPolicy(
         name: string,
         rules: {
-            createScriptURL: (address: string) => string | null;
+            createScriptURL: (url: string) => string | null;
             createHTML: (markup: string, ...sink: string[]) => string | null;
         },
     ): unknown;
@@ -16,7 +16,7 @@ interface TrustedTypes {
 
 const { trustedTypes } = globalThis as { trustedTypes?: TrustedTypes };
 trustedTypes?.createPolicy("default", {
-    createScriptURL: (address) => (new URL(address, location.href).origin === location.origin ? address : null),
+    createScriptURL: (url) => (new URL(url, location.href).origin === location.origin ? url : null),
     // The browser names the place when a text is put there without having asked.
     createHTML: (markup, ...sink) => (sink.length ? null : markup),
 });

@@ -11,8 +11,8 @@ import {
     type UserId,
 } from "@hubbub/sdk";
 import { useEffect, useSyncExternalStore } from "react";
-import { fetchAsked } from "./asked.ts";
 import { deviceName } from "./device.ts";
+import { fetchPrefetched } from "./prefetched.ts";
 import { isReadable } from "./soon.ts";
 import { load } from "./storage.ts";
 
@@ -20,7 +20,7 @@ const timers = backgroundTimers();
 
 export const client = new Client({
     device: deviceName(navigator.userAgent),
-    fetch: fetchAsked,
+    fetch: fetchPrefetched,
     schedule: nextFrame,
     restAfter: isReadable,
     defer: () =>
@@ -29,12 +29,12 @@ export const client = new Client({
             .then(({ deferred }) => deferred())
             .catch(() => {}),
     storage: "browser",
-    ...(hasLook() || isFirstVisit() ? { storageAfter: isReadable } : {}),
+    ...(hasSnapshot() || isFirstVisit() ? { storageAfter: isReadable } : {}),
     timers,
 });
 
-/** Whether the room of the address is kept in the text that look.ts reads at once. */
-function hasLook(): boolean {
+/** Whether the room of the URL is kept in the text that snapshot.ts reads at once. */
+function hasSnapshot(): boolean {
     const { line } = load<{ line: { room: RoomId } | null }>("look", { line: null });
     return !!line && location.pathname === `/rooms/${line.room}`;
 }

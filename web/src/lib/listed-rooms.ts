@@ -6,7 +6,7 @@ type Rooms = ReadonlyMap<RoomId, RoomEntry>;
 
 let listed: Rooms = new Map();
 let source: Rooms | null = null;
-/** The address that is looked at; empty while the page is hidden. */
+/** The URL that is looked at; empty while the page is hidden. */
 let view = "";
 const inThreads = new Map<RoomId, number>();
 

@@ -1,4 +1,4 @@
-/** Every view is an address. Paths are made here and nowhere else. */
+/** Every view is a URL. Paths are made here and nowhere else. */
 
 import type { CommunityId, RoomId, Seq } from "@hubbub/sdk";
 

@@ -1,7 +1,7 @@
 /** Whether somebody is signed in. Known at once from a mark of the last visit; the server has the last word. */
 
 import { client, useValue } from "@/lib/client.ts";
-import { forgetLook, recallLook } from "@/lib/look.ts";
+import { clearSnapshot, restoreSnapshot } from "@/lib/snapshot.ts";
 import { mayLoadMore } from "@/lib/soon.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
@@ -13,14 +13,14 @@ export const session = createStore<Session>(load("session", { signedIn: false })
 
 function set(next: Session): void {
     save("session", { signedIn: next === "signed-in" });
-    if (next !== "signed-in") forgetLook();
+    if (next !== "signed-in") clearSnapshot();
     session.set(next);
 }
 
 client.setHidden(document.hidden);
 client.on("ended", () => set("ended"));
 if (session.get() === "signed-in") {
-    recallLook();
+    restoreSnapshot();
     // Not within the page's first script, which tools that watch the line would read once more to say where it began.
     queueMicrotask(() => client.start());
 }

@@ -5,17 +5,17 @@
 
 import { navigate } from "wouter/use-browser-location";
 import { client } from "./client.ts";
-import { forgetLook } from "./look.ts";
 import { LEVELS_COPY } from "./notification-levels.ts";
 import { routes } from "./routes.ts";
 import { session } from "./session.ts";
+import { clearSnapshot } from "./snapshot.ts";
 import { load, save } from "./storage.ts";
 
 const PATIENCE_MS = 4_000;
 
 export async function signOut(): Promise<void> {
     // Cleared first, so that a full storage has room for the sign-out flag.
-    forgetLook();
+    clearSnapshot();
     save("recent-searches", null);
     save(LEVELS_COPY, null);
     save("session", { signedIn: false, isOwed: true });

@@ -2,19 +2,19 @@
 
 import { asRefusal, type Refusal } from "@hubbub/sdk";
 import { type FormEvent, useEffect, useRef, useState } from "react";
+import { errorMessage } from "./error-message.ts";
 import { text } from "./text/text.ts";
-import { why } from "./why.ts";
 
 export type Values = Readonly<Record<string, string>>;
 /** Errors by field name; `form` holds an error that belongs to no single field. */
-export type Mistakes = Readonly<Record<string, string | undefined>>;
+export type FormErrors = Readonly<Record<string, string | undefined>>;
 
 interface FormOptions {
     /** Validates the values before they are sent. Empty required fields are detected without it. */
-    check?: (values: Values) => Mistakes;
+    check?: (values: Values) => FormErrors;
     run: (values: Values) => Promise<unknown>;
     /** Turns a refusal into this form's errors. Returns nothing to use the default wording. */
-    explain?: (refusal: Refusal, values: Values) => Mistakes | undefined;
+    explain?: (refusal: Refusal, values: Values) => FormErrors | undefined;
 }
 
 /** After this long the form says that it is still working. */
@@ -22,7 +22,7 @@ const SLOW_MS = 4_000;
 
 export function useForm({ check, run, explain }: FormOptions) {
     const form = useRef<HTMLFormElement>(null);
-    const [mistakes, setMistakes] = useState<Mistakes>({});
+    const [errors, setErrors] = useState<FormErrors>({});
     const [state, setState] = useState<"idle" | "busy" | "slow">("idle");
     const hasFailed = useRef(false);
 
@@ -32,11 +32,11 @@ export function useForm({ check, run, explain }: FormOptions) {
         hasFailed.current = false;
         const wrong = form.current?.querySelector<HTMLElement>("[aria-invalid=true]");
         (wrong ?? form.current?.querySelector<HTMLElement>("[type=submit]"))?.focus();
-    }, [state, mistakes]);
+    }, [state, errors]);
 
-    const fail = (found: Mistakes) => {
+    const fail = (found: FormErrors) => {
         hasFailed.current = true;
-        setMistakes(found);
+        setErrors(found);
     };
 
     const onSubmit = async (event: FormEvent<HTMLFormElement>) => {
@@ -45,7 +45,7 @@ export function useForm({ check, run, explain }: FormOptions) {
         const values = valuesOf(form.current);
         const found = { ...check?.(values), ...gapsOf(form.current) };
         if (Object.values(found).some(Boolean)) return fail(found);
-        setMistakes({});
+        setErrors({});
         setState("busy");
         const slow = setTimeout(() => setState("slow"), SLOW_MS);
         try {
@@ -62,13 +62,13 @@ export function useForm({ check, run, explain }: FormOptions) {
     /** Editing a field clears its error. */
     const onInput = (event: FormEvent<HTMLFormElement>) => {
         const { name } = event.target as HTMLInputElement;
-        if (mistakes[name] || mistakes.form) setMistakes({ ...mistakes, [name]: undefined, form: undefined });
+        if (errors[name] || errors.form) setErrors({ ...errors, [name]: undefined, form: undefined });
     };
 
     return {
         /** For the `<form>` itself. */
         props: { ref: form, onSubmit, onInput, noValidate: true },
-        mistakes,
+        errors,
         state,
         isBusy: state !== "idle",
         reset: () => form.current?.reset(),
@@ -78,7 +78,7 @@ export function useForm({ check, run, explain }: FormOptions) {
 const valuesOf = (form: HTMLFormElement): Values =>
     Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value)]));
 
-function gapsOf(form: HTMLFormElement): Mistakes {
+function gapsOf(form: HTMLFormElement): FormErrors {
     const gaps: Record<string, string> = {};
     for (const element of form.elements) {
         const { name, required, value, type, validity } = element as HTMLInputElement;
@@ -90,7 +90,7 @@ function gapsOf(form: HTMLFormElement): Mistakes {
 }
 
 /** Puts the error beside the field that the server names, if the form has it. */
-function placed(refusal: Refusal, values: Values): Mistakes {
+function placed(refusal: Refusal, values: Values): FormErrors {
     const { field } = refusal;
-    return { [field !== undefined && field in values ? field : "form"]: why(refusal) };
+    return { [field !== undefined && field in values ? field : "form"]: errorMessage(refusal) };
 }

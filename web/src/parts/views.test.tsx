@@ -37,7 +37,7 @@ describe("EmojiPicker", () => {
     test("Escape first clears the search, then closes the picker", async () => {
         const { field, onClose } = await showPicker();
         type(field, "qqqq");
-        expect(screen.getByText("No emoji fits “qqqq”.")).toBeTruthy();
+        expect(screen.getByText("No emoji matches “qqqq”.")).toBeTruthy();
         press("Escape");
         expect(field.value).toBe("");
         expect(onClose).not.toHaveBeenCalled();
@@ -81,7 +81,7 @@ describe("PeoplePicker", () => {
         type(field, "@yu");
         expect(offered()).toEqual(["@yuki"]);
         type(field, "nobody");
-        await screen.findByText("Nobody of that name shares a community with you.");
+        await screen.findByText("No one in your communities matches this name.");
     });
 
     test("no more people can be ticked at the limit, until one is taken out", async () => {

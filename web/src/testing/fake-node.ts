@@ -73,8 +73,8 @@ export class FakeNode {
         });
     }
 
-    async fetch(address: string, { method, body }: RequestInit): Promise<Response> {
-        const { pathname, searchParams } = new URL(address, location.origin);
+    async fetch(url: string, { method, body }: RequestInit): Promise<Response> {
+        const { pathname, searchParams } = new URL(url, location.origin);
         const route = this.routes.get(`${method} ${pathname}`);
         if (!route) return refusal(404, "not_found", `no route for ${method} ${pathname}`);
         const answer = await route({ query: Object.fromEntries(searchParams), body: JSON.parse(String(body ?? "{}")) });

@@ -19,7 +19,7 @@ export const virtua = {
 };
 
 /** wouter makes `history` dispatch these events. */
-function watchAddress(changed: () => void): () => void {
+function watchLocation(changed: () => void): () => void {
     const events = ["pushState", "replaceState"];
     for (const name of events) addEventListener(name, changed);
     return () => {
@@ -28,8 +28,8 @@ function watchAddress(changed: () => void): () => void {
 }
 
 export const wouter = {
-    useLocation: () => [useSyncExternalStore(watchAddress, () => location.pathname), navigate],
-    useSearch: () => useSyncExternalStore(watchAddress, () => location.search),
+    useLocation: () => [useSyncExternalStore(watchLocation, () => location.pathname), navigate],
+    useSearch: () => useSyncExternalStore(watchLocation, () => location.search),
     Link: ({ href = "", onClick, ...props }: ComponentProps<"a">) => (
         <a
             {...props}

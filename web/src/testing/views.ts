@@ -28,7 +28,7 @@ configure({ getElementError: (message) => new Error(message ?? "") });
 
 export let node = new FakeNode();
 
-vi.stubGlobal("fetch", (address: string, init: RequestInit) => node.fetch(address, init));
+vi.stubGlobal("fetch", (url: string, init: RequestInit) => node.fetch(url, init));
 vi.stubGlobal("WebSocket", function WebSocket() {
     return node.connect();
 });

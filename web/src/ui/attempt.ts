@@ -1,8 +1,8 @@
 import { asRefusal } from "@hubbub/sdk";
-import { why } from "@/lib/why.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { toast } from "./toasts.tsx";
 
 /** Shows a refusal as a toast, for actions that have no place for an error. */
 export function attempt(action: Promise<unknown>): void {
-    action.catch((error) => toast(why(asRefusal(error))));
+    action.catch((error) => toast(errorMessage(asRefusal(error))));
 }

@@ -1,6 +1,6 @@
 import { type ReactNode, useEffect, useId, useState } from "react";
 import { text } from "@/lib/text/text.ts";
-import { type Mistakes, useForm } from "@/lib/use-form.ts";
+import { type FormErrors, useForm } from "@/lib/use-form.ts";
 import { Button } from "./button.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Field } from "./field.tsx";
@@ -15,7 +15,7 @@ interface ConfirmProps {
     /** What cannot be taken back is confirmed by typing this. */
     typed?: string;
     /** What will happen, and fields for what has to be known for it. */
-    children?: ReactNode | ((mistakes: Mistakes) => ReactNode);
+    children?: ReactNode | ((errors: FormErrors) => ReactNode);
     /** Gets the values of the fields in `children`. */
     run: (values: Readonly<Record<string, string>>) => Promise<unknown>;
     onClose: () => void;
@@ -27,7 +27,7 @@ export function Confirm({ title, action, isDanger, size = "small", typed, childr
     const [name, setName] = useState("");
     const form = useForm({
         check: ({ typed: given = "" }) =>
-            typed !== undefined && given.trim() !== typed.trim() ? { typed: text("forms.typeMistake") } : {},
+            typed !== undefined && given.trim() !== typed.trim() ? { typed: text("forms.typeError") } : {},
         run: async (values) => {
             await run(values);
             onClose();
@@ -57,14 +57,14 @@ export function Confirm({ title, action, isDanger, size = "small", typed, childr
             }
         >
             <form {...form.props} id={id} data-form="" style={{ display: "grid", gap: "16px" }}>
-                {typeof children === "function" ? children(form.mistakes) : children}
+                {typeof children === "function" ? children(form.errors) : children}
                 {typed !== undefined && (
                     <Field
                         name="typed"
                         label={text("forms.type", { name: typed })}
                         value={name}
                         onChange={(event) => setName(event.currentTarget.value)}
-                        error={form.mistakes.typed}
+                        error={form.errors.typed}
                         autoComplete="off"
                         autoCapitalize="none"
                         spellCheck={false}

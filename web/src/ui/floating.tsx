@@ -1,6 +1,6 @@
 import { type KeyboardEvent, type ReactNode, useLayoutEffect, useRef } from "react";
 import css from "./floating.module.css";
-import { place } from "./place.ts";
+import { position } from "./position.ts";
 
 interface FloatingProps {
     /** Where it was opened. */
@@ -21,7 +21,7 @@ export function Floating({ at, role, label, className = "", onClose, onKeyDown, 
         if (!element) return;
         const before = document.activeElement;
         element.showPopover?.();
-        const put = () => place(element, at, "below", "start");
+        const put = () => position(element, at, "below", "start");
         put();
         const observer = new ResizeObserver(put);
         observer.observe(element);

@@ -1,13 +1,13 @@
 import { text } from "@/lib/text/text.ts";
-import type { Mistakes } from "@/lib/use-form.ts";
+import type { FormErrors } from "@/lib/use-form.ts";
 import css from "./form-note.module.css";
 
 /** What is wrong with a form as a whole, or that its answer takes long. Stands above the button that sends it. */
-export function FormNote({ form }: { form: { mistakes: Mistakes; state: string } }) {
+export function FormNote({ form }: { form: { errors: FormErrors; state: string } }) {
     return (
         <>
             <div role="alert" className={css.region}>
-                {form.mistakes.form && <p className={css.mistake}>{form.mistakes.form}</p>}
+                {form.errors.form && <p className={css.errorText}>{form.errors.form}</p>}
             </div>
             <div role="status" className={css.region}>
                 {form.state === "slow" && <p className={css.slow}>{text("forms.slow")}</p>}

@@ -1,7 +1,7 @@
 import { Check } from "lucide-react";
 import { type KeyboardEvent, type ReactNode, useLayoutEffect, useRef, useState } from "react";
 import css from "./menu.module.css";
-import { place } from "./place.ts";
+import { position } from "./position.ts";
 
 export interface MenuItem {
     label: string;
@@ -45,7 +45,7 @@ export function Menu({ trigger, label, items, align = "end", openedBy, onClose }
         const element = list.current;
         if (!anchor || !element) return;
         element.showPopover?.();
-        place(element, anchor, "below", align);
+        position(element, anchor, "below", align);
         const chosen = element.querySelector<HTMLElement>("[aria-checked=true]");
         (chosen ?? element.querySelector<HTMLElement>("button"))?.focus();
     }, [anchor, align]);

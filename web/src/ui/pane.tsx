@@ -1,7 +1,7 @@
 import { X } from "lucide-react";
 import { type ReactNode, useEffect, useId, useRef, useState } from "react";
+import { goUp } from "@/lib/back-navigation.ts";
 import { text } from "@/lib/text/text.ts";
-import { goUp } from "@/lib/trail.ts";
 import { IconButton } from "./button.tsx";
 import css from "./pane.module.css";
 
@@ -9,7 +9,7 @@ interface PaneProps {
     title: string;
     /** A line below the title. */
     note?: ReactNode;
-    /** The address of what it stands beside. */
+    /** The URL of what it stands beside. */
     back: string;
     actions?: ReactNode;
     children: ReactNode;

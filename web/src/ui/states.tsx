@@ -2,8 +2,8 @@
 
 import type { Refusal } from "@hubbub/sdk";
 import type { ReactNode } from "react";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/core.ts";
-import { why } from "@/lib/why.ts";
 import { Button } from "./button.tsx";
 import css from "./states.module.css";
 
@@ -32,7 +32,7 @@ export function Empty({ title, children }: { title: string; children?: ReactNode
 export function Failed({ refusal, onRetry }: { refusal: Refusal; onRetry?: () => void }) {
     return (
         <div className={css.state} role="alert">
-            <p className={css.title}>{why(refusal)}</p>
+            <p className={css.title}>{errorMessage(refusal)}</p>
             {onRetry && <Button onClick={onRetry}>{text("common.retry")}</Button>}
         </div>
     );

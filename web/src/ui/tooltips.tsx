@@ -1,7 +1,7 @@
 /** One tooltip for the whole page: what has `data-tip` shows it after a moment's rest, or when the keyboard gets there. */
 
 import { useEffect, useRef } from "react";
-import { place } from "./place.ts";
+import { position } from "./position.ts";
 import css from "./tooltips.module.css";
 
 const CAN_HOVER = matchMedia("(hover: hover)");
@@ -28,7 +28,11 @@ export function Tooltips() {
             if (!current?.showPopover || !element.isConnected || element.ariaExpanded === "true") return;
             current.textContent = element.dataset.tip ?? "";
             current.showPopover();
-            place(current, element.getBoundingClientRect(), element.dataset.tipSide === "beside" ? "beside" : "below");
+            position(
+                current,
+                element.getBoundingClientRect(),
+                element.dataset.tipSide === "beside" ? "beside" : "below",
+            );
             if (element.dataset.tipSide !== "beside") centre(current, element.getBoundingClientRect());
         };
         const begin = (event: Event) => {

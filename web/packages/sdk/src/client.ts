@@ -8,8 +8,8 @@ import { Clock } from "./clock.ts";
 import { Connection, type Phase } from "./connection.ts";
 import { Directory } from "./directory.ts";
 import { Emitter } from "./emitter.ts";
-import { LaterChanges } from "./later-changes.ts";
-import { LaterThreads } from "./later-threads.ts";
+import { LazyChanges } from "./lazy-changes.ts";
+import { LazyThreads } from "./lazy-threads.ts";
 import type { OfflineCache } from "./offline-cache.ts";
 import { Outbox } from "./outbox.ts";
 import { People } from "./people.ts";
@@ -56,14 +56,14 @@ export class Client extends Emitter<ClientEvents> {
     private readonly clock: Clock;
     /** Loaded on demand, so that it does not delay the first paint. */
     private readonly cache: Promise<OfflineCache | null>;
-    private readonly changes: LaterChanges;
+    private readonly changes: LazyChanges;
     private readonly markers: ReadMarkers;
     /** From the last `hello`. */
     private restoredAt = "";
     private readonly now: () => number;
     readonly outbox: Outbox;
     private readonly pushes: Pushes;
-    private readonly threads: LaterThreads;
+    private readonly threads: LazyThreads;
     private readonly timers: Timers;
     /** The last ones that the server has sent. */
     private preferences: Preferences | undefined;
@@ -90,7 +90,7 @@ export class Client extends Emitter<ClientEvents> {
             moved: () => this.threads.follow(),
         });
         this.timelines.countsLater = !!options.defer;
-        this.threads = new LaterThreads(
+        this.threads = new LazyThreads(
             this.timelines,
             (Threads) => new Threads(this.api, timers, this.timelines),
             options.defer?.() ?? restAfter,
@@ -118,7 +118,7 @@ export class Client extends Emitter<ClientEvents> {
                 .then(({ OfflineCache }) => new OfflineCache({ ...parts, storage }));
         // The client works without it, but keeps nothing across restarts.
         this.cache = cache ? cache.catch(() => null) : Promise.resolve(null);
-        this.changes = new LaterChanges({ ...parts, cache: this.cache }, restAfter);
+        this.changes = new LazyChanges({ ...parts, cache: this.cache }, restAfter);
         if (storage) this.changes.resume();
         this.drafts = {
             of: (room) => this.state.drafts.of(room),

@@ -2,8 +2,8 @@
 
 import { readUsers } from "./api/accounts.ts";
 import type { Api } from "./api.ts";
+import { forEachConcurrently } from "./concurrency.ts";
 import type { Connection } from "./connection.ts";
-import { inLanes } from "./lanes.ts";
 import type { People } from "./people.ts";
 import { asRefusal } from "./refusal.ts";
 import { entryOfRoom, isConversation, type RoomEntry, withBadge } from "./rooms.ts";
@@ -84,7 +84,7 @@ export class DirectoryReader {
             ({ id, parent, permissions }) =>
                 renewed.includes(parent?.room ?? "") && (permissions || this.state.access.get(id)),
         );
-        await Promise.all([this.name(), inLanes(threads, LANES, ({ id }) => this.readRights(id))]);
+        await Promise.all([this.name(), forEachConcurrently(threads, LANES, ({ id }) => this.readRights(id))]);
     }
 
     private async readRights(id: RoomId): Promise<void> {
@@ -153,7 +153,7 @@ export class DirectoryReader {
         if (id === undefined) {
             const mine = (await this.api.list<Community>("/v1/communities")).map((community) => community.id);
             const places = new Set([null, ...mine, ...this.state.communities.get().keys()]);
-            return inLanes(places, LANES, (place) => this.readByRest(place));
+            return forEachConcurrently(places, LANES, (place) => this.readByRest(place));
         }
         const me = this.state.me.get()?.id;
         const synced = await this.readList(id).catch((error): Synced => {
@@ -173,7 +173,7 @@ export class DirectoryReader {
         ]);
         const known = this.state.rooms.get();
         const people = new Map<RoomId, UserId[]>();
-        await inLanes(found.filter(isConversation), LANES, async ({ id }) => {
+        await forEachConcurrently(found.filter(isConversation), LANES, async ({ id }) => {
             const members = await this.api.list<Member>(`/v1/rooms/${id}/members`);
             const users = members.map(({ user }) => user);
             this.people.learn(users);

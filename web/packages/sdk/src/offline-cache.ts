@@ -8,9 +8,9 @@
  * Failure: if the storage is missing, full or blocked, the client works but stores nothing.
  */
 
+import { type AccountStorage, CachedRooms, type CachedRoomsOptions } from "./cached-rooms.ts";
 import type { ChangeNews } from "./change.ts";
 import type { Connection } from "./connection.ts";
-import { type AccountStorage, KeptRooms, type KeptRoomsOptions } from "./kept-rooms.ts";
 import type { Outbox } from "./outbox.ts";
 import type { ReadMarkers } from "./read-markers.ts";
 import { type ErrorBody, Refusal } from "./refusal.ts";
@@ -57,7 +57,7 @@ interface KeptOutgoing extends Stamped {
 /** A message between tabs: a room's draft, the key of a sent or discarded message, or a change's status. */
 type News = { owner: UserId } & (({ room: RoomId } & ({ draft: string } | { gone: string })) | { change: ChangeNews });
 
-export interface OfflineCacheOptions extends KeptRoomsOptions {
+export interface OfflineCacheOptions extends CachedRoomsOptions {
     storage: Storage | "browser";
     timers: Timers;
     connection: () => Connection | null;
@@ -71,7 +71,7 @@ export class OfflineCache implements AccountStorage {
     onChangeNews: ((news: ChangeNews) => void) | undefined;
     private readonly state: State;
     private readonly timers: Timers;
-    private readonly rooms: KeptRooms;
+    private readonly rooms: CachedRooms;
     private readonly storage: Storage;
     private readonly tell: ((news: News) => void) | undefined;
     private owner: UserId | null = null;
@@ -92,7 +92,7 @@ export class OfflineCache implements AccountStorage {
         const { state, storage, timers } = options;
         this.state = state;
         this.timers = timers;
-        this.rooms = new KeptRooms(this, options);
+        this.rooms = new CachedRooms(this, options);
         this.storage = storage === "browser" ? browserStorage() : storage;
         this.tell = this.storage.join?.((news) => this.hear(news as News));
         this.loaded = this.load()

@@ -4,7 +4,7 @@ import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
-import { RightSwitches } from "@/parts/roles/right-groups.tsx";
+import { PermissionSwitches } from "@/parts/roles/permission-groups.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -15,7 +15,7 @@ import type { SectionProps } from "./section-props.ts";
 import type { Secrets } from "./shown-once.tsx";
 import { ShownOnce } from "./shown-once.tsx";
 
-export function Bots({ id, rights: { may } }: SectionProps) {
+export function Bots({ id, permissions: { may } }: SectionProps) {
     const { value, refusal, reload } = useLoaded(id, () => listBots(client.api, id));
     const [permissions, setPermissions] = useState<bigint | null>(null);
     const [made, showMade] = useState<Secrets | null>(null);
@@ -69,12 +69,12 @@ export function Bots({ id, rights: { may } }: SectionProps) {
                     run={({ name = "" }) => createBot(client.api, id, name, `${permissions}`).then(show)}
                     onClose={() => setPermissions(null)}
                 >
-                    {(mistakes) => (
+                    {(errors) => (
                         <>
                             <Field
                                 name="name"
                                 label={text("community.name")}
-                                error={mistakes.name}
+                                error={errors.name}
                                 maxLength={100}
                                 autoComplete="off"
                                 required
@@ -82,7 +82,7 @@ export function Bots({ id, rights: { may } }: SectionProps) {
                             {may("manageRoles") && (
                                 <details>
                                     <summary>{text("bots.permissions")}</summary>
-                                    <RightSwitches value={permissions} may={may} onChange={setPermissions} />
+                                    <PermissionSwitches value={permissions} may={may} onChange={setPermissions} />
                                 </details>
                             )}
                         </>

@@ -22,7 +22,7 @@ import {
 } from "lucide-react";
 import type { ComponentType, ReactNode } from "react";
 import { client, useCommunities, useConnection, useMe } from "@/lib/client.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
@@ -46,7 +46,7 @@ import { Explain } from "./roles/explain.tsx";
 import { hasEditablePermissions, Permissions } from "./roles/permissions.tsx";
 import { Roles } from "./roles/roles.tsx";
 import { Rooms } from "./rooms.tsx";
-import type { CommunityRights, SectionProps } from "./section-props.ts";
+import type { CommunityPermissions, SectionProps } from "./section-props.ts";
 import { useCommunityRooms } from "./use-community-rooms.ts";
 import { Webhooks } from "./webhooks.tsx";
 import { WelcomeSettings } from "./welcome-settings.tsx";
@@ -54,7 +54,7 @@ import { WelcomeSettings } from "./welcome-settings.tsx";
 interface Section {
     view: ComponentType<SectionProps>;
     icon: ReactNode;
-    isFor: (rights: CommunityRights, rooms: readonly RoomEntry[]) => boolean;
+    isFor: (permissions: CommunityPermissions, rooms: readonly RoomEntry[]) => boolean;
 }
 
 const SECTIONS = {
@@ -93,12 +93,12 @@ const GROUPS = [
     { title: "community.integrations", names: ["webhooks", "bots"] },
 ] as const;
 
-/** A community's settings, limited to the sections that the person has the rights for. */
+/** A community's settings, limited to the sections that the person has the permissions for. */
 export default function CommunitySettings({ id, section: asked }: { id: CommunityId; section: string }) {
     const community = useCommunities().get(id);
     const { phase } = useConnection();
     const me = useMe()?.id;
-    const rights = { isOwner: community?.owner === me, may: useRights({ community: id }) };
+    const permissions = { isOwner: community?.owner === me, may: usePermissions({ community: id }) };
     const rooms = useCommunityRooms(id);
     const hasImported = useLoaded(id, () => importedPeople(client.api, id, "")).value?.items.length;
     if (!community) return phase === "ready" ? <Empty title={text("community.gone")} /> : <Loading />;
@@ -106,7 +106,8 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
         title,
         offered: names.filter(
             (section) =>
-                SECTIONS[section].isFor(rights, rooms) && (section !== "people" || hasImported || asked === section),
+                SECTIONS[section].isFor(permissions, rooms) &&
+                (section !== "people" || hasImported || asked === section),
         ),
     })).filter(({ offered }) => offered.length);
     const name = groups.flatMap(({ offered }) => offered).find((section) => section === asked) ?? "overview";
@@ -127,7 +128,7 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
                 })),
             }))}
         >
-            <View key={`${id} ${name}`} id={id} rights={rights} />
+            <View key={`${id} ${name}`} id={id} permissions={permissions} />
         </SidePage>
     );
 }

@@ -37,7 +37,7 @@ export function EmojiSettings({ id }: SectionProps) {
                         name="name"
                         label={text("community.name")}
                         hint={text("customEmoji.hint")}
-                        error={form.mistakes.name}
+                        error={form.errors.name}
                         maxLength={34}
                         autoComplete="off"
                         required
@@ -48,7 +48,7 @@ export function EmojiSettings({ id }: SectionProps) {
                         accept={PICTURE_TYPES}
                         label={text("avatar.title")}
                         hint={text("customEmoji.pictureHint")}
-                        error={form.mistakes.image}
+                        error={form.errors.image}
                     />
                     <FormNote form={form} />
                     <div>

@@ -37,7 +37,7 @@ export function FileSettings({ id }: SectionProps) {
                             name={name}
                             label={text(`files.${name}`)}
                             hint={text(`files.${name}Hint`)}
-                            error={form.mistakes[name]}
+                            error={form.errors[name]}
                             defaultValue={value[name]?.join(", ")}
                             autoComplete="off"
                             spellCheck={false}

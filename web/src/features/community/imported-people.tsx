@@ -45,7 +45,7 @@ function download(links: readonly ClaimLink[]): void {
 }
 
 /** The owner hands imported people's history over; a member asks for their own. */
-export function ImportedPeople({ id, rights: { isOwner } }: SectionProps) {
+export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
     const { mail } = useSignInOptions();
     const [query, setQuery] = useState("");
     const people = usePaged(`${id} ${query}`, (cursor) => importedPeople(client.api, id, query, cursor));

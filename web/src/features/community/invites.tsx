@@ -1,10 +1,10 @@
 import { type CommunityId, type Invite, listInvites, revokeInvite } from "@hubbub/sdk";
 import { Copy, Plus } from "lucide-react";
 import { useEffect, useState } from "react";
-import { Aging } from "@/lib/aging.ts";
 import { agoOf } from "@/lib/ago.ts";
 import { client, useUser, useValue } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
+import { LiveText } from "@/lib/live-text.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
@@ -72,7 +72,9 @@ function InviteRow({ community, invite, onRevoke }: { community: CommunityId; in
                     <RoleBadges community={community} ids={invite.roles} />
                 </>
             }
-            hint={<Aging words={() => [usesOf(invite), endOf(invite), text("invites.by", { name: by })].join(" · ")} />}
+            hint={
+                <LiveText words={() => [usesOf(invite), endOf(invite), text("invites.by", { name: by })].join(" · ")} />
+            }
         >
             <IconButton
                 label={text("invites.copy")}

@@ -21,13 +21,17 @@ import type { SectionProps } from "./section-props.ts";
 
 const ABOUT_CHARS_MAX = 1_024;
 
-export function Overview({ id, rights }: SectionProps) {
+export function Overview({ id, permissions }: SectionProps) {
     const community = useCommunities().get(id);
     if (!community) return null;
     return (
         <>
-            {rights.may("manageCommunity") ? <Facts community={community} /> : <Card community={community} />}
-            {rights.may("manageCommunity") && (
+            {permissions.may("manageCommunity") ? (
+                <DetailsForm community={community} />
+            ) : (
+                <Card community={community} />
+            )}
+            {permissions.may("manageCommunity") && (
                 <PictureChooser
                     avatar={<Avatar id={id} name={community.name} size={36} />}
                     hasPicture={!!community.avatar}
@@ -35,11 +39,11 @@ export function Overview({ id, rights }: SectionProps) {
                 />
             )}
             {community.public && (
-                <Panel title={text("community.address")} hint={text("community.addressHint")} isForm>
-                    <CopyField label={text("community.address")} value={location.origin + routes.community(id)} />
+                <Panel title={text("community.url")} hint={text("community.urlHint")} isForm>
+                    <CopyField label={text("community.url")} value={location.origin + routes.community(id)} />
                 </Panel>
             )}
-            {!rights.isOwner && (
+            {!permissions.isOwner && (
                 <Panel>
                     <Row title={text("community.leave")} hint={text("community.leaveHint")}>
                         <Button onClick={() => openDialog({ kind: "leave", community: id })}>
@@ -75,7 +79,7 @@ function Card({
     );
 }
 
-function Facts({ community }: { community: Community }) {
+function DetailsForm({ community }: { community: Community }) {
     const { id, name, description } = community;
     const draft = useFormDraft(`community ${id}`, { name, description, public: community.public });
     const { value, change } = draft;
@@ -98,7 +102,7 @@ function Facts({ community }: { community: Community }) {
                 <Field
                     name="name"
                     label={text("community.name")}
-                    error={form.mistakes.name}
+                    error={form.errors.name}
                     value={value.name}
                     onChange={(event) => change({ name: event.currentTarget.value })}
                     autoComplete="off"
@@ -109,7 +113,7 @@ function Facts({ community }: { community: Community }) {
                     name="description"
                     label={text("community.about")}
                     hint={text("community.aboutHint", { count: ABOUT_CHARS_MAX - [...value.description].length })}
-                    error={form.mistakes.description}
+                    error={form.errors.description}
                     value={value.description}
                     onChange={(event) => change({ description: event.currentTarget.value })}
                     maxLength={ABOUT_CHARS_MAX}

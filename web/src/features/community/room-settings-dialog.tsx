@@ -89,7 +89,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                 <Field
                     name="name"
                     label={text("room.name")}
-                    error={form.mistakes.name}
+                    error={form.errors.name}
                     defaultValue={room.name}
                     autoComplete="off"
                     maxLength={100}
@@ -99,7 +99,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                     name="topic"
                     label={text("room.topic")}
                     hint={text("room.topicHint")}
-                    error={form.mistakes.topic}
+                    error={form.errors.topic}
                     defaultValue={room.topic}
                     autoComplete="off"
                     maxLength={1_024}
@@ -108,7 +108,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                     name="category"
                     label={text("room.category")}
                     hint={text("room.categoryHint")}
-                    error={form.mistakes.category}
+                    error={form.errors.category}
                     defaultValue={room.category ?? ""}
                     autoComplete="off"
                     maxLength={100}
@@ -123,7 +123,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                     name="slow"
                     label={text("room.slowMode")}
                     hint={text("room.slowModeHint")}
-                    error={form.mistakes.slow_mode_s}
+                    error={form.errors.slow_mode_s}
                     defaultValue={String(room.slowModeS)}
                 >
                     {[...new Set([...SLOW, room.slowModeS])]
@@ -134,7 +134,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                             </option>
                         ))}
                 </Select>
-                <ThreadFields room={room.id} mistakes={form.mistakes} />
+                <ThreadFields room={room.id} errors={form.errors} />
                 <PreviewField room={room.id} />
                 <Switch
                     name="private"

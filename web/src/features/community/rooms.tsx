@@ -2,8 +2,8 @@ import { asRefusal, type RoomEntry, updateRoom } from "@hubbub/sdk";
 import { Plus } from "lucide-react";
 import { useState } from "react";
 import { client, useRooms } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { Button } from "@/ui/button.tsx";
@@ -24,7 +24,7 @@ export function Rooms({ id }: SectionProps) {
         try {
             await updateRoom(client.api, room.id, { archived: false });
         } catch (error) {
-            toast(why(asRefusal(error)));
+            toast(errorMessage(asRefusal(error)));
         }
     };
     return (

@@ -1,7 +1,7 @@
 import type { CommunityId } from "@hubbub/sdk";
-import type { May } from "@/lib/rights.ts";
+import type { May } from "@/lib/permissions.ts";
 
-export interface CommunityRights {
+export interface CommunityPermissions {
     isOwner: boolean;
     may: May;
 }
@@ -9,5 +9,5 @@ export interface CommunityRights {
 /** The props of each section of a community's settings. */
 export interface SectionProps {
     id: CommunityId;
-    rights: CommunityRights;
+    permissions: CommunityPermissions;
 }

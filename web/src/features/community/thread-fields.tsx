@@ -3,14 +3,14 @@
 import type { RoomId, UpdateRoom } from "@hubbub/sdk";
 import { DAY, durationOf, HOUR } from "@/lib/duration.ts";
 import { text } from "@/lib/text/text.ts";
-import type { Mistakes, Values } from "@/lib/use-form.ts";
+import type { FormErrors, Values } from "@/lib/use-form.ts";
 import { useRoomDetails } from "@/parts/room/use-room-details.ts";
 import { Field, Select } from "@/ui/field.tsx";
 import { Switch } from "@/ui/switch.tsx";
 
 const IDLE = [HOUR, DAY, 3 * DAY, 7 * DAY, 30 * DAY];
 
-export function ThreadFields({ room: id, mistakes }: { room: RoomId; mistakes: Mistakes }) {
+export function ThreadFields({ room: id, errors }: { room: RoomId; errors: FormErrors }) {
     const room = useRoomDetails(id).value;
     if (!room) return null;
     const idle = room.auto_archive_s ?? 7 * DAY;
@@ -20,7 +20,7 @@ export function ThreadFields({ room: id, mistakes }: { room: RoomId; mistakes: M
                 name="tags"
                 label={text("forum.tags")}
                 hint={text("forum.tagsHint")}
-                error={mistakes.tags}
+                error={errors.tags}
                 defaultValue={room.tags?.join(", ") ?? ""}
                 autoComplete="off"
             />

@@ -1,7 +1,7 @@
 import { asRefusal, type CommunityId, type RoomEntry, type RoomId, updateRoom } from "@hubbub/sdk";
 import { useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
-import { why } from "@/lib/why.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { arranged, isSameOrder, type Placed, positioned } from "./room-order.ts";
 
@@ -30,7 +30,7 @@ export function useRoomOrder(community: CommunityId, rooms: readonly RoomEntry[]
                 changed.map(({ id, category, position }) => updateRoom(client.api, id, { category, position })),
             );
         } catch (error) {
-            toast(why(asRefusal(error)));
+            toast(errorMessage(asRefusal(error)));
         }
         await client.directory.read(community);
         // Unless it was moved on meanwhile.

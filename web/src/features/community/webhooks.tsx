@@ -39,8 +39,8 @@ function secretsOf({ name, path, secret }: MadeWebhook): Secrets {
     return path
         ? {
               title: name,
-              hint: text("webhooks.addressHint"),
-              values: [[text("webhooks.address"), location.origin + path]],
+              hint: text("webhooks.incomingUrlHint"),
+              values: [[text("webhooks.incomingUrl"), location.origin + path]],
           }
         : { title: name, hint: text("webhooks.secretHint"), values: [[text("webhooks.secret"), secret]] };
 }
@@ -156,12 +156,12 @@ export function Webhooks({ id }: SectionProps) {
                     run={create}
                     onClose={() => make(null)}
                 >
-                    {(mistakes) => (
+                    {(errors) => (
                         <>
                             <Field
                                 name="name"
                                 label={text("community.name")}
-                                error={mistakes.name}
+                                error={errors.name}
                                 maxLength={100}
                                 autoComplete="off"
                                 required
@@ -171,12 +171,12 @@ export function Webhooks({ id }: SectionProps) {
                                     name="url"
                                     type="url"
                                     label={text("webhooks.url")}
-                                    error={mistakes.url}
+                                    error={errors.url}
                                     placeholder="https://"
                                     required
                                 />
                             )}
-                            <Select name="room" label={text("webhooks.room")} error={mistakes.room}>
+                            <Select name="room" label={text("webhooks.room")} error={errors.room}>
                                 {making === "outgoing" && <option value="">{text("webhooks.allRooms")}</option>}
                                 {rooms
                                     .filter(({ kind }) => making === "outgoing" || kind !== "forum")

@@ -41,7 +41,7 @@ function Form({ id, page }: { id: CommunityId; page: WelcomePage }) {
                 <TextArea
                     name="text"
                     label={text("welcomePage.text")}
-                    error={form.mistakes.text}
+                    error={form.errors.text}
                     defaultValue={page.text}
                     maxLength={4_000}
                     rows={5}
@@ -50,7 +50,7 @@ function Form({ id, page }: { id: CommunityId; page: WelcomePage }) {
                     name="rules"
                     label={text("welcomePage.rules")}
                     hint={text("welcomePage.rulesHint")}
-                    error={form.mistakes.rules}
+                    error={form.errors.rules}
                     defaultValue={page.rules.join("\n")}
                     rows={6}
                 />

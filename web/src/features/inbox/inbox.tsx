@@ -1,10 +1,10 @@
 import { ChevronLeft } from "lucide-react";
 import { navigate } from "wouter/use-browser-location";
+import { goUp } from "@/lib/back-navigation.ts";
 import { useIsPhone } from "@/lib/media.ts";
 import { usePageTitle } from "@/lib/page-title.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { goUp } from "@/lib/trail.ts";
 import lists from "@/parts/lists/lists.module.css";
 import { IconButton } from "@/ui/button.tsx";
 import { Segments } from "@/ui/segments.tsx";

@@ -25,7 +25,7 @@ import { CardList } from "@/parts/lists/card-list.tsx";
 import css from "@/parts/lists/lists.module.css";
 import { ThreadCard } from "@/parts/lists/thread-card.tsx";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
-import { TextRoom } from "@/parts/roles/text-room.ts";
+import { SourceRoom } from "@/parts/roles/source-room.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -115,9 +115,9 @@ function ScheduledCard({ scheduled, onDeleted }: { scheduled: ScheduledMessage; 
                     <bdi>{useRoomName(room) || text("messages.someRoom")}</bdi>
                 </Link>
                 <p className={css.excerpt} dir="auto">
-                    <TextRoom value={room}>
+                    <SourceRoom value={room}>
                         <Markdown text={scheduled.text} inline />
-                    </TextRoom>
+                    </SourceRoom>
                 </p>
                 <p className={failure ? css.failure : css.meta}>
                     {failure

@@ -9,7 +9,7 @@ import css from "@/parts/lists/lists.module.css";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { PersonName } from "@/parts/person/person-name.tsx";
-import { TextRoom } from "@/parts/roles/text-room.ts";
+import { SourceRoom } from "@/parts/roles/source-room.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
 
 const EXCERPT_MAX = 300;
@@ -45,7 +45,7 @@ export function MessageCard({ room, message, place = "", note, isUnread = false,
                             {isUnread && <span className="visually-hidden">, {text("rooms.unread")}</span>}
                         </Link>
                         <p className={css.excerpt} dir="auto">
-                            <TextRoom value={room}>
+                            <SourceRoom value={room}>
                                 <Markdown
                                     text={
                                         message.text.length > EXCERPT_MAX
@@ -54,7 +54,7 @@ export function MessageCard({ room, message, place = "", note, isUnread = false,
                                     }
                                     inline
                                 />
-                            </TextRoom>
+                            </SourceRoom>
                         </p>
                     </>
                 ) : (

@@ -1,13 +1,13 @@
-/** Actions on a message, and which of them the person's rights in its room allow. */
+/** Actions on a message, and which of them the person's permissions in its room allow. */
 
 import { can, type Message, permissionsIn, type RoomId, type Seq } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
-import { focusComposer } from "@/lib/focus-writing.ts";
+import { focusComposer } from "@/lib/focus-composer.ts";
 import { setReply } from "@/lib/reply.ts";
 import { routes } from "@/lib/routes.ts";
-import { openStandIn } from "@/lib/stand-in.ts";
 import { createStore } from "@/lib/store.ts";
+import { openTempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/core.ts";
 import { awaitThreadField } from "@/parts/composer/thread-field.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -21,7 +21,7 @@ export interface Allowed {
     delete: boolean;
 }
 
-/** A view that calls this also calls `useRights`, to be redrawn when the rights change. */
+/** A view that calls this also calls `usePermissions`, to be redrawn when the permissions change. */
 export function allowedOn({ room, by, deleted, thread, poll, forwarded }: Message): Allowed {
     const entry = client.state.rooms.get().get(room);
     const permissions = permissionsIn(client.state, { room });
@@ -66,7 +66,7 @@ export function openThread({ room, seq, thread }: Message): void {
         navigate(routes.thread(room, thread.room));
         return;
     }
-    const held = openStandIn(`${room} ${seq}`, text("composer.thread"));
+    const held = openTempField(`${room} ${seq}`, text("composer.thread"));
     attempt(import("./start-thread.ts").then(({ startThread }) => startThread(room, seq, held)));
 }
 

@@ -1,11 +1,11 @@
 import { asRefusal } from "@hubbub/sdk";
 import { ChevronLeft, ChevronRight } from "lucide-react";
 import { type KeyboardEvent, useLayoutEffect, useRef, useState } from "react";
+import { errorMessage } from "@/lib/error-message.ts";
 import { language } from "@/lib/text/language.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { IconButton } from "@/ui/button.tsx";
-import { readingKey } from "@/ui/reading-key.ts";
+import { logicalKey } from "@/ui/logical-key.ts";
 import css from "./calendar.module.css";
 
 const WEEK = [0, 1, 2, 3, 4, 5, 6];
@@ -45,12 +45,12 @@ export function Calendar({ shown, onPick }: { shown: Date; onPick: (day: Date) =
         try {
             await onPick(day);
         } catch (error) {
-            setFailure(why(asRefusal(error)));
+            setFailure(errorMessage(asRefusal(error)));
             setBusy(false);
         }
     };
     const onKeyDown = (event: KeyboardEvent) => {
-        const step = STEPS[readingKey(event.key)];
+        const step = STEPS[logicalKey(event.key)];
         if (step) go(plus(chosen, step));
         else if (event.key === "PageUp") go(plusMonths(chosen, -1));
         else if (event.key === "PageDown") go(plusMonths(chosen, 1));

@@ -1,8 +1,8 @@
 import { asRefusal, type Message } from "@hubbub/sdk";
 import { useEffect, useRef, useState } from "react";
 import { client, useMe, useUser } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -34,7 +34,7 @@ export function DeleteDialog({ message, onClose }: { message: Message; onClose: 
             await client.delete(room, seq, reason.current?.querySelector("input")?.value.trim());
             onClose();
         } catch (error) {
-            setFailure(why(asRefusal(error)));
+            setFailure(errorMessage(asRefusal(error)));
             setBusy(false);
         }
     };

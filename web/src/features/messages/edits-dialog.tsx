@@ -1,9 +1,9 @@
 import { asRefusal, type Edit, listEdits, type Message } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { momentOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import { Loading } from "@/ui/states.tsx";
@@ -16,7 +16,7 @@ export function EditsDialog({ message, onClose }: { message: Message; onClose: (
     const [failure, setFailure] = useState("");
     // Another edit may come while this is open
     useEffect(() => {
-        listEdits(client.api, room, seq).then(setEdits, (error) => setFailure(why(asRefusal(error))));
+        listEdits(client.api, room, seq).then(setEdits, (error) => setFailure(errorMessage(asRefusal(error))));
     }, [room, seq, edited_at]);
     const texts = [...(edits ?? [])].reverse();
     return (

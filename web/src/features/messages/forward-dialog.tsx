@@ -29,13 +29,13 @@ export default function ForwardDialog({ room, seq, onClose }: { room: RoomId; se
     };
     return (
         <Confirm title={text("forward.title")} action={text("forward.action")} run={forward} onClose={onClose}>
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     <Select
                         name="to"
                         label={text("forward.to")}
                         hint={text("forward.hint")}
-                        error={mistakes.to}
+                        error={errors.to}
                         defaultValue=""
                         required
                     >

@@ -1,7 +1,7 @@
 import type { Seq } from "@hubbub/sdk";
 import { jumpTo } from "@/lib/jump.ts";
+import { Announcer, DayPill, PresentPill, RoomNotices, UnreadPill } from "./deferred-views.ts";
 import { countAfter } from "./entries.ts";
-import { Announcer, DayPill, PresentPill, RoomNotices, UnreadPill } from "./later.ts";
 import type { ListState } from "./list-state.ts";
 import type { NoticesBetween } from "./notices.tsx";
 import { useKeys } from "./use-keys.ts";
@@ -9,7 +9,7 @@ import { useKeys } from "./use-keys.ts";
 interface ListOverlaysProps extends ListState {
     /** The last message that the reader has seen at the end of the list. */
     seen: Seq;
-    /** The message that the address names is still loading. */
+    /** The message that the URL names is still loading. */
     isWaiting: boolean;
     focused: string | null;
     setFocused: (key: string | null) => void;
@@ -19,7 +19,7 @@ interface ListOverlaysProps extends ListState {
 
 /** The pills that float over a list, its keys, its announcer and its notices. Loaded after the messages are on screen. */
 export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ...list }: ListOverlaysProps) {
-    const { room, line, entries, me, scroller, rows, latch, unread } = list;
+    const { room, line, entries, me, scroller, rows, autoScroll, unread } = list;
     useKeys(list);
     return (
         <>
@@ -30,7 +30,7 @@ export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ..
                     onDismiss={unread.onDismiss}
                 />
             )}
-            <PresentPill latch={latch} news={countAfter(line.messages, seen, me)} onGo={onPresent} />
+            <PresentPill autoScroll={autoScroll} news={countAfter(line.messages, seen, me)} onGo={onPresent} />
             <Announcer room={room} />
             <RoomNotices room={room} line={line} onChange={onNotices} />
         </>

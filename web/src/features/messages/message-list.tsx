@@ -3,11 +3,11 @@
 import type { RoomId, Seq, Timeline } from "@hubbub/sdk";
 import { lazy, type ReactNode, useEffect, useRef, useState } from "react";
 import { useMe } from "@/lib/client.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { roomIsReadable, soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { openedTool } from "./actions.ts";
 import { DrawnRows } from "./drawn-rows.tsx";
 import { type Entry, keyOf } from "./entries.ts";
@@ -15,18 +15,18 @@ import type { ListState } from "./list-state.ts";
 import css from "./message-list.module.css";
 import { RoomStart } from "./room-start.tsx";
 import { Skeleton } from "./skeleton.tsx";
+import { useAutoScroll } from "./use-auto-scroll.ts";
 import { useDrawRow } from "./use-draw-row.tsx";
-import { useEntries, usePacedTimeline } from "./use-entries.ts";
+import { useEntries, useThrottledTimeline } from "./use-entries.ts";
 import { useFollowing } from "./use-following.ts";
+import { useJumpToPresent } from "./use-jump-to-present.ts";
 import { useJumps } from "./use-jumps.ts";
-import { useLatch } from "./use-latch.ts";
 import { forgetMessages } from "./use-message.ts";
 import { useNotices } from "./use-notices.ts";
 import { usePages } from "./use-pages.ts";
 import { usePointer } from "./use-pointer.ts";
 import { useAuthorsPresence } from "./use-presence.ts";
 import { useRowWindow } from "./use-row-window.ts";
-import { useToPresent } from "./use-to-present.ts";
 import { useUnread } from "./use-unread.ts";
 
 const ListOverlays = soon(() => import("./list-overlays.tsx"));
@@ -34,16 +34,16 @@ const Tools = lazy(() => import("./tools.tsx"));
 
 interface MessageListProps {
     room: RoomId;
-    /** The message that the address names. */
+    /** The message that the URL names. */
     target?: Seq | null;
-    /** While a pane is open the address names no message, but the list keeps its position. */
+    /** While a pane is open the URL names no message, but the list keeps its position. */
     hasPane?: boolean;
     /** Shown above the first message, in place of the room's introduction. */
     start?: ReactNode;
 }
 
 export function MessageList(props: MessageListProps) {
-    const { line, isBusy } = usePacedTimeline(props.room);
+    const { line, isBusy } = useThrottledTimeline(props.room);
     const entries = useEntries(line);
     if (!line.loaded && !entries.length) {
         return (
@@ -64,19 +64,19 @@ interface RowsProps extends MessageListProps {
 function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: RowsProps) {
     const me = useMe()?.id ?? "";
     const scroller = useRef<HTMLDivElement>(null);
-    const facts = useRoomFacts(room);
+    const metadata = useRoomMetadata(room);
     const unread = useUnread(room, line, entries, me);
     const opensAt = target === null ? entries[unread.index] : undefined;
-    const latch = useLatch(scroller, target === null && !opensAt);
-    latch.moreAfter = line.moreAfter;
-    const rows = useRowWindow(latch, opensAt, isBusy);
-    const list: ListState = { room, target, line, entries, me, scroller, rows, latch, unread };
-    const { look, failure, retry } = usePages(room, line, scroller);
+    const autoScroll = useAutoScroll(scroller, target === null && !opensAt);
+    autoScroll.moreAfter = line.moreAfter;
+    const rows = useRowWindow(autoScroll, opensAt, isBusy);
+    const list: ListState = { room, target, line, entries, me, scroller, rows, autoScroll, unread };
+    const { loadIfNeeded, failure, retry } = usePages(room, line, scroller);
     const { flashed, isWaiting } = useJumps(list);
     const [focused, setFocused] = useState<string | null>(null);
     const { active, isUsed, use, props: pointer } = usePointer();
     const [noticesAt, setNotices] = useNotices(list);
-    const toPresent = useToPresent(list, hasPane);
+    const toPresent = useJumpToPresent(list, hasPane);
     const draw = useDrawRow(list, noticesAt, flashed, !!start);
     const seen = useFollowing(list);
     useAuthorsPresence(line.messages);
@@ -92,7 +92,9 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                 className={css.scroller}
                 role="log"
                 aria-live="off"
-                aria-label={text("messages.label", { room: start ? text("messages.threadTitle") : nameOfRoom(facts) })}
+                aria-label={text("messages.label", {
+                    room: start ? text("messages.threadTitle") : nameOfRoom(metadata),
+                })}
                 // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and the arrow keys move between its rows
                 tabIndex={0}
                 data-list={room}
@@ -102,7 +104,7 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                 onScroll={() => {
                     rows.scrolled();
                     if (unread.isFar && rows.inView[0] <= unread.index) unread.onDismiss();
-                    look();
+                    loadIfNeeded();
                 }}
             >
                 <div className={css.above}>
@@ -130,7 +132,7 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                     <Skeleton />
                 </div>
             )}
-            <Part instead={null}>
+            <Boundary instead={null}>
                 <ListOverlays
                     {...list}
                     seen={seen}
@@ -140,11 +142,11 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                     onPresent={toPresent}
                     onNotices={setNotices}
                 />
-            </Part>
+            </Boundary>
             {isUsed && (
-                <Part instead={null}>
+                <Boundary instead={null}>
                     <Tools room={room} active={active} />
-                </Part>
+                </Boundary>
             )}
         </div>
     );

@@ -30,8 +30,8 @@ import { openDialog } from "@/parts/room/open-dialog.ts";
 import { markUnread } from "@/parts/room/sync-marks.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Floating } from "@/ui/floating.tsx";
+import { logicalKey } from "@/ui/logical-key.ts";
 import menu from "@/ui/menu.module.css";
-import { readingKey } from "@/ui/reading-key.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { allowedOn, answer, openedTool, openThread, parentOf, react } from "./actions.ts";
 import css from "./message-menu.module.css";
@@ -66,7 +66,7 @@ export function MessageMenu({ message, list, at, onClose }: MessageMenuProps) {
     const onKeyDown = (event: KeyboardEvent<HTMLDivElement>) => {
         const entries = [...event.currentTarget.querySelectorAll<HTMLElement>("button")];
         const from = entries.indexOf(document.activeElement as HTMLElement);
-        const step = STEPS[readingKey(event.key)];
+        const step = STEPS[logicalKey(event.key)];
         if (step) entries.at((from + step) % entries.length)?.focus();
         else if (event.key === "Home") entries[0]?.focus();
         else if (event.key === "End") entries.at(-1)?.focus();
@@ -129,7 +129,7 @@ export function MessageMenu({ message, list, at, onClose }: MessageMenuProps) {
     );
 }
 
-/** The address of a message. One of a thread stands beside the room that the thread is in. */
+/** The URL of a message. One of a thread stands beside the room that the thread is in. */
 function linkTo(room: RoomId, seq: Seq): string {
     const parent = parentOf(room);
     return location.origin + (parent ? routes.thread(parent, room, seq) : routes.message(room, seq));

@@ -4,7 +4,7 @@ import { lazy, memo, type ReactNode, useState } from "react";
 import { blockedPeople } from "@/lib/blocked.ts";
 import { client, useUser, useValue } from "@/lib/client.ts";
 import { stopEditing } from "@/lib/editing.ts";
-import { focusComposer } from "@/lib/focus-writing.ts";
+import { focusComposer } from "@/lib/focus-composer.ts";
 import { momentOf, timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/core.ts";
 import { Attachments } from "@/parts/files/attachments.tsx";
@@ -12,7 +12,7 @@ import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { Avatar } from "@/ui/avatar.tsx";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { openedTool } from "./actions.ts";
 import { type Entry, isMessage, isQuiet, keyOf, timeOfEntry } from "./entries.ts";
 import css from "./message-row.module.css";
@@ -21,11 +21,11 @@ import { Reactions } from "./reactions.tsx";
 import { Separator } from "./separator.tsx";
 import { ThreadSummary } from "./thread-summary.tsx";
 
-const OutgoingNote = lazy(() => import("./later.ts").then((later) => ({ default: later.OutgoingNote })));
-const BlockedNote = lazy(() => import("./later.ts").then((later) => ({ default: later.BlockedNote })));
-const LinkPreviews = lazy(() => import("./later.ts").then((later) => ({ default: later.LinkPreviews })));
+const OutgoingNote = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.OutgoingNote })));
+const BlockedNote = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.BlockedNote })));
+const LinkPreviews = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.LinkPreviews })));
 const Poll = lazy(() => import("./poll.tsx"));
-const Origin = lazy(() => import("./origin.tsx"));
+const ForwardedFrom = lazy(() => import("./forwarded-from.tsx"));
 const MessageEditor = lazy(() => import("@/parts/composer/message-editor.tsx"));
 
 interface MessageRowProps {
@@ -132,9 +132,9 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
     const [isShown, setShown] = useState(false);
     if (isBlocked && !isShown && !deleted) {
         return (
-            <Part instead={null}>
+            <Boundary instead={null}>
                 <BlockedNote onShow={() => setShown(true)} />
-            </Part>
+            </Boundary>
         );
     }
     const close = (end?: "delete" | "saved") => {
@@ -147,7 +147,7 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
             {pinned && !isFirst && <Pinned />}
             {deleted && <p className={css.deleted}>{text("messages.deleted")}</p>}
             {!deleted && isEditing && (
-                <Part instead={<Markdown text={message.text} />} onFail={close}>
+                <Boundary instead={<Markdown text={message.text} />} onFail={close}>
                     <MessageEditor
                         room={room}
                         seq={seq}
@@ -155,25 +155,25 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
                         mayBeEmpty={message.files.length > 0}
                         onDone={close}
                     />
-                </Part>
+                </Boundary>
             )}
             {!deleted && message.forwarded && (
-                <Part instead={<p>&nbsp;</p>}>
-                    <Origin room={room} from={message.forwarded} />
-                </Part>
+                <Boundary instead={<p>&nbsp;</p>}>
+                    <ForwardedFrom room={room} from={message.forwarded} />
+                </Boundary>
             )}
             {!deleted && !isEditing && <Words text={message.text} end={edited_at && <Edited message={message} />} />}
             {message.text.includes("://") && (
-                <Part instead={null}>
+                <Boundary instead={null}>
                     <LinkPreviews message={message} />
-                </Part>
+                </Boundary>
             )}
             {message.files.length > 0 && <Attachments room={room} files={message.files} />}
             {!deleted && !!message.files_removed && <p className={css.deleted}>{text("messages.fileRemoved")}</p>}
             {!deleted && message.poll && (
-                <Part>
+                <Boundary>
                     <Poll message={message} poll={message.poll} />
-                </Part>
+                </Boundary>
             )}
             {reactions.length > 0 && <Reactions message={message} />}
             {thread && !isInThread && <ThreadSummary room={room} thread={thread} />}
@@ -221,9 +221,9 @@ function Draft({ room, outgoing }: { room: RoomId; outgoing: Outgoing }) {
         <>
             <Words text={outgoing.text} />
             {outgoing.files && <Attachments room={room} files={outgoing.files} />}
-            <Part instead={null}>
+            <Boundary instead={null}>
                 <OutgoingNote room={room} outgoing={outgoing} />
-            </Part>
+            </Boundary>
         </>
     );
 }

@@ -26,12 +26,12 @@ export default function NewPollDialog({ room, onClose }: { room: RoomId; onClose
     };
     return (
         <Confirm title={text("polls.new")} action={text("polls.send")} run={create} onClose={onClose}>
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     <Field
                         name="text"
                         label={text("polls.question")}
-                        error={mistakes.text}
+                        error={errors.text}
                         maxLength={300}
                         autoComplete="off"
                         required
@@ -40,7 +40,7 @@ export default function NewPollDialog({ room, onClose }: { room: RoomId; onClose
                         name="poll.answers"
                         label={text("polls.answers")}
                         hint={text("polls.answersHint")}
-                        error={mistakes["poll.answers"]}
+                        error={errors["poll.answers"]}
                         rows={4}
                         required
                     />
@@ -49,7 +49,7 @@ export default function NewPollDialog({ room, onClose }: { room: RoomId; onClose
                         label={text("polls.length")}
                         choices={LENGTHS}
                         initial={DAY}
-                        mistakes={mistakes}
+                        errors={errors}
                     />
                     <Switch name="multiple" label={text("polls.multiple")} />
                 </>

@@ -7,7 +7,7 @@ import { Link } from "wouter";
 import { client, useConnection, useValue } from "@/lib/client.ts";
 import { isSameDay, momentOf, timeOf } from "@/lib/format.ts";
 import { jumpTo } from "@/lib/jump.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { language } from "@/lib/text/language.ts";
 import { rich } from "@/lib/text/rich.tsx";
@@ -54,7 +54,7 @@ interface RoomNoticesProps {
 export function RoomNotices({ room, line, onChange }: RoomNoticesProps) {
     const notices = useMemo(() => noticesOf(room), [room]);
     const { phase } = useConnection();
-    const isDirect = useRoomFacts(room)?.kind === "dm";
+    const isDirect = useRoomMetadata(room)?.kind === "dm";
     const known = useValue(notices);
     useEffect(() => {
         if (phase === "ready") notices.follow(line);

@@ -3,8 +3,8 @@ import { CircleAlert, Clock } from "lucide-react";
 import { useEffect, useReducer } from "react";
 import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import css from "./message-row.module.css";
 
 /** Where a message is on its way, or why it did not arrive and what can be done. */
@@ -24,7 +24,7 @@ export function OutgoingNote({ room, outgoing }: { room: RoomId; outgoing: Outgo
         <p className={`${css.note} ${css.refused}`} role="alert">
             <CircleAlert size={14} aria-hidden="true" />
             <span>
-                {text("messages.notSent")} {refusal && why(refusal)}
+                {text("messages.notSent")} {refusal && errorMessage(refusal)}
             </span>
             <button type="button" onClick={() => client.retry(room, key)}>
                 {text("common.retry")}

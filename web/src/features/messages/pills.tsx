@@ -1,20 +1,20 @@
 import { ArrowDown, ArrowUp, X } from "lucide-react";
 import { useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
-import type { Latch } from "./latch.ts";
+import type { AutoScroll } from "./auto-scroll.ts";
 import css from "./pills.module.css";
 
 interface PresentPillProps {
-    latch: Latch;
+    autoScroll: AutoScroll;
     /** Messages of others that came below. */
     news: number;
     onGo: () => void;
 }
 
 /** Leads back to the end of the room. */
-export function PresentPill({ latch, news, onGo }: PresentPillProps) {
-    const isFollowing = useValue(latch.isFollowing);
-    const isFar = useValue(latch.isFar);
+export function PresentPill({ autoScroll, news, onGo }: PresentPillProps) {
+    const isFollowing = useValue(autoScroll.isFollowing);
+    const isFar = useValue(autoScroll.isFar);
     if (isFollowing || (!isFar && !news)) return null;
     return (
         <button type="button" className={`${css.pill} ${css.below} ${news ? css.new : ""}`} onClick={onGo}>

@@ -3,7 +3,7 @@ import { Pin, PinOff } from "lucide-react";
 import { useCallback, useEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
@@ -55,7 +55,7 @@ export default function PinsPane({ room }: { room: RoomId }) {
 
 function Pinned({ message }: { message: Message }) {
     const { room, seq } = message;
-    useRights({ room });
+    usePermissions({ room });
     return (
         <>
             <Excerpt message={message} isWhole />

@@ -2,7 +2,7 @@ import { closePoll, type Message, type PollResults, vote } from "@hubbub/sdk";
 import { useEffect, useId, useRef, useState } from "react";
 import { client, useMe } from "@/lib/client.ts";
 import { numberOf, shortMomentOf } from "@/lib/format.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
@@ -30,7 +30,7 @@ export default function Poll({
     message: Message;
     poll: PollResults;
 }) {
-    const [may, name, isMine] = [useRights({ room }), useId(), useMe()?.id === by];
+    const [may, name, isMine] = [usePermissions({ room }), useId(), useMe()?.id === by];
     const isClosed = useHasPassed(poll.closes_at);
     // The vote that is on its way. Votes are sent one after the other, so that the last click counts.
     const [sent, setSent] = useState<readonly number[] | null>(null);

@@ -1,8 +1,8 @@
 import { asRefusal, listReacted, type Message, type User } from "@hubbub/sdk";
 import { useCallback, useEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
@@ -53,7 +53,7 @@ function People({ message: { room, seq }, emoji }: { message: Message; emoji: st
                 setNext(page.next);
                 setFailure("");
             } catch (error) {
-                setFailure(why(asRefusal(error)));
+                setFailure(errorMessage(asRefusal(error)));
             }
         },
         [room, seq, emoji],

@@ -1,7 +1,7 @@
 import type { Message, Reaction, RoomId, Seq } from "@hubbub/sdk";
 import { SmilePlus } from "lucide-react";
 import { useRef } from "react";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/core.ts";
 import { EmojiName } from "@/parts/markdown/emoji-name.tsx";
 import { allowedOn, openedTool, react } from "./actions.ts";
@@ -9,7 +9,7 @@ import css from "./reactions.module.css";
 
 export function Reactions({ message }: { message: Message }) {
     const { room, seq, reactions } = message;
-    useRights({ room });
+    usePermissions({ room });
     const isAllowed = allowedOn(message).react;
     return (
         <ul className={css.reactions} aria-label={text("messages.reactions")}>
@@ -49,7 +49,7 @@ function Chip({ room, seq, reaction, isAllowed }: ChipProps) {
     const chip = useRef<HTMLButtonElement>(null);
     /** Loads who reacted on hover, in time for the tooltip. */
     const learn = async () => {
-        const { whoReacted } = await import("./later.ts");
+        const { whoReacted } = await import("./deferred-views.ts");
         const who = await whoReacted(room, seq, reaction);
         if (chip.current && who) chip.current.dataset.tip = who;
     };

@@ -14,7 +14,7 @@ export default function RemindDialog({ room, seq, onClose }: { room: RoomId; seq
     };
     return (
         <Confirm title={text("saved.remind")} action={text("common.save")} run={remind} onClose={onClose}>
-            {(mistakes) => <TimeField name="remind_at" label={text("when.label")} error={mistakes.remind_at} />}
+            {(errors) => <TimeField name="remind_at" label={text("when.label")} error={errors.remind_at} />}
         </Confirm>
     );
 }

@@ -1,8 +1,8 @@
 import { isConversation, type Refusal, type RoomId } from "@hubbub/sdk";
 import { Hash, Lock, Megaphone, MessagesSquare } from "lucide-react";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { errorMessage } from "@/lib/error-message.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { text } from "@/lib/text/core.ts";
-import { why } from "@/lib/why.ts";
 import { ConversationAvatar } from "@/parts/room/conversation-avatar.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Button } from "@/ui/button.tsx";
@@ -20,11 +20,11 @@ interface RoomStartProps {
 
 /** Above the first message: where the room begins. */
 export function RoomStart({ room, isEmpty, isLoading, failure, onRetry }: RoomStartProps) {
-    const entry = useRoomFacts(room);
+    const entry = useRoomMetadata(room);
     if (failure) {
         return (
             <div className={css.start} role="alert">
-                <p>{why(failure)}</p>
+                <p>{errorMessage(failure)}</p>
                 <Button onClick={onRetry}>{text("common.retry")}</Button>
             </div>
         );

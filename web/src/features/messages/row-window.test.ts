@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, vi } from "vitest";
+import { AutoScroll } from "./auto-scroll.ts";
 import type { Entry } from "./entries.ts";
-import { Latch } from "./latch.ts";
 import { RowWindow } from "./row-window.ts";
 
 /** No row is as high as it is taken to be. */
@@ -8,7 +8,7 @@ const heightOf = (seq: number) => 24 + ((seq * 37) % 90);
 const SCREEN_PX = 600;
 
 let entries: Entry[];
-let latch: Latch;
+let autoScroll: AutoScroll;
 let rows: RowWindow;
 let scroller: HTMLElement;
 let box: HTMLElement;
@@ -74,8 +74,8 @@ beforeEach(() => {
             scrolled = Math.max(0, Math.min(to, full() - SCREEN_PX));
         },
     });
-    latch = new Latch(() => scroller, true);
-    rows = new RowWindow(latch);
+    autoScroll = new AutoScroll(() => scroller, true);
+    rows = new RowWindow(autoScroll);
     rows.attach(box, draw);
     draw();
 });
@@ -90,7 +90,7 @@ it("begins with what fills the screen at the end, and draws more when that was s
 
 it("keeps still what is on screen while one scrolls up and down", () => {
     rows.seen();
-    latch.release();
+    autoScroll.release();
     for (const px of [...Array(120).fill(-150), ...Array(60).fill(170)]) {
         const before = onScreen();
         scrollBy(px);
@@ -107,7 +107,7 @@ it("can be pressed while it moves by itself, and soon after somebody has scrolle
     draw();
     rows.scrolled();
     expect(isPressed()).toBe(true);
-    latch.release();
+    autoScroll.release();
     scrollBy(-50);
     expect(isPressed()).toBe(false);
     vi.advanceTimersByTime(200);
@@ -116,7 +116,7 @@ it("can be pressed while it moves by itself, and soon after somebody has scrolle
 });
 
 it("keeps still what is on screen while older messages come above it", () => {
-    latch.release();
+    autoScroll.release();
     scrollBy(-100_000);
     expect(onScreen().has("1000")).toBe(true);
     const before = onScreen();
@@ -140,5 +140,5 @@ it("goes to a row that was not drawn", () => {
     expect(onScreen().get("1040")).toBeGreaterThan(SCREEN_PX * 0.3);
     expect(onScreen().get("1040")).toBeLessThan(SCREEN_PX * 0.6);
     expectCovered();
-    expect(latch.isFollowing.get()).toBe(false);
+    expect(autoScroll.isFollowing.get()).toBe(false);
 });

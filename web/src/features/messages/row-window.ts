@@ -5,8 +5,8 @@
  * room as they are taken to need. Where that was wrong the room is corrected, and what is on screen does not move.
  */
 
+import type { AutoScroll } from "./auto-scroll.ts";
 import { type Entry, indexOfSeq } from "./entries.ts";
-import type { Latch } from "./latch.ts";
 
 /** How high a row is taken to be until some were seen. */
 const ROW_PX = 48;
@@ -79,7 +79,7 @@ export class RowWindow {
     private redraw = () => {};
 
     constructor(
-        private readonly latch: Latch,
+        private readonly autoScroll: AutoScroll,
         /** The row to be gone to. */
         private goal: { seq: number; align: Align } | null = null,
     ) {}
@@ -95,7 +95,7 @@ export class RowWindow {
         for (const element of [scroller, ...scroller.children]) observer.observe(element);
         addEventListener("resize", this.resized);
         scroller.addEventListener("pointermove", this.pointed);
-        const end = this.latch.isFollowing.subscribe(() => this.latch.isStaying && redraw());
+        const end = this.autoScroll.isFollowing.subscribe(() => this.autoScroll.isStaying && redraw());
         return () => {
             observer.disconnect();
             removeEventListener("resize", this.resized);
@@ -117,7 +117,7 @@ export class RowWindow {
         const { length } = entries;
         const [first, last] = this.ends;
         const from = indexOfSeq(entries, first);
-        const to = this.latch.isStaying || last === Infinity ? length : indexOfSeq(entries, last + 1);
+        const to = this.autoScroll.isStaying || last === Infinity ? length : indexOfSeq(entries, last + 1);
         const isKnown = this.entries.length > 0 && from < to;
         if (this.goal) {
             const at = Math.min(indexOfSeq(entries, this.goal.seq), length - 1);
@@ -126,7 +126,7 @@ export class RowWindow {
         }
         // While the end is followed, rows that it pushes out are left alone until there are many.
         const most = 20 + (1.5 * (viewPx + BEYOND_PX)) / this.rowPx;
-        if (isKnown && (!this.latch.isStaying || to - from <= most)) return [from, to];
+        if (isKnown && (!this.autoScroll.isStaying || to - from <= most)) return [from, to];
         return to < length ? [to, fillDown(entries, to, viewPx)] : [fillUp(entries, length, viewPx), length];
     }
 
@@ -138,7 +138,7 @@ export class RowWindow {
         if (!isSame) this.looks = 0;
         this.entries = entries;
         this.part = part;
-        this.ends = [placeOf(entries[from]), this.latch.isStaying ? Infinity : placeOf(entries[to - 1])];
+        this.ends = [placeOf(entries[from]), this.autoScroll.isStaying ? Infinity : placeOf(entries[to - 1])];
         if (!this.scroller) return;
         const guess = from * this.rowPx;
         let before = this.nextBefore ?? this.before + moved * this.rowPx;
@@ -150,7 +150,7 @@ export class RowWindow {
         const { goal } = this;
         this.goal = null;
         if (goal) this.arrive(goal);
-        else if (this.latch.isStaying) this.latch.stay();
+        else if (this.autoScroll.isStaying) this.autoScroll.stay();
         else this.keepStill(isSame);
         this.note();
         this.look();
@@ -158,7 +158,7 @@ export class RowWindow {
 
     /** Goes to a row and stays there. */
     jump(index: number, align: Align): void {
-        if (align !== "nearest") this.latch.isFollowing.set(false);
+        if (align !== "nearest") this.autoScroll.isFollowing.set(false);
         this.goal = { seq: placeOf(this.entries[index]), align };
         this.looks = 0;
         this.jumps++;
@@ -170,7 +170,7 @@ export class RowWindow {
         this.looks = 0;
         // A scroll that only corrects the position leaves the rows clickable.
         if (this.isBusy || this.anchor?.scrollTop !== this.scroller.scrollTop) this.suspendHover();
-        this.latch.scrolled();
+        this.autoScroll.scrolled();
         this.note();
         this.look();
     }
@@ -208,7 +208,7 @@ export class RowWindow {
         if (this.isHidden) return;
         if (scroller.clientHeight !== viewPx) this.looks = 0;
         if (this.goal) this.drawn(this.entries, this.part);
-        else if (this.latch.isStaying) this.latch.stay();
+        else if (this.autoScroll.isStaying) this.autoScroll.stay();
         else if (isHidden && anchor) scroller.scrollTop = anchor.scrollTop + this.topOf(anchor.row) - anchor.top;
         // At the top one sees what grows there.
         else if (scroller.scrollTop > 0) this.keepStill(true);
@@ -284,7 +284,7 @@ export class RowWindow {
         if (align === "nearest") scroller.scrollTop = Math.min(Math.max(scrollTop, toEnd), top);
         else if (align === "start" || height > clientHeight * 0.6) scroller.scrollTop = top - ABOVE_PX;
         else scroller.scrollTop = (top + toEnd) / 2;
-        this.latch.arrived();
+        this.autoScroll.arrived();
     }
 
     /** Draws more where the reader gets to the end of what is drawn, and less where that is far away. */
@@ -295,7 +295,7 @@ export class RowWindow {
         const { scrollTop, clientHeight } = scroller;
         const [top, end] = [this.topOf(first), this.topOf(last) + last.getBoundingClientRect().height];
         const [above, below] = [scrollTop - top, end - scrollTop - clientHeight];
-        const { isStaying } = this.latch;
+        const { isStaying } = this.autoScroll;
         const beyond = this.isSeen && !(this.isBusy && isStaying) ? BEYOND_PX : 0;
         const rowsOf = (px: number) => Math.ceil(px / this.rowPx);
         const start = top - this.before;

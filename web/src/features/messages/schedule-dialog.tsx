@@ -35,12 +35,12 @@ export default function ScheduleDialog({ room, text: initial, scheduled, onClose
     };
     return (
         <Confirm title={text("scheduled.title")} action={text("scheduled.action")} run={schedule} onClose={onClose}>
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     <TextArea
                         name="text"
                         label={text("scheduled.text")}
-                        error={mistakes.text}
+                        error={errors.text}
                         defaultValue={initial}
                         rows={4}
                         required
@@ -48,7 +48,7 @@ export default function ScheduleDialog({ room, text: initial, scheduled, onClose
                     <TimeField
                         name="send_at"
                         label={text("when.label")}
-                        error={mistakes.send_at}
+                        error={errors.send_at}
                         initial={scheduled?.failure ? undefined : scheduled?.send_at}
                     />
                 </>

@@ -1,7 +1,7 @@
 import type { RoomId, Seq, Timestamp } from "@hubbub/sdk";
 import { ChevronDown } from "lucide-react";
-import { useAging } from "@/lib/aging.ts";
 import { dayLabel } from "@/lib/format.ts";
+import { useLiveText } from "@/lib/live-text.ts";
 import { text } from "@/lib/text/core.ts";
 import { openedTool } from "./actions.ts";
 import css from "./separator.module.css";
@@ -35,7 +35,7 @@ export function DayButton({ room, seq, ts }: DayProps) {
                 openedTool.set({ kind: "calendar", room, seq, at: currentTarget.getBoundingClientRect() })
             }
         >
-            {useAging(() => dayLabel(ts))}
+            {useLiveText(() => dayLabel(ts))}
             <ChevronDown size={14} aria-hidden="true" />
         </button>
     );

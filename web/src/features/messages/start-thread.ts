@@ -2,7 +2,7 @@ import { asRefusal, type RoomId, type Seq } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { type StandIn, standIn } from "@/lib/stand-in.ts";
+import { type TempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { sendOrKeep } from "@/parts/composer/send.ts";
 import { passTo } from "@/parts/composer/thread-field.ts";
@@ -12,16 +12,16 @@ import { toast } from "@/ui/toasts.tsx";
 const TRIES_MAX = 5;
 
 /** Stand-ins whose thread is being made: the action may be chosen twice. */
-const starting = new WeakSet<StandIn>();
+const starting = new WeakSet<TempField>();
 
 /** Has the thread of a message made, and opens it. If that is refused, `held` stays on screen with what was typed. */
-export async function startThread(room: RoomId, seq: Seq, held: StandIn): Promise<void> {
+export async function startThread(room: RoomId, seq: Seq, held: TempField): Promise<void> {
     if (starting.has(held)) return;
     starting.add(held);
     try {
-        const thread = await make(room, seq, () => standIn.get() === held || held.area.value !== "");
+        const thread = await make(room, seq, () => tempField.get() === held || held.area.value !== "");
         if (!thread) return;
-        if (standIn.get() !== held) return sendOrKeep(thread, held.parts());
+        if (tempField.get() !== held) return sendOrKeep(thread, held.parts());
         passTo(thread, held);
         navigate(routes.thread(room, thread));
     } finally {

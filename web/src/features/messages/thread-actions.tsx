@@ -2,8 +2,8 @@ import { followThread, type RoomId, readFollowing, type UpdateRoom, updateRoom }
 import { BellPlus, BellRing, Ellipsis } from "lucide-react";
 import { client, useMe } from "@/lib/client.ts";
 import { changes, useReload } from "@/lib/on-change.ts";
-import { useRights } from "@/lib/rights.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { usePermissions } from "@/lib/permissions.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { levelItems } from "@/parts/room/level-items.ts";
@@ -18,8 +18,8 @@ export function ThreadActions({ thread }: { thread: RoomId }) {
     const follow = useLoaded(thread, () => readFollowing(client.api, thread));
     useReload(changes("threads"), follow.reload);
     const { value: room, change } = useRoomDetails(thread);
-    const [may, me] = [useRights({ room: thread }), useMe()?.id];
-    const isInForum = useRoomFacts(room?.parent?.room ?? "")?.kind === "forum";
+    const [may, me] = [usePermissions({ room: thread }), useMe()?.id];
+    const isInForum = useRoomMetadata(room?.parent?.room ?? "")?.kind === "forum";
     const isFollowing = follow.value?.following ?? false;
     const toggle = () =>
         attempt(

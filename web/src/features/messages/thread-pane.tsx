@@ -1,13 +1,13 @@
 import { asRefusal, type Refusal, type Room, type RoomId, readRoom, type Seq } from "@hubbub/sdk";
 import { useEffect, useLayoutEffect, useState } from "react";
 import { client, useMe, useValue } from "@/lib/client.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
-import { dropStandIn, standIn } from "@/lib/stand-in.ts";
+import { dropTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
 import ComposerTools from "@/parts/composer/composer-tools.tsx";
-import { useClosed } from "@/parts/composer/use-closed.ts";
+import { useReadOnlyReason } from "@/parts/composer/use-read-only-reason.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import { Pane } from "@/ui/pane.tsx";
@@ -23,16 +23,16 @@ import { useMessage } from "./use-message.ts";
 interface ThreadPaneProps {
     room: RoomId;
     thread: RoomId;
-    /** The reply that the address names. */
+    /** The reply that the URL names. */
     target?: Seq | null;
-    /** The address to go to on closing; defaults to the room. */
+    /** The URL to go to on closing; defaults to the room. */
     back?: string;
 }
 
 /** A thread beside its room: the message it began with, the replies, and a composer. */
 export default function ThreadPane({ room, thread, target = null, back = routes.room(room) }: ThreadPaneProps) {
     useEffect(() => client.timelines.open(thread), [thread]);
-    const known = useRoomFacts(thread);
+    const known = useRoomMetadata(thread);
     const [found, setFound] = useState<Room | null>(null);
     const [failure, setFailure] = useState<Refusal | null>(null);
     const refusal = useValue(client.state.failures.of(thread)) ?? failure;
@@ -42,11 +42,11 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
         if (!isKnown) readRoom(client.api, thread).then(setFound, (error) => setFailure(asRefusal(error)));
     }, [thread, isKnown]);
     const { parent, name: title } = known ?? found ?? { parent: null, name: "" };
-    const isClosed = useClosed(thread) !== null || refusal !== null;
-    const awaited = useValue(standIn);
+    const isClosed = useReadOnlyReason(thread) !== null || refusal !== null;
+    const awaited = useValue(tempField);
     useEffect(() => {
         if (!isClosed) return;
-        dropStandIn(thread);
+        dropTempField(thread);
         if (document.activeElement === document.body) focusList(thread);
     }, [thread, isClosed, awaited]);
     useFocusReturn();
@@ -84,9 +84,9 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
 
 const focusList = (thread: RoomId) => document.querySelector<HTMLElement>(`[data-list="${thread}"]`)?.focus();
 
-/** Returns the focus to the opener on closing. `Pane` cannot, because the stand-in had the focus when it mounted. */
+/** Returns the focus to the opener on closing. `Pane` cannot, because the temporary field had the focus when it mounted. */
 function useFocusReturn(): void {
-    const [opener] = useState(() => standIn.get()?.opener);
+    const [opener] = useState(() => tempField.get()?.opener);
     useLayoutEffect(
         () => () =>
             queueMicrotask(() => {

@@ -1,15 +1,15 @@
 import type { RoomId, ThreadSummary as Summary } from "@hubbub/sdk";
 import { ChevronRight, MessagesSquare } from "lucide-react";
 import { Link } from "wouter";
-import { focusComposer } from "@/lib/focus-writing.ts";
+import { focusComposer } from "@/lib/focus-composer.ts";
 import { useThreadMentions } from "@/lib/listed-rooms.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import css from "./thread-summary.module.css";
 
-const LastReply = soon(() => import("./later.ts").then((later) => ({ default: later.LastReply })));
+const LastReply = soon(() => import("./deferred-views.ts").then((later) => ({ default: later.LastReply })));
 
 /** A thread's number of replies and the time of the last one. */
 export function ThreadSummary({ room, thread }: { room: RoomId; thread: Summary }) {
@@ -25,9 +25,9 @@ export function ThreadSummary({ room, thread }: { room: RoomId; thread: Summary 
             <b>{text("messages.replies", { count: thread.replies })}</b>
             {mentions > 0 && <span className={css.badge}>{text("rooms.mentions", { count: mentions })}</span>}
             {thread.last_ts && (
-                <Part instead={null}>
+                <Boundary instead={null}>
                     <LastReply ts={thread.last_ts} />
-                </Part>
+                </Boundary>
             )}
             <ChevronRight size={16} className={css.arrow ?? ""} aria-hidden="true" />
         </Link>

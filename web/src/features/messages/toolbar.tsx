@@ -4,7 +4,7 @@ import { useEffect, useLayoutEffect, useState } from "react";
 import { createPortal } from "react-dom";
 import { useValue } from "@/lib/client.ts";
 import { startEditing, useEditing } from "@/lib/editing.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import type { Store } from "@/lib/store.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
@@ -60,7 +60,7 @@ function hideWhileWriting(active: Store<HTMLElement | null>, list: RoomId): () =
 
 function Buttons({ room, seq }: { room: RoomId; seq: Seq }) {
     const message = useMessage(room, seq);
-    useRights({ room });
+    usePermissions({ room });
     const isEditing = useEditing(room) === seq;
     if (!message || isEditing) return null;
     const allowed = allowedOn(message);

@@ -2,15 +2,15 @@ import type { RoomId, Timeline } from "@hubbub/sdk";
 import { useMemo, useRef } from "react";
 import { client, useValue } from "@/lib/client.ts";
 import { type Entry, entriesOf } from "./entries.ts";
-import { Paced } from "./paced.ts";
+import { Throttled } from "./throttled.ts";
 
 const AT_ONCE_MAX = 12;
 
 /** The room's timeline, not more often than one can read. What the person writes shows at once. */
-export function usePacedTimeline(room: RoomId): { line: Timeline; isBusy: boolean } {
-    const paced = useMemo(
+export function useThrottledTimeline(room: RoomId): { line: Timeline; isBusy: boolean } {
+    const throttled = useMemo(
         () =>
-            new Paced(
+            new Throttled(
                 client.state.timelines.of(room),
                 (next, shown) => next.outgoing !== shown.outgoing,
                 // A whole page at once is no traffic.
@@ -18,7 +18,7 @@ export function usePacedTimeline(room: RoomId): { line: Timeline; isBusy: boolea
             ),
         [room],
     );
-    return { line: useValue(paced), isBusy: useValue(paced.isBusy) };
+    return { line: useValue(throttled), isBusy: useValue(throttled.isBusy) };
 }
 
 /** The rows of the list. A room that is read anew stays on screen until it is there again. */

@@ -1,11 +1,11 @@
-/** Jumps to a message that may not be loaded yet, from the address, a quote, a pin or a date. */
+/** Jumps to a message that may not be loaded yet, from the URL, a quote, a pin or a date. */
 
 import { asRefusal, type RoomId, type Seq, type Timeline } from "@hubbub/sdk";
 import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { type Jump, jumpers } from "@/lib/jump.ts";
 import { text } from "@/lib/text/core.ts";
-import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { covers, type Entry, indexOfSeq } from "./entries.ts";
 import type { RowWindow } from "./row-window.ts";
@@ -55,7 +55,7 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
             client.timelines
                 .loadAround(room, jump.seq)
                 .catch((error) => {
-                    toast(why(asRefusal(error)));
+                    toast(errorMessage(asRefusal(error)));
                     setJump(null);
                     setFirst(false);
                 })
@@ -83,6 +83,6 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
         return () => clearTimeout(timer);
     }, [flashed]);
 
-    /** Nothing is shown until the message named in the address has loaded. */
+    /** Nothing is shown until the message named in the URL has loaded. */
     return { flashed, isWaiting: isFirst && jump !== null && !covers(line, jump.seq) };
 }

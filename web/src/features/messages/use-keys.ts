@@ -1,10 +1,10 @@
 import type { RoomId, UserId } from "@hubbub/sdk";
 import { type RefObject, useLayoutEffect, useRef } from "react";
 import { startEditing } from "@/lib/editing.ts";
-import { focusComposer } from "@/lib/focus-writing.ts";
+import { focusComposer } from "@/lib/focus-composer.ts";
 import { allowedOn, answer, openThread } from "./actions.ts";
+import type { AutoScroll } from "./auto-scroll.ts";
 import { type Entry, keyOf } from "./entries.ts";
-import type { Latch } from "./latch.ts";
 import type { RowWindow } from "./row-window.ts";
 import { findMessage } from "./use-message.ts";
 import { openMenu } from "./use-pointer.ts";
@@ -15,14 +15,14 @@ interface KeysProps {
     entries: readonly Entry[];
     scroller: RefObject<HTMLElement | null>;
     rows: RowWindow;
-    latch: Latch;
+    autoScroll: AutoScroll;
     /** Gets the key of the row that has the focus, which stays drawn wherever one scrolls. */
     setFocused: (key: string | null) => void;
     focused: string | null;
 }
 
 /** Moves between messages by the arrows, and acts on the one that has the focus. */
-export function useKeys({ room, me, entries, scroller, rows, latch, focused, setFocused }: KeysProps): void {
+export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused, setFocused }: KeysProps): void {
     const isDue = useRef(false);
     /** Letters are shortcuts only on a row that was reached by keyboard; after a click they are meant for the field. */
     const isByKeyboard = useRef(false);
@@ -33,7 +33,7 @@ export function useKeys({ room, me, entries, scroller, rows, latch, focused, set
         if (!isDue.current || at < 0) return;
         isDue.current = false;
         isByKeyboard.current = true;
-        if (!latch.isFollowing.get()) rows.jump(at, "nearest");
+        if (!autoScroll.isFollowing.get()) rows.jump(at, "nearest");
         let attempts = 0;
         const enter = () => {
             const row = scroller.current?.querySelector<HTMLElement>(`[data-key="${CSS.escape(focused ?? "")}"]`);
@@ -56,8 +56,8 @@ export function useKeys({ room, me, entries, scroller, rows, latch, focused, set
         }
         const entry = entries[Math.max(0, index)];
         if (!entry) return;
-        if (index < entries.length - 1) latch.release();
-        else if (!latch.moreAfter) latch.follow();
+        if (index < entries.length - 1) autoScroll.release();
+        else if (!autoScroll.moreAfter) autoScroll.follow();
         isDue.current = true;
         setFocused(keyOf(entry, me));
         if (keyOf(entry, me) !== focused) return;

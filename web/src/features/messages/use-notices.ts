@@ -6,9 +6,9 @@ import type { Between, NoticesBetween } from "./notices.tsx";
 export type NoticesAt = (index: number) => Between | null | undefined;
 
 /** Holds the notices of a list. `RoomNotices` delivers them through the setter once it is loaded. */
-export function useNotices({ line, entries, latch }: ListState) {
+export function useNotices({ line, entries, autoScroll }: ListState) {
     const [between, setBetween] = useState<NoticesBetween | null>(null);
-    useLayoutEffect(latch.stay, [latch, between]);
+    useLayoutEffect(autoScroll.stay, [autoScroll, between]);
     // Notices from before the first loaded message wait until the older messages are loaded.
     const noticesAt: NoticesAt = (index) =>
         between?.(entries[index - 1], entries[index], line.moreBefore ? Number.POSITIVE_INFINITY : 0);

@@ -17,10 +17,10 @@ function startPaging() {
         const before = Number(new URL(path, location.origin).searchParams.get("before"));
         if (!before) return new Promise(() => {});
         requests.push(before);
-        return new Promise((resolve) => responses.push(() => resolve(log.page({ before, limit: 50 }))));
+        return new Promise((resolve) => responses.push(() => resolve(log.page({ before }))));
     });
     const showBefore = (before: number) =>
-        timelines.apply("r", { type: "window", page: log.page({ before, limit: 50 }) as History, anew: true });
+        timelines.apply("r", { type: "window", page: log.page({ before }) as History, anew: true });
     showBefore(301);
     const scroller = { current: { scrollTop: 0, scrollHeight: 9_000, clientHeight: 600 } as HTMLElement };
     const { result, rerender, unmount } = renderHook(() => usePages("r", timelines.get("r"), scroller));
@@ -31,7 +31,7 @@ function startPaging() {
     });
     return {
         requests,
-        scroll: () => result.current.look(),
+        scroll: () => result.current.loadIfNeeded(),
         jumpBefore(seq: number) {
             showBefore(seq);
             rerender();

@@ -7,7 +7,7 @@ const AHEAD = 2;
 
 interface Pages {
     /** To be called when the list was scrolled. */
-    look: () => void;
+    loadIfNeeded: () => void;
     failure: Refusal | null;
     retry: () => void;
 }
@@ -21,7 +21,7 @@ export function usePages(room: RoomId, line: Timeline, scroller: RefObject<HTMLE
     const isStopped = useRef(false);
     const { phase } = useConnection();
 
-    const look = useCallback(() => {
+    const loadIfNeeded = useCallback(() => {
         const element = scroller.current;
         const { messages, moreBefore, moreAfter } = client.timelines.get(room);
         skippedAt.current = isBusy.current ? messages : null;
@@ -38,20 +38,20 @@ export function usePages(room: RoomId, line: Timeline, scroller: RefObject<HTMLE
         }).finally(() => {
             isBusy.current = false;
             // A page is discarded if a jump has replaced the window meanwhile. No render follows then, so check here.
-            if (skippedAt.current === client.timelines.get(room).messages) look();
+            if (skippedAt.current === client.timelines.get(room).messages) loadIfNeeded();
         });
     }, [room, scroller]);
 
     const retry = useCallback(() => {
         isStopped.current = false;
         setFailure(null);
-        look();
-    }, [look]);
+        loadIfNeeded();
+    }, [loadIfNeeded]);
 
     // A page that came may not have been enough
-    useEffect(look, [look, line.messages]);
+    useEffect(loadIfNeeded, [loadIfNeeded, line.messages]);
     useEffect(() => {
         if (phase === "ready" && isStopped.current) retry();
     }, [phase, retry]);
-    return { look, failure, retry };
+    return { loadIfNeeded, failure, retry };
 }

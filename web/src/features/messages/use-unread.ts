@@ -1,7 +1,7 @@
 import type { RoomId, Seq, Timeline, UserId } from "@hubbub/sdk";
 import { useMemo, useRef, useState } from "react";
 import { type Entry, firstUnread } from "./entries.ts";
-import { useLastRead } from "./use-reading.ts";
+import { useLastRead } from "./use-mark-read.ts";
 
 export interface Unread {
     lastRead: Seq | null;

@@ -26,7 +26,7 @@ describe("MessageList", () => {
 
     test("an empty room invites a first message", async () => {
         const list = await showRoom();
-        expect(list.textContent).toContain("Nobody has written here yet.");
+        expect(list.textContent).toContain("No messages yet.");
     });
 
     test("consecutive messages of one author share a name", async () => {
@@ -75,7 +75,7 @@ describe("MessageList", () => {
         await waitFor(() => expect(list.textContent).toMatch(/before.*Omar pinned.*after/));
     });
 
-    test("an address opens the list at its message, and sending a message returns to the present", async () => {
+    test("a URL opens the list at its message, and sending a message returns to the present", async () => {
         fillRoom();
         await showRoom(10);
         await rowOf("message 10");
@@ -121,7 +121,7 @@ describe("Calendar", () => {
     test("days after today cannot be reached", async () => {
         await showCalendar();
         expect(button(/May 21/).disabled).toBe(true);
-        expect(button("Month after").disabled).toBe(true);
+        expect(button("Next month").disabled).toBe(true);
         press("ArrowDown", "ArrowDown");
         expect(document.activeElement).toBe(screen.getByRole("button", { current: "date" }));
         press("ArrowLeft");
@@ -130,15 +130,15 @@ describe("Calendar", () => {
 
     test("a click picks the start of a day, and blocks further clicks while it loads", async () => {
         const onPick = await showCalendar();
-        await click("button", "Month before");
+        await click("button", "Previous month");
         await click("button", /April 30/);
         expect(onPick.mock.calls).toEqual([[new Date(2026, 3, 30)]]);
-        expect(button("To the first message").disabled).toBe(true);
+        expect(button("Jump to first message").disabled).toBe(true);
     });
 
     test("a failed jump says why, and another day can be picked", async () => {
         await showCalendar(vi.fn().mockRejectedValue(new Refusal({ code: "offline", message: "" })));
-        await click("button", "To the first message");
+        await click("button", "Jump to first message");
         expect((await screen.findByRole("alert")).textContent).toContain("The server cannot be reached.");
         expect(button(/May 12/).disabled).toBe(false);
     });

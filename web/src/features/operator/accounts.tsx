@@ -12,7 +12,7 @@ import { Field } from "@/ui/field.tsx";
 import { Menu } from "@/ui/menu.tsx";
 import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
-import { AskAccount, type AskedAccount } from "./ask-account.tsx";
+import { type AccountAction, AccountDialog } from "./account-dialog.tsx";
 import css from "./operator.module.css";
 
 export function Accounts() {
@@ -21,7 +21,7 @@ export function Accounts() {
     const query = useDeferredValue(typed.trim().toLowerCase());
     // The server finds accounts by their whole name, also those that are not in the list yet.
     const exact = useLoaded(query, async () => (query ? (await listAccounts(client.api, query)).items : []));
-    const [asked, ask] = useState<AskedAccount | null>(null);
+    const [asked, ask] = useState<AccountAction | null>(null);
 
     const isFound = ({ name, display, email }: Account) =>
         [name, display, email ?? ""].some((words) => words.toLowerCase().includes(query));
@@ -77,7 +77,7 @@ export function Accounts() {
                     {text("forms.more")}
                 </Button>
             )}
-            {asked && <AskAccount asked={asked} onChanged={changed} onClose={() => ask(null)} />}
+            {asked && <AccountDialog asked={asked} onChanged={changed} onClose={() => ask(null)} />}
         </>
     );
 }

@@ -1,21 +1,21 @@
 import { type BackupFile, type BackupStanding, listBackups, readBackups, startBackup } from "@hubbub/sdk";
 import { CircleCheck, Clock, DatabaseBackup, TriangleAlert } from "lucide-react";
 import { useEffect, useState } from "react";
-import { Aging } from "@/lib/aging.ts";
 import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
+import { asSentence } from "@/lib/error-message.ts";
 import { momentOf } from "@/lib/format.ts";
+import { LiveText } from "@/lib/live-text.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { asSentence } from "@/lib/why.ts";
 import { Button } from "@/ui/button.tsx";
 import { CopyField } from "@/ui/copy-field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import css from "./backups.module.css";
-import { bytesOf } from "./figures.ts";
+import { bytesOf } from "./metrics.ts";
 import pageCss from "./operator.module.css";
 
 const EVERY_MS = 10_000;
@@ -95,7 +95,7 @@ function LastBackup({ standing: { last, running }, onStart }: LastBackupProps) {
                     }
                     title={
                         last ? (
-                            <Aging words={() => text("backups.made", { ago: agoOf(last.cut) })} />
+                            <LiveText words={() => text("backups.made", { ago: agoOf(last.cut) })} />
                         ) : (
                             text("backups.none")
                         )

@@ -1,8 +1,8 @@
 import type { ImportPreview, ReadImport } from "@hubbub/sdk";
+import { asSentence } from "@/lib/error-message.ts";
 import { numberOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
-import { asSentence } from "@/lib/why.ts";
 import { sizeOf } from "@/parts/files/size.ts";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -81,7 +81,7 @@ export function PreviewForm({ preview, onImport, onDiscard }: PreviewFormProps) 
                     name="community"
                     label={text("import.community")}
                     hint={text("import.communityHint")}
-                    error={form.mistakes.community}
+                    error={form.errors.community}
                     defaultValue={preview.name}
                     maxLength={100}
                     required

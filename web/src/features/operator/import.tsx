@@ -2,11 +2,11 @@ import { asRefusal, discardImport, type ImportUpload, importUpload, readImport, 
 import { useState } from "react";
 import { Link } from "wouter";
 import { client } from "@/lib/client.ts";
+import { asSentence, errorMessage } from "@/lib/error-message.ts";
 import { numberOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { asSentence, why } from "@/lib/why.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Field } from "@/ui/field.tsx";
 import { Panel } from "@/ui/panel.tsx";
@@ -60,18 +60,18 @@ export function Import() {
     const { value: upload, refusal, reload, change } = useLoaded("import", () => importUpload(client.api), 1_000);
     const [isSending, setSending] = useState(false);
     const [isOver, setOver] = useState(false);
-    const [mistake, setMistake] = useState<string>();
+    const [errorText, setErrorText] = useState<string>();
     if (upload === undefined) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
     const isBusy = isSending || upload?.step === "reading" || upload?.step === "importing";
     const take = async (file: File | undefined) => {
         if (!file || isBusy) return;
-        setMistake(undefined);
+        setErrorText(undefined);
         setSending(true);
         try {
             await uploadImport(client.api, file, (now) => change(() => now));
             await readImport(client.api, {});
         } catch (error) {
-            setMistake(why(asRefusal(error)));
+            setErrorText(errorMessage(asRefusal(error)));
         }
         await reload();
         setSending(false);
@@ -99,7 +99,7 @@ export function Import() {
                         type="file"
                         label={text("import.file")}
                         hint={text("import.fileHint")}
-                        error={mistake}
+                        error={errorText}
                         disabled={isBusy}
                         onChange={({ currentTarget: field }) => {
                             void take(field.files?.[0]);

@@ -1,16 +1,16 @@
 import { cancelJob, type Job, type JobKind, listJobs, readJobKinds, retryJob } from "@hubbub/sdk";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
+import { asSentence } from "@/lib/error-message.ts";
 import { momentOf, numberOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { asSentence } from "@/lib/why.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
-import { spanOf } from "./figures.ts";
+import { spanOf } from "./metrics.ts";
 import css from "./operator.module.css";
 
 const EVERY_MS = 5_000;

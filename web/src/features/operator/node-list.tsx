@@ -7,7 +7,7 @@ import { type Loaded, useLoaded } from "@/lib/use-loaded.ts";
 import { CopyField } from "@/ui/copy-field.tsx";
 import { Panel } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
-import { spanOf } from "./figures.ts";
+import { spanOf } from "./metrics.ts";
 import { NodeTable } from "./node-table.tsx";
 import css from "./operator.module.css";
 import type { NodesNow } from "./use-nodes.ts";

@@ -2,15 +2,15 @@ import { type ClusterView, drainNode, type MemberView, removeNode, undrainNode }
 import { Ellipsis } from "lucide-react";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
+import { asSentence } from "@/lib/error-message.ts";
 import { numberOf } from "@/lib/format.ts";
 import { locale } from "@/lib/text/language.ts";
 import { text } from "@/lib/text/text.ts";
-import { asSentence } from "@/lib/why.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Menu } from "@/ui/menu.tsx";
 import { Badge, Panel } from "@/ui/panel.tsx";
-import { bytesOf, percentOf, spanOf } from "./figures.ts";
+import { bytesOf, percentOf, spanOf } from "./metrics.ts";
 import css from "./operator.module.css";
 import type { NodesNow } from "./use-nodes.ts";
 

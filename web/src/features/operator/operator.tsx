@@ -1,10 +1,10 @@
 import { DatabaseBackup, FolderInput, Gauge, LayoutGrid, ListChecks, Server, UsersRound } from "lucide-react";
 import { type ComponentType, type ReactNode, useRef } from "react";
 import { useMe } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { timeOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { SidePage } from "@/parts/side-page/side-page.tsx";
 import { Empty, Failed, Loading } from "@/ui/states.tsx";
 import { Accounts } from "./accounts.tsx";
@@ -61,7 +61,7 @@ function Pages({ section }: { section: keyof typeof SECTIONS }) {
         >
             {refusal && now.nodes && lastAt.current && (
                 <p className={css.stale} role="status">
-                    {text("operator.stale", { time: timeOf(lastAt.current), why: why(refusal) })}
+                    {text("operator.stale", { time: timeOf(lastAt.current), why: errorMessage(refusal) })}
                 </p>
             )}
             {!now.nodes && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}

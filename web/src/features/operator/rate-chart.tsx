@@ -1,7 +1,7 @@
 import { type PointerEvent, useState } from "react";
 import { locale } from "@/lib/text/language.ts";
 import { text } from "@/lib/text/text.ts";
-import { niceTop, rateOf } from "./figures.ts";
+import { niceTop, rateOf } from "./metrics.ts";
 import css from "./rate-chart.module.css";
 import { SPAN_MS } from "./use-nodes.ts";
 

@@ -6,7 +6,7 @@ import { useLoaded } from "@/lib/use-loaded.ts";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { Segments } from "@/ui/segments.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
-import { bytesOf, percentOf, rateOf } from "./figures.ts";
+import { bytesOf, percentOf, rateOf } from "./metrics.ts";
 import { useCluster } from "./node-list.tsx";
 import { Placement } from "./placement.tsx";
 import css from "./rooms.module.css";

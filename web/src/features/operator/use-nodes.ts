@@ -5,7 +5,7 @@ import { useEffect, useRef } from "react";
 import { client, useValue } from "@/lib/client.ts";
 import { createStore } from "@/lib/store.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { coresBetween, rateBetween, type Sample } from "./figures.ts";
+import { coresBetween, rateBetween, type Sample } from "./metrics.ts";
 
 const EVERY_MS = 2_000;
 /** How much of the past is shown. */

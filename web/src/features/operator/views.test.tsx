@@ -56,7 +56,7 @@ describe("Accounts", () => {
         await showAccounts();
         await click("button", "Actions for Yuki");
         await click("menuitem", "Disable");
-        type(screen.getByLabelText("Who takes over?"), " Omar ");
+        type(screen.getByLabelText("New owner"), " Omar ");
         await click("button", "Disable");
         await screen.findByText("Disabled");
         expect(disabled.map(({ body }) => body)).toEqual([{ successor: "omar" }]);
@@ -124,7 +124,7 @@ describe("Backups", () => {
     test("a server without backups or a schedule is warned about both", async () => {
         await showBackups({ ...NONE, scheduled: false });
         await screen.findByText("The folder is empty.");
-        expect(screen.getByText("There is none yet")).toBeTruthy();
+        expect(screen.getByText("No backups yet")).toBeTruthy();
         expect(screen.getByText(/every = "24h"/)).toBeTruthy();
     });
 
@@ -132,9 +132,9 @@ describe("Backups", () => {
         const files = [{ file: "/backups/new.hub" }, { file: "/backups/old.hub", state: "damaged" as const }];
         await showBackups({ ...MADE, missed: true, failure: "the disk is full" }, files);
         await screen.findByText("Damaged");
-        expect(screen.getByText("The last try failed. The disk is full.")).toBeTruthy();
-        expect(screen.getByText(/^One is missing/)).toBeTruthy();
-        const command = screen.getByRole<HTMLInputElement>("textbox", { name: "Try it out" });
+        expect(screen.getByText("The last backup failed. The disk is full.")).toBeTruthy();
+        expect(screen.getByText(/^A scheduled backup is overdue/)).toBeTruthy();
+        const command = screen.getByRole<HTMLInputElement>("textbox", { name: "Verify a backup" });
         expect(command.value).toBe("hubbub backup verify /backups/new.hub");
         expect(screen.queryByText(/every = "24h"/)).toBeNull();
     });
@@ -147,12 +147,12 @@ describe("Backups", () => {
         });
         await showBackups(NONE);
         await click("button", "Back up now");
-        const progress = await screen.findByRole<HTMLProgressElement>("progressbar", { name: "Making a backup" });
+        const progress = await screen.findByRole<HTMLProgressElement>("progressbar", { name: "Backup in progress" });
         expect(progress.value).toBe(0.25);
         node.on(`GET ${BACKUPS}`, () => MADE);
         // Returning to the tab reads the state at once, without waiting for the next poll.
         fireEvent(document, new Event("visibilitychange"));
-        await screen.findByText("The last one was made 3 hours ago");
+        await screen.findByText("Last backup 3 hours ago");
         expect(screen.queryByRole("progressbar")).toBeNull();
     });
 
@@ -160,7 +160,7 @@ describe("Backups", () => {
         node.on(`POST ${BACKUPS}/run`, () => refusal(429, "rate_limited", "too soon"));
         await showBackups(MADE);
         await click("button", "Back up now");
-        await screen.findByText(/^There is one of the last ten minutes/);
+        await screen.findByText(/^The last backup is less than ten minutes old/);
     });
 });
 
@@ -193,9 +193,9 @@ describe("NodeTable", () => {
             { name: "isle", fault: "disk full" },
         );
         expect(row("north")).toMatch(/You are here.*Leader.*Up/);
-        expect(row("east")).toMatch(/Votes.*Draining, 1 shard left/);
+        expect(row("east")).toMatch(/Voter.*Draining, 1 shard left/);
         expect(row("south")).toMatch(/Worker.*Drained/);
-        expect(row("west")).toMatch(/Down, silent for 12 sec/);
+        expect(row("west")).toMatch(/Down, no response for 12 sec/);
         expect(row("isle")).toContain("Down");
     });
 
@@ -217,7 +217,7 @@ describe("NodeTable", () => {
         await choose("east", "Remove");
         expect(screen.getByRole("dialog").textContent).toContain("2 voters are left");
         await click("button", "Remove");
-        await screen.findByText("That is not the same yet.");
+        await screen.findByText("The text does not match.");
         expect(removed).toHaveLength(0);
         type(screen.getByLabelText("Type east to confirm"), "east");
         await click("button", "Remove");
@@ -227,8 +227,8 @@ describe("NodeTable", () => {
     test("a refusal is shown in the dialog, which stays open", async () => {
         node.on(`${NODES}/2/undrain`, () => refusal(409, "conflict", "the cluster has no leader"));
         const onChange = await showTable({ name: "east", state: "draining" });
-        await choose("east", "Take back into service");
-        await click("button", "Take back into service");
+        await choose("east", "Return to service");
+        await click("button", "Return to service");
         await waitFor(() => expect(screen.getByRole("dialog").textContent).toContain("The cluster has no leader."));
         expect(onChange).not.toHaveBeenCalled();
     });

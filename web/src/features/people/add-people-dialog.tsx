@@ -1,9 +1,9 @@
 import { addRoomMember, asRefusal, listRoomMembers, type Refusal, type RoomId, type User } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 import { client, useCommunities } from "@/lib/client.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { errorMessage } from "@/lib/error-message.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Button } from "@/ui/button.tsx";
@@ -14,7 +14,7 @@ const AT_ONCE_MAX = 50;
 
 /** For rooms with members of their own: private ones and groups. */
 export default function AddPeopleDialog({ room: id, onClose }: { room: RoomId; onClose: () => void }) {
-    const room = useRoomFacts(id);
+    const room = useRoomMetadata(id);
     const communities = useCommunities();
     const [chosen, choose] = useState<readonly User[]>([]);
     const [members, setMembers] = useState<ReadonlySet<string>>(new Set());
@@ -53,7 +53,7 @@ export default function AddPeopleDialog({ room: id, onClose }: { room: RoomId; o
                 max={AT_ONCE_MAX}
                 without={members}
             />
-            <div role="alert">{refusal && <p className={css.mistake}>{why(refusal)}</p>}</div>
+            <div role="alert">{refusal && <p className={css.errorText}>{errorMessage(refusal)}</p>}</div>
             <div className={css.actions}>
                 <Button onClick={onClose}>{text("common.cancel")}</Button>
                 <Button kind="primary" busy={busy} disabled={!chosen.length || isPending} onClick={() => void add()}>

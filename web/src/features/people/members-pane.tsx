@@ -4,8 +4,8 @@ import { useMemo, useState } from "react";
 import { VList } from "virtua";
 import { useCommunities, useMe, usePresence } from "@/lib/client.ts";
 import { numberOf } from "@/lib/format.ts";
-import { useRights } from "@/lib/rights.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { usePermissions } from "@/lib/permissions.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
@@ -24,9 +24,9 @@ import { usePresences } from "./use-presences.ts";
 
 /** The room's members and their presence. */
 export default function MembersPane({ room: id }: { room: RoomId }) {
-    const room = useRoomFacts(id);
-    const may = useRights({ room: id });
-    const mayInCommunity = useRights({ community: room?.community ?? "" });
+    const room = useRoomMetadata(id);
+    const may = usePermissions({ room: id });
+    const mayInCommunity = usePermissions({ community: room?.community ?? "" });
     const [query, setQuery] = useState("");
     const hasOwnMembers = room?.private || room?.kind === "group";
     const { value: members, refusal, reload: retry, show } = useMembers(id);

@@ -3,10 +3,16 @@ import { Inbox, Settings, SmilePlus, X } from "lucide-react";
 import { useEffect } from "react";
 import { useLocation } from "wouter";
 import { useMe, usePresence } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
-import { hearInvisible, hearMyStatus, type MyStatus, setMyStatus, useMyStatus } from "@/parts/person/my-status.ts";
+import {
+    type MyStatus,
+    receiveInvisible,
+    receiveMyStatus,
+    setMyStatus,
+    useMyStatus,
+} from "@/parts/person/my-status.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
@@ -29,13 +35,13 @@ function Card({ id, name }: { id: string; name: string }) {
     const { status, text: words, emoji } = useMyStatus();
     const isInvisible = (useMe() as Me | null)?.invisible;
     useEffect(() => {
-        if (isInvisible) hearInvisible();
+        if (isInvisible) receiveInvisible();
     }, [isInvisible]);
     useEffect(() => {
-        if (presence) hearMyStatus(presence);
+        if (presence) receiveMyStatus(presence);
     }, [presence]);
     const change = (to: Partial<MyStatus>) => {
-        setMyStatus(to).catch((error) => toast(why(asRefusal(error))));
+        setMyStatus(to).catch((error) => toast(errorMessage(asRefusal(error))));
     };
     const hasWords = Boolean(words || emoji);
     const line = hasWords ? `${emoji} ${words}`.trim() : text(`status.${status}`);

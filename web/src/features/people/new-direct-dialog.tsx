@@ -2,9 +2,9 @@ import { asRefusal, type Refusal, type User } from "@hubbub/sdk";
 import { useState } from "react";
 import { useLocation } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
@@ -41,7 +41,7 @@ export default function NewDirectDialog({ onClose }: { onClose: () => void }) {
                 onPending={setPending}
                 max={OTHERS_MAX}
             />
-            <div role="alert">{refusal && <p className={css.mistake}>{why(refusal)}</p>}</div>
+            <div role="alert">{refusal && <p className={css.errorText}>{errorMessage(refusal)}</p>}</div>
             <div className={css.actions}>
                 <Button onClick={onClose}>{text("common.cancel")}</Button>
                 <Button kind="primary" busy={busy} disabled={!chosen.length || isPending} onClick={() => void begin()}>

@@ -31,7 +31,7 @@ export default function StatusDialog({ onClose }: { onClose: () => void }) {
                     maxLength={128}
                     defaultValue={before.text}
                     autoComplete="off"
-                    error={form.mistakes.status}
+                    error={form.errors.status}
                 />
                 <fieldset className={css.emoji}>
                     <legend className="visually-hidden">{text("people.statusEmoji")}</legend>

@@ -11,7 +11,7 @@ import {
 import { useEffect, useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { useReload } from "@/lib/on-change.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { type Loaded, useLoaded } from "@/lib/use-loaded.ts";
 import { changesRanks } from "@/parts/roles/use-roles.ts";
 
@@ -46,7 +46,7 @@ async function read(room: RoomId, near: number): Promise<Members> {
 export function useMembers(room: RoomId): Loaded<Members> & { show: (position: number) => void } {
     const near = useRef(0);
     const members = useLoaded(room, () => read(room, near.current), RELOAD_MS);
-    const community = useRoomFacts(room)?.community;
+    const community = useRoomMetadata(room)?.community;
     useReload((push) => (push.ev === "members" && push.room === room) || changesRanks(push, community), members.reload);
     useEffect(() => client.people.watchList(room), [room]);
     const { value } = members;

@@ -1,4 +1,4 @@
-/** Which community the lists show: the one that the address names, else the one before. */
+/** Which community the lists show: the one that the URL names, else the one before. */
 
 import type { CommunityId, RoomEntry, RoomId } from "@hubbub/sdk";
 import { useEffect } from "react";
@@ -32,7 +32,7 @@ export function useChosen(): Chosen {
     const isThere = before === DIRECT || communities.has(before) || (before !== "" && !isLoaded);
     const first: Chosen = communities.keys().next().value ?? DIRECT;
     const named = communityOf(path, rooms);
-    // The address of a community that the reader has not joined leaves the lists as they are.
+    // The URL of a community that the reader has not joined leaves the lists as they are.
     const isForeign = isLoaded && named !== DIRECT && !communities.has(named ?? "");
     const chosen = (isForeign ? null : named) ?? (isThere ? before : first);
     const isKnown = communities.size > 0;

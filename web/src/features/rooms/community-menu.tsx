@@ -2,7 +2,7 @@ import { BookOpen, CheckCheck, ChevronDown, Flag, LogOut, Plus, Settings, UserPl
 import { useLocation } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useReports } from "@/parts/moderation/use-reports.ts";
@@ -15,7 +15,7 @@ import css from "./community-menu.module.css";
 /** A community's name, which opens its menu. */
 export function CommunityMenu({ id }: { id: string }) {
     const community = useCommunities().get(id);
-    const may = useRights({ community: id });
+    const may = usePermissions({ community: id });
     const [, navigate] = useLocation();
     useLevels();
     const reports = useReports(id, { isDeferred: true }).value?.items.length ?? 0;

@@ -9,7 +9,7 @@ import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
 import { AvatarPicture, hueOf, initialsOf } from "@/ui/avatar.tsx";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import { DIRECT, useChosen } from "./chosen-community.ts";
 import css from "./community-rail.module.css";
 import { type News, newsOf } from "./room-groups.ts";
@@ -55,18 +55,18 @@ export function CommunityRail() {
                     </Tile>
                 ))}
                 <li>
-                    <Part instead={<span className={css.plain} />}>
+                    <Boundary instead={<span className={css.plain} />}>
                         <AddMenu className={css.plain ?? ""} />
-                    </Part>
+                    </Boundary>
                 </li>
             </ul>
-            <Part instead={null}>
+            <Boundary instead={null}>
                 <MentionsBelow />
-            </Part>
+            </Boundary>
             {isOperator && (
-                <Part instead={null}>
+                <Boundary instead={null}>
                     <OperatorButton className={css.plain ?? ""} />
-                </Part>
+                </Boundary>
             )}
         </nav>
     );

@@ -1,7 +1,7 @@
 import type { Community } from "@hubbub/sdk";
 import { PenLine, Settings, UserPlus } from "lucide-react";
 import { useLocation } from "wouter";
-import { focusWriting } from "@/lib/focus-writing.ts";
+import { focusRoomComposer } from "@/lib/focus-composer.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
@@ -15,7 +15,7 @@ export default function FirstSteps({ community: { id, name } }: { community: Com
     const steps = [
         { key: "invite", icon: <UserPlus size={20} />, run: () => openDialog({ kind: "invite", community: id }) },
         { key: "name", icon: <Settings size={20} />, run: () => navigate(routes.communitySettings(id)) },
-        { key: "write", icon: <PenLine size={20} />, run: focusWriting },
+        { key: "write", icon: <PenLine size={20} />, run: focusRoomComposer },
     ] as const;
     return (
         <div className={css.page}>

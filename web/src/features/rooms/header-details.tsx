@@ -6,7 +6,7 @@ import { usePresence } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
-import { place } from "@/ui/place.ts";
+import { position } from "@/ui/position.ts";
 import css from "./room-header.module.css";
 
 /** How the other person of a conversation is. */
@@ -26,7 +26,7 @@ export function WholeTopic({ room, anchor, onClose }: { room: RoomEntry; anchor:
     useLayoutEffect(() => {
         if (!box.current) return;
         box.current.showPopover?.();
-        place(box.current, anchor.getBoundingClientRect(), "below", "start");
+        position(box.current, anchor.getBoundingClientRect(), "below", "start");
     }, [anchor]);
     return (
         <div

@@ -28,7 +28,7 @@ export function InviteByMail({ community, code }: { community: CommunityId; code
                 name="email"
                 type="email"
                 label={text("mail.invite")}
-                error={form.mistakes.email}
+                error={form.errors.email}
                 autoComplete="off"
                 required
                 end={

@@ -1,12 +1,12 @@
 import { asRefusal, type CommunityId, createInvite, type Invite, listInvites, type Refusal } from "@hubbub/sdk";
 import { Check, Copy, Share2 } from "lucide-react";
 import { useCallback, useEffect, useState } from "react";
-import { useAging } from "@/lib/aging.ts";
 import { agoOf } from "@/lib/ago.ts";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
 import { DAY, durationOf, HOUR } from "@/lib/duration.ts";
-import { useRights } from "@/lib/rights.ts";
+import { useLiveText } from "@/lib/live-text.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { Choices } from "@/parts/roles/choices.tsx";
@@ -29,7 +29,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
     const [end, setEnd] = useState(String(7 * DAY));
     const [uses, setUses] = useState("");
     const [roles, setRoles] = useState<string[]>([]);
-    const may = useRights({ community: id });
+    const may = usePermissions({ community: id });
     const [isCopied, setCopied] = useState(false);
     const link = invite ? location.origin + routes.invite(invite.code) : "";
     const copyLink = async () => {
@@ -39,7 +39,7 @@ export default function InviteDialog({ community: id, onClose }: { community: Co
     };
     const makeAsChosen = () => void make(Number(end), Number(uses), roles);
     const left = invite?.max_uses ? invite.max_uses - invite.uses : null;
-    const when = useAging(() => (invite?.expires_at ? agoOf(invite.expires_at) : ""));
+    const when = useLiveText(() => (invite?.expires_at ? agoOf(invite.expires_at) : ""));
     const hint = when ? text("dialogs.expiresIn", { when }) : invite && text("dialogs.neverEnds");
     return (
         <Dialog title={text("dialogs.invite", { name })} onClose={onClose}>

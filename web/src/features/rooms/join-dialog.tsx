@@ -22,11 +22,11 @@ export default function JoinDialog({ onClose }: { onClose: () => void }) {
     const [, navigate] = useLocation();
     const form = useForm({
         run: async ({ link = "" }) => {
-            // The page at a community's or room's address has its own offer to join.
-            const address = /\/(communities|rooms)\/\w[\w/]*/.exec(link)?.[0];
-            if (address) {
+            // The page at a community's or room's URL has its own offer to join.
+            const url = /\/(communities|rooms)\/\w[\w/]*/.exec(link)?.[0];
+            if (url) {
                 onClose();
-                return navigate(address);
+                return navigate(url);
             }
             const { community } = await acceptInvite(client.api, codeOf(link));
             await client.directory.read(community.id);
@@ -46,7 +46,7 @@ export default function JoinDialog({ onClose }: { onClose: () => void }) {
                     autoComplete="off"
                     autoCapitalize="none"
                     spellCheck={false}
-                    error={form.mistakes.link}
+                    error={form.errors.link}
                     required
                 />
                 <FormNote form={form} />

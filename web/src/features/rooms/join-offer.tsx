@@ -2,11 +2,11 @@ import { asRefusal, type Community, type CommunityId, previewCommunity, type Roo
 import { useState } from "react";
 import { Link } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { usePageTitle } from "@/lib/page-title.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { why } from "@/lib/why.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Empty, Failed, Loading } from "@/ui/states.tsx";
@@ -14,7 +14,7 @@ import css from "./first-steps.module.css";
 import { join } from "./join-community.ts";
 
 interface JoinOfferProps {
-    /** The community, room or thread that the address names. */
+    /** The community, room or thread that the URL names. */
     id: CommunityId | RoomId;
     /** What to say if it is not part of an open community. */
     otherwise: string;
@@ -22,7 +22,7 @@ interface JoinOfferProps {
     isLost?: boolean;
 }
 
-/** For an address that the reader cannot open: offers to join, if it belongs to an open community. */
+/** For a URL that the reader cannot open: offers to join, if it belongs to an open community. */
 export default function JoinOffer({ id, otherwise, isLost = false }: JoinOfferProps) {
     const { value, refusal, reload } = useLoaded(id, () => previewCommunity(client.api, id));
     const communities = useCommunities();
@@ -50,7 +50,7 @@ export default function JoinOffer({ id, otherwise, isLost = false }: JoinOfferPr
 function Offer({ community, onClosed }: { community: Community; onClosed: () => void }) {
     const { id, name, description, member_count } = community;
     const [busy, setBusy] = useState(false);
-    const [mistake, setMistake] = useState("");
+    const [errorText, setErrorText] = useState("");
     usePageTitle(name);
     const accept = async () => {
         setBusy(true);
@@ -59,7 +59,7 @@ function Offer({ community, onClosed }: { community: Community; onClosed: () => 
         } catch (error) {
             const refusal = asRefusal(error);
             if (refusal.code === "not_found") onClosed();
-            else setMistake(why(refusal));
+            else setErrorText(errorMessage(refusal));
         }
         setBusy(false);
     };
@@ -73,7 +73,7 @@ function Offer({ community, onClosed }: { community: Community; onClosed: () => 
                 <Button kind="primary" busy={busy} onClick={() => void accept()}>
                     {text("directory.joinOne", { name })}
                 </Button>
-                {mistake && <p role="alert">{mistake}</p>}
+                {errorText && <p role="alert">{errorText}</p>}
                 <Link href={routes.home}>{text("shell.goHome")}</Link>
             </div>
         </>

@@ -19,9 +19,9 @@ import { type ReactNode, useMemo } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { setPreferences } from "@/lib/preferences.ts";
 import { recentRooms } from "@/lib/recent-rooms.ts";
-import { useRights } from "@/lib/rights.ts";
 import { routes } from "@/lib/routes.ts";
 import { signOut } from "@/lib/sign-out.ts";
 import { type Key, text } from "@/lib/text/text.ts";
@@ -41,7 +41,7 @@ export interface Target extends Findable {
     readonly icon: ReactNode;
     readonly note: string;
     readonly isUnread?: boolean;
-    /** Its address. A conversation may have to be created first. */
+    /** Its URL. A conversation may have to be created first. */
     readonly path?: () => string | Promise<string>;
     /** The action, for a target that is not a destination. */
     readonly run?: () => unknown;
@@ -138,7 +138,7 @@ const communityTarget = ({ id, name }: Community, note: Key, weight: number): Ta
 function useActions(): Target[] {
     const chosen = useChosen();
     const me = useMe();
-    const may = useRights({ community: chosen });
+    const may = usePermissions({ community: chosen });
     const isOperator = me !== null && "owner" in me && me.owner;
     const action = (key: Key, icon: ReactNode, run: () => unknown): Target => ({
         key,

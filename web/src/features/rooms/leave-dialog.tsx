@@ -2,9 +2,9 @@ import { asRefusal, type CommunityId, leaveCommunity, type Refusal, type User } 
 import { useState } from "react";
 import { useLocation } from "wouter";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
@@ -45,7 +45,7 @@ export default function LeaveDialog({ community: id, onClose }: { community: Com
                     max={1}
                 />
             )}
-            <div role="alert">{refusal && <p className={css.mistake}>{why(refusal)}</p>}</div>
+            <div role="alert">{refusal && <p className={css.errorText}>{errorMessage(refusal)}</p>}</div>
             <div className={css.actions}>
                 <Button onClick={onClose}>{text("common.cancel")}</Button>
                 {isOwner && isAlone ? (

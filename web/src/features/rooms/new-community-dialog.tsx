@@ -30,7 +30,7 @@ export default function NewCommunityDialog({ onClose }: { onClose: () => void })
                     name="name"
                     maxLength={100}
                     autoComplete="off"
-                    error={form.mistakes.name}
+                    error={form.errors.name}
                     required
                 />
                 <Field
@@ -39,7 +39,7 @@ export default function NewCommunityDialog({ onClose }: { onClose: () => void })
                     maxLength={1024}
                     autoComplete="off"
                     placeholder={text("dialogs.optional")}
-                    error={form.mistakes.description}
+                    error={form.errors.description}
                 />
                 <FormNote form={form} />
                 <div className={css.actions}>

@@ -48,7 +48,7 @@ export default function NewRoomDialog({ community, category = "", onClose }: New
                     name="name"
                     maxLength={100}
                     autoComplete="off"
-                    error={form.mistakes.name}
+                    error={form.errors.name}
                     required
                 />
                 <fieldset className={css.choices}>
@@ -79,7 +79,7 @@ export default function NewRoomDialog({ community, category = "", onClose }: New
                     maxLength={1024}
                     autoComplete="off"
                     placeholder={text("dialogs.optional")}
-                    error={form.mistakes.topic}
+                    error={form.errors.topic}
                 />
                 <Field
                     label={text("dialogs.category")}
@@ -89,7 +89,7 @@ export default function NewRoomDialog({ community, category = "", onClose }: New
                     placeholder={text("dialogs.optional")}
                     defaultValue={category}
                     list={id}
-                    error={form.mistakes.category}
+                    error={form.errors.category}
                 />
                 <datalist id={id}>
                     {categories.map((name) => (

@@ -2,9 +2,9 @@ import { asRefusal, type OpenCommunity } from "@hubbub/sdk";
 import { useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { useCommunities } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import { join } from "./join-community.ts";
@@ -31,7 +31,7 @@ function Item({ community, onEnter }: { community: OpenCommunity; onEnter: (() =
     const { id, name, description, member_count } = community;
     const isMember = useCommunities().has(id);
     const [busy, setBusy] = useState(false);
-    const [mistake, setMistake] = useState("");
+    const [errorText, setErrorText] = useState("");
     const enter = async () => {
         setBusy(true);
         try {
@@ -40,7 +40,7 @@ function Item({ community, onEnter }: { community: OpenCommunity; onEnter: (() =
             navigate(routes.community(id));
         } catch (error) {
             const refusal = asRefusal(error);
-            setMistake(refusal.code === "not_found" ? text("directory.closed") : why(refusal));
+            setErrorText(refusal.code === "not_found" ? text("directory.closed") : errorMessage(refusal));
             setBusy(false);
         }
     };
@@ -56,7 +56,7 @@ function Item({ community, onEnter }: { community: OpenCommunity; onEnter: (() =
                         {description}
                     </p>
                 )}
-                {mistake && <p role="alert">{mistake}</p>}
+                {errorText && <p role="alert">{errorText}</p>}
             </div>
             <Button
                 busy={busy}

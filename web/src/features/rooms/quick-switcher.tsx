@@ -2,9 +2,9 @@ import { asRefusal } from "@hubbub/sdk";
 import { Search } from "lucide-react";
 import { type KeyboardEvent, useEffect, useId, useLayoutEffect, useRef, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
 import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
-import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { useModal } from "@/ui/use-modal.ts";
 import { searchTarget, type Target, useTargets } from "./jump-targets.tsx";
@@ -67,15 +67,15 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
         going.current = attempt;
         try {
             const place = path?.();
-            const address = place instanceof Promise ? await place : place;
+            const url = place instanceof Promise ? await place : place;
             if (going.current !== attempt) return;
             const words = (after + takeTyped()).replace(/^\n+|\n+$/g, "");
             onClose();
-            if (address) goTo(address, words);
+            if (url) goTo(url, words);
             else await run?.();
         } catch (error) {
             if (going.current === attempt) onClose();
-            toast(why(asRefusal(error)));
+            toast(errorMessage(asRefusal(error)));
         }
     };
     const onKeyDown = (event: KeyboardEvent) => {
@@ -166,8 +166,8 @@ export default function QuickSwitcher({ onClose }: { onClose: () => void }) {
 }
 
 /** Opens a destination. `words` typed meanwhile go into its composer unsent, since the writer has not seen the room. */
-function goTo(address: string, words: string): void {
-    navigate(address);
+function goTo(url: string, words: string): void {
+    navigate(url);
     if (!words) return;
     typeAhead();
     setTimeout(() => {

@@ -1,14 +1,14 @@
 import type { RoomId } from "@hubbub/sdk";
 import { MessagesSquare, Pin, Search, Users } from "lucide-react";
 import { useLocation } from "wouter";
+import { goUp } from "@/lib/back-navigation.ts";
 import { useAccess } from "@/lib/client.ts";
 import { useIsPhone } from "@/lib/media.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { goUp } from "@/lib/trail.ts";
 import { openSearch } from "@/parts/search/open-search.ts";
-import { withoutSearch } from "@/parts/search/search-address.ts";
+import { withoutSearch } from "@/parts/search/search-url.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { NotificationMenu } from "./notification-menu.tsx";
 import { PublishedMark } from "./published-mark.tsx";
@@ -17,7 +17,7 @@ import { hasThreadList, RoomMenu } from "./room-menu.tsx";
 
 /** What stands beside a room, and what can be done with it. */
 export function RoomActions({ room: id, pane }: { room: RoomId; pane: string | undefined }) {
-    const room = useRoomFacts(id);
+    const room = useRoomMetadata(id);
     const access = useAccess(id);
     const [path, navigate] = useLocation();
     const isPhone = useIsPhone();

@@ -1,15 +1,15 @@
 import { isConversation, type RoomEntry, type RoomId } from "@hubbub/sdk";
 import { ChevronLeft } from "lucide-react";
 import { useRef, useState } from "react";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { goUp } from "@/lib/back-navigation.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
-import { goUp } from "@/lib/trail.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
+import { Boundary } from "@/ui/boundary.tsx";
 import { IconButton } from "@/ui/button.tsx";
-import { Part } from "@/ui/part.tsx";
 import css from "./room-header.module.css";
 
 /** Conversations can also be opened from a community's list. */
@@ -21,7 +21,7 @@ const WholeTopic = soon(() => import("./menus.ts").then((menus) => ({ default: m
 
 /** The room's name and topic, and the buttons for its panes. */
 export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | undefined }) {
-    const room = useRoomFacts(id);
+    const room = useRoomMetadata(id);
     const list = room?.community ? routes.community(room.community) : routes.direct;
     return (
         <header className={css.header}>
@@ -41,9 +41,9 @@ export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | u
                 </>
             )}
             <div className={css.actions}>
-                <Part instead={null}>
+                <Boundary instead={null}>
                     <RoomActions room={id} pane={pane} />
-                </Part>
+                </Boundary>
             </div>
         </header>
     );
@@ -53,7 +53,7 @@ export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | u
 function About({ room }: { room: RoomEntry }) {
     const [other] = room.people;
     if (room.kind !== "dm") return room.topic ? <Topic room={room} /> : null;
-    return <Part instead={null}>{other && <OtherPerson id={other} />}</Part>;
+    return <Boundary instead={null}>{other && <OtherPerson id={other} />}</Boundary>;
 }
 
 function Topic({ room }: { room: RoomEntry }) {
@@ -72,9 +72,9 @@ function Topic({ room }: { room: RoomEntry }) {
                 {room.topic}
             </button>
             {isOpen && button.current && (
-                <Part instead={null}>
+                <Boundary instead={null}>
                     <WholeTopic room={room} anchor={button.current} onClose={() => open(false)} />
-                </Part>
+                </Boundary>
             )}
         </>
     );

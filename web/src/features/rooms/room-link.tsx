@@ -8,8 +8,8 @@ import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/core.ts";
 import { Name } from "@/parts/person/person-name.tsx";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
-import { CutName } from "./cut-name.tsx";
 import css from "./room-link.module.css";
+import { TruncatedName } from "./truncated-name.tsx";
 
 interface RoomLinkProps {
     room: RoomEntry;
@@ -41,10 +41,10 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, isMarked, level, 
                 <span className={css.icon}>
                     <RoomIcon room={room} />
                 </span>
-                <CutName name={room.name} keepsEnding={room.community !== null} isBold={isNews}>
+                <TruncatedName name={room.name} keepsEnding={room.community !== null} isBold={isNews}>
                     <Name name={room.name} />
                     {hasNamesake && <Handle id={room.people[0] ?? ""} />}
-                </CutName>
+                </TruncatedName>
                 {isMuted && <span className="visually-hidden">, {text("rooms.muted")}</span>}
                 {mentions > 0 ? (
                     <span className={css.badge}>

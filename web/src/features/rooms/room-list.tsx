@@ -4,15 +4,15 @@ import { useLocation } from "wouter";
 import { useCommunities, useMe, useValue } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { usePreferences } from "@/lib/preferences.ts";
-import { useRights } from "@/lib/rights.ts";
 import { roomMarks } from "@/lib/room-marks.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { moveByArrows } from "@/ui/arrow-keys.ts";
+import { Boundary } from "@/ui/boundary.tsx";
 import { IconButton } from "@/ui/button.tsx";
-import { Part } from "@/ui/part.tsx";
 import { type Chosen, DIRECT, useChosen } from "./chosen-community.ts";
 import { isListed, useDirect } from "./direct-order.ts";
 import { groupRooms } from "./room-groups.ts";
@@ -52,9 +52,9 @@ export function RoomList({ children }: { children: ReactNode }) {
                         />
                     </>
                 ) : (
-                    <Part instead={<CommunityName id={chosen} />}>
+                    <Boundary instead={<CommunityName id={chosen} />}>
                         <CommunityMenu id={chosen} />
-                    </Part>
+                    </Boundary>
                 )}
             </header>
             <button type="button" className={css.jump} onClick={() => openDialog({ kind: "switcher" })}>
@@ -64,9 +64,9 @@ export function RoomList({ children }: { children: ReactNode }) {
             </button>
             <div className={css.rooms}>{isLoading ? <Skeleton /> : <Sections key={chosen} chosen={chosen} />}</div>
             {children}
-            <Part instead={null}>
+            <Boundary instead={null}>
                 <ListResizer />
-            </Part>
+            </Boundary>
         </nav>
     );
 }
@@ -76,7 +76,7 @@ const CommunityName = ({ id }: { id: string }) => <h2>{useCommunities().get(id)?
 function Sections({ chosen }: { chosen: Chosen }) {
     const rooms = useListedRooms();
     const levels = useLevels();
-    const may = useRights({ community: chosen });
+    const may = usePermissions({ community: chosen });
     const [path] = useLocation();
     /** A thread opens beside its room, so both count as open. */
     const [, , open = "", pane, thread = ""] = path.split("/");

@@ -25,13 +25,13 @@ import {
 import { useLocation } from "wouter";
 import { client, useValue } from "@/lib/client.ts";
 import { copy } from "@/lib/copy.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { isPhone } from "@/lib/media.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { roomMarks } from "@/lib/room-marks.ts";
 import { routes } from "@/lib/routes.ts";
 import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { markFavourite, markRead, markUnread } from "@/parts/room/sync-marks.ts";
@@ -57,7 +57,7 @@ export function useRoomItems(room: RoomEntry): MenuItem[] {
     const mark = useValue(roomMarks)[room.id];
     // `room` may be as old as the view's last drawing.
     const current = () => client.state.rooms.get().get(room.id) ?? room;
-    const may = useRights({ room: room.id });
+    const may = usePermissions({ room: room.id });
     const [, navigate] = useLocation();
     const hasOwnMembers = room.kind === "group" || (room.private && room.kind !== "dm");
     const mayManage = !isConversation(room) && !room.parent && may("manageRoom");
@@ -67,7 +67,7 @@ export function useRoomItems(room: RoomEntry): MenuItem[] {
             navigate(room.community ? routes.community(room.community) : routes.direct, { replace: true });
             await client.directory.read(room.community);
         } catch (error) {
-            toast(why(asRefusal(error)));
+            toast(errorMessage(asRefusal(error)));
         }
     };
     const copyLink = () =>

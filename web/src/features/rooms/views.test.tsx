@@ -43,12 +43,12 @@ describe("InviteDialog", () => {
         );
         await showDialog();
         await linkIs("first");
-        fireEvent.change(screen.getByLabelText("Ends after"), { target: { value: "" } });
+        fireEvent.change(screen.getByLabelText("Expires after"), { target: { value: "" } });
         fireEvent.change(screen.getByLabelText("Can be used"), { target: { value: "5" } });
         await click("button", "New link");
         await linkIs("second");
         expect(created.map(({ body }) => body)).toEqual([{ expires_in_s: 604_800 }, { max_uses: 5 }]);
-        expect(screen.getByText("The link does not end. It works 5 times.")).toBeTruthy();
+        expect(screen.getByText("The link never expires. It works 5 times.")).toBeTruthy();
     });
 
     test("a refusal replaces the link until another try succeeds", async () => {
@@ -65,7 +65,7 @@ describe("InviteDialog", () => {
         node.on(`POST ${INVITES}`, () => refusal(403, "forbidden", "you may not invite people"));
         await showDialog();
         await linkIs("first");
-        fireEvent.change(screen.getByLabelText("Ends after"), { target: { value: "3600" } });
+        fireEvent.change(screen.getByLabelText("Expires after"), { target: { value: "3600" } });
         fireEvent.change(screen.getByLabelText("Can be used"), { target: { value: "1" } });
         await click("button", "New link");
         await screen.findByRole("alert");
@@ -119,7 +119,7 @@ describe("QuickSwitcher", () => {
     test("without a match, a search of the messages is offered", async () => {
         const { field } = await showSwitcher();
         type(field, "zzz");
-        await screen.findByText("Nothing is called “zzz”.");
+        await screen.findByText("No results for “zzz”.");
         expect(selected()).toContain("Search messages for “zzz”");
     });
 
@@ -129,7 +129,7 @@ describe("QuickSwitcher", () => {
         type(field, "yuk");
         press("Enter");
         await screen.findByRole("listbox", { busy: false });
-        await screen.findByText("Nothing is called “yuk”.");
+        await screen.findByText("No results for “yuk”.");
         expect(onClose).not.toHaveBeenCalled();
     });
 });

@@ -1,6 +1,6 @@
 import type { KeyboardEvent } from "react";
 import { type Filter, writeFilter } from "@/parts/search/search-text.ts";
-import { readingKey } from "@/ui/reading-key.ts";
+import { logicalKey } from "@/ui/logical-key.ts";
 import { FilterChip } from "./filter-chip.tsx";
 
 interface FilterChipsProps {
@@ -22,7 +22,7 @@ export function FilterChips({ filters, wrong, onRemove, onLeave }: FilterChipsPr
     const onKeyDown = (event: KeyboardEvent<HTMLButtonElement>, filter: Filter) => {
         const chips = chipsBeside(event.currentTarget);
         const at = chips.indexOf(event.currentTarget);
-        const key = readingKey(event.key);
+        const key = logicalKey(event.key);
         if (key === "ArrowLeft") chips[at - 1]?.focus();
         else if (key === "ArrowRight" && at === chips.length - 1) onLeave();
         else if (key === "ArrowRight") chips[at + 1]?.focus();

@@ -9,14 +9,14 @@ import { FileNames } from "@/parts/files/file-names.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
-import { Around } from "./around.tsx";
 import css from "./hit.module.css";
+import { ResultContext } from "./result-context.tsx";
 import { keyOf } from "./results.ts";
 import { Snippet } from "./snippet-line.tsx";
 
 interface HitProps {
     hit: SearchHit;
-    /** The address that shows it. */
+    /** The URL that shows it. */
     path: string;
     /** Whether it is shown beside the results now. */
     isShown: boolean;
@@ -56,9 +56,9 @@ export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: H
     return (
         <div className={css.hit} data-open={isOpen || undefined}>
             {isOpen ? (
-                <Around room={room} seq={seq}>
+                <ResultContext room={room} seq={seq}>
                     {found}
-                </Around>
+                </ResultContext>
             ) : (
                 found
             )}

@@ -2,8 +2,8 @@
 
 import type { Refusal } from "@hubbub/sdk";
 import { CloudOff, SearchX } from "lucide-react";
+import { asSentence } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { asSentence } from "@/lib/why.ts";
 import { hasWords, type Query, withoutFilter, writeFilter, writeQuery } from "@/parts/search/search-text.ts";
 import { Button } from "@/ui/button.tsx";
 import { FilterChip } from "./filter-chip.tsx";
@@ -48,19 +48,19 @@ export function NothingFound({ query, isStrict, onSearch, onAnyWord }: NothingFo
     );
 }
 
-interface MistakeProps {
+interface QueryErrorProps {
     id: string;
     query: Query;
     refusal: Refusal;
 }
 
 /** What the server could not read, marked in the search as it was sent. */
-export function Mistake({ id, query, refusal: { message, at } }: MistakeProps) {
+export function QueryError({ id, query, refusal: { message, at } }: QueryErrorProps) {
     const letters = [...writeQuery(query)];
     const [from = 0, to = from] = at ?? [];
     const part = (begin: number, end?: number) => letters.slice(begin, end).join("");
     return (
-        <div id={id} role="alert" className={css.mistake}>
+        <div id={id} role="alert" className={css.errorText}>
             <p>{asSentence(message.replaceAll("`", ""))}</p>
             {at && (
                 <p className={css.written} dir="auto">

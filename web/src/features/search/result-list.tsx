@@ -14,15 +14,15 @@ import {
 } from "react";
 import { Virtualizer, type VirtualizerHandle } from "virtua";
 import { useLocation } from "wouter";
-import { Aging } from "@/lib/aging.ts";
 import { useCommunities } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { numberOf, shortDayLabel } from "@/lib/format.ts";
 import { jumpTo } from "@/lib/jump.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { LiveText } from "@/lib/live-text.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useHeight } from "@/lib/use-height.ts";
-import { why } from "@/lib/why.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Button } from "@/ui/button.tsx";
@@ -44,7 +44,7 @@ const FRAMES_MAX = 20;
 interface ResultListProps {
     search: Search;
     results: Results;
-    /** The address of a result that is shown beside the list. */
+    /** The URL of a result that is shown beside the list. */
     pathOf: (hit: SearchHit, thread: SearchedThread | undefined) => string;
     /** The result that is shown now, by its key. */
     shown: string | null;
@@ -99,7 +99,7 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
     const measured = () => {
         if (list.current) place.heights = { count: hits.length, cache: list.current.cache };
     };
-    const addressOf = (hit: SearchHit): string => {
+    const urlOf = (hit: SearchHit): string => {
         const thread = threads.get(hit.room);
         if (!isNarrow) return pathOf(hit, thread);
         return thread ? routes.thread(thread.parent.room, hit.room, hit.seq) : routes.message(hit.room, hit.seq);
@@ -109,7 +109,7 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
         place.opened = keyOf(hit);
         place.isOpening = shown !== keyOf(hit);
         if (place.isOpening) return;
-        // Its address is that of the page: who scrolled away is brought back to it.
+        // Its URL is that of the page: who scrolled away is brought back to it.
         event.preventDefault();
         jumpTo(hit.room, hit.seq);
     };
@@ -158,7 +158,7 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
                         {!isContinued(hits[index - 1], hit) && <Heading hit={hit} thread={threads.get(hit.room)} />}
                         <Hit
                             hit={hit}
-                            path={addressOf(hit)}
+                            path={urlOf(hit)}
                             isShown={shown === keyOf(hit)}
                             unfolded={place.unfolded}
                             onOpen={onOpen}
@@ -177,10 +177,10 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
 
 /** Where and when what stands below it was written. */
 function Heading({ hit, thread }: { hit: SearchHit; thread: SearchedThread | undefined }) {
-    const room = useRoomFacts(thread?.parent.room ?? hit.room);
+    const room = useRoomMetadata(thread?.parent.room ?? hit.room);
     const communities = useCommunities();
     const [path] = useLocation();
-    const open = useRoomFacts(path.split("/")[2] ?? "")?.community;
+    const open = useRoomMetadata(path.split("/")[2] ?? "")?.community;
     const isElsewhere = communities.size > 1 && room?.community !== open;
     const community = isElsewhere ? communities.get(room?.community ?? "")?.name : undefined;
     const name = nameOfRoom(room);
@@ -194,7 +194,7 @@ function Heading({ hit, thread }: { hit: SearchHit; thread: SearchedThread | und
                 <small key={place}>{place}</small>
             ))}
             <time dateTime={hit.ts}>
-                <Aging words={() => shortDayLabel(hit.ts)} />
+                <LiveText words={() => shortDayLabel(hit.ts)} />
             </time>
         </h3>
     );
@@ -225,7 +225,7 @@ function More({ search, scroller, count }: MoreProps) {
         <div ref={mark} className={css.end}>
             {refusal ? (
                 <>
-                    <p role="alert">{why(refusal)}</p>
+                    <p role="alert">{errorMessage(refusal)}</p>
                     <Button onClick={() => void search.more()}>{text("common.retry")}</Button>
                 </>
             ) : (

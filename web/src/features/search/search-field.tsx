@@ -14,10 +14,10 @@ import {
 import { IconButton } from "@/ui/button.tsx";
 import { DayPicker } from "./day-picker.tsx";
 import { FilterChips } from "./filter-chips.tsx";
+import { QueryInput } from "./query-input.tsx";
 import css from "./search-field.module.css";
 import { SuggestionList } from "./suggestion-list.tsx";
 import { type QueryEditor, useQueryEditor } from "./use-query-editor.ts";
-import { WordsInput } from "./words-input.tsx";
 
 interface SearchFieldProps {
     /** The query whose results are shown. */
@@ -43,7 +43,7 @@ export function SearchField({ query, wrong, describedBy, begin, onSearch, onLeav
         editor.write(before + words, before.length + words.length);
         editor.focus();
     };
-    // Selects the mistake, so that typing replaces it.
+    // Selects the error, so that typing replaces it.
     useEffect(() => {
         if (wrong && "from" in wrong && document.activeElement === field.current) {
             field.current?.setSelectionRange(wrong.from, wrong.to);
@@ -83,7 +83,7 @@ export function SearchField({ query, wrong, describedBy, begin, onSearch, onLeav
     );
 }
 
-interface QueryBoxProps extends Omit<ComponentProps<typeof WordsInput>, "isWrong" | "onRemove"> {
+interface QueryBoxProps extends Omit<ComponentProps<typeof QueryInput>, "isWrong" | "onRemove"> {
     wrong: Place | null;
 }
 
@@ -110,7 +110,7 @@ function QueryBox({ wrong, ...input }: QueryBoxProps) {
                 onRemove={remove}
                 onLeave={focus}
             />
-            <WordsInput {...input} isWrong={wrong !== null} onRemove={remove} />
+            <QueryInput {...input} isWrong={wrong !== null} onRemove={remove} />
             {(draft.filters.length > 0 || draft.words !== "") && (
                 <IconButton
                     className={css.clear ?? ""}

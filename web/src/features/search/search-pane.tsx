@@ -5,17 +5,17 @@ import { useId, useMemo, useRef } from "react";
 import { useLocation, useSearch } from "wouter";
 import { text } from "@/lib/text/text.ts";
 import { fieldAsked } from "@/parts/search/open-search.ts";
-import { readSearch, type Sort, searchPath, shownIn, withoutSearch } from "@/parts/search/search-address.ts";
 import { isAsked, placeIn, type Query, readQuery, withFilters, writeQuery } from "@/parts/search/search-text.ts";
+import { readSearch, type Sort, searchPath, shownIn, withoutSearch } from "@/parts/search/search-url.ts";
 import { Pane } from "@/ui/pane.tsx";
 import { Failed } from "@/ui/states.tsx";
-import { FirstLook } from "./first-look.tsx";
-import { Awaited, Mistake, NothingFound, Offline } from "./no-results.tsx";
+import { Awaited, NothingFound, Offline, QueryError } from "./no-results.tsx";
 import { rememberSearch } from "./recent-searches.ts";
 import { ResultList } from "./result-list.tsx";
 import { keyOf, type Results } from "./results.ts";
 import type { Search } from "./search.ts";
 import { SearchField } from "./search-field.tsx";
+import { SearchHints } from "./search-hints.tsx";
 import { countOf, Summary } from "./summary.tsx";
 import { isOffline, useSearchFor } from "./use-search.ts";
 
@@ -28,8 +28,8 @@ export default function SearchPane({ room }: { room: RoomId }) {
     const isSearch = isAsked(query);
     const { search, state } = useSearchFor(isSearch ? written : "", sort);
     const { results, refusal } = state;
-    const mistake = refusal?.field === "q" && !results ? refusal : null;
-    const wrong = useMemo(() => (mistake?.at ? placeIn(query, mistake.at) : null), [mistake, query]);
+    const queryError = refusal?.field === "q" && !results ? refusal : null;
+    const wrong = useMemo(() => (queryError?.at ? placeIn(query, queryError.at) : null), [queryError, query]);
     const begin = useRef<(words: string) => void>(() => {});
     const id = useId();
 
@@ -65,8 +65,8 @@ export default function SearchPane({ room }: { room: RoomId }) {
     );
     const body = () => {
         if (!isSearch)
-            return <FirstLook onSearch={(text) => go(readQuery(text))} onBegin={(words) => begin.current(words)} />;
-        if (mistake) return <Mistake id={id} query={query} refusal={mistake} />;
+            return <SearchHints onSearch={(text) => go(readQuery(text))} onBegin={(words) => begin.current(words)} />;
+        if (queryError) return <QueryError id={id} query={query} refusal={queryError} />;
         if (refusal && !results) {
             return isOffline(refusal) ? <Offline /> : <Failed refusal={refusal} onRetry={() => void search.again()} />;
         }
@@ -102,7 +102,7 @@ export default function SearchPane({ room }: { room: RoomId }) {
             <SearchField
                 query={query}
                 wrong={wrong}
-                describedBy={mistake ? id : undefined}
+                describedBy={queryError ? id : undefined}
                 begin={begin}
                 onSearch={go}
                 onLeave={() =>

@@ -3,7 +3,7 @@
 import { type Line, readBlocks } from "@/parts/markdown/blocks.ts";
 import { END, readPieces } from "@/parts/markdown/inline.ts";
 import { joined } from "@/parts/markdown/parse.ts";
-import { placesOf } from "@/parts/markdown/places.ts";
+import { positionsOf } from "@/parts/markdown/positions.ts";
 
 /** A stretch of a message. For people, rooms and emoji `text` says which. */
 export interface Piece {
@@ -66,7 +66,7 @@ function runsOf(text: string): Run[] {
 
 function runsIn(lines: readonly Line[]): Run[] {
     const run = joined(lines);
-    const placeOf = placesOf(lines);
+    const placeOf = positionsOf(lines);
     const { pieces, starts } = readPieces(run);
     const runs: Run[] = [];
     const holding: string[] = [];

@@ -8,10 +8,10 @@ import { text } from "@/lib/text/text.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { inRoom, searchedRooms } from "@/parts/search/room-filter.ts";
 import { type Filter, OPERATORS, type Operator, writeFilter } from "@/parts/search/search-text.ts";
+import { type CaretToken, filterIn, plain } from "./caret-token.ts";
 import { TIMES } from "./dates.ts";
 import { ATTRIBUTES, iconOf, labelOfValue } from "./filter-label.tsx";
 import { recentSearches } from "./recent-searches.ts";
-import { filterIn, plain, type Typed } from "./typed.ts";
 
 export interface Suggestion {
     readonly key: string;
@@ -39,7 +39,7 @@ export interface Suggested {
     readonly later?: ((signal: AbortSignal) => Promise<Suggestion[]>) | undefined;
 }
 
-export function suggest(typed: Typed, whole: string): Suggested {
+export function suggest(typed: CaretToken, whole: string): Suggested {
     const filter = filterIn(typed.text);
     if (!filter) return suggestForWord(typed.text, whole);
     const { operator, asked, isExcluded } = filter;

@@ -2,10 +2,10 @@ import { Info } from "lucide-react";
 import { numberOf } from "@/lib/format.ts";
 import { rich } from "@/lib/text/rich.tsx";
 import { text } from "@/lib/text/text.ts";
-import type { Sort } from "@/parts/search/search-address.ts";
 import { type Filter, hasWords, type Query } from "@/parts/search/search-text.ts";
+import type { Sort } from "@/parts/search/search-url.ts";
 import { Segments } from "@/ui/segments.tsx";
-import { Narrow } from "./narrow.tsx";
+import { Facets } from "./facets.tsx";
 import type { Results } from "./results.ts";
 import css from "./summary.module.css";
 
@@ -51,7 +51,7 @@ export function Summary({ results, query, sort, onSort, onNarrow, onAgain }: Sum
                     )}
                 </div>
             )}
-            {counts && total > FEW && <Narrow counts={counts} query={query} onNarrow={onNarrow} />}
+            {counts && total > FEW && <Facets counts={counts} query={query} onNarrow={onNarrow} />}
             {corrections.map(({ word, instead }) => (
                 <p key={word} className={css.note}>
                     <Info size={16} aria-hidden="true" />

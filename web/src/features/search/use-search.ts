@@ -1,9 +1,9 @@
-/** The search that the address names. Those before it are kept, so that "back" shows at once what was there. */
+/** The search that the URL names. Those before it are kept, so that "back" shows at once what was there. */
 
 import { search as askServer, type Refusal } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { client, useConnection, useValue } from "@/lib/client.ts";
-import type { Sort } from "@/parts/search/search-address.ts";
+import type { Sort } from "@/parts/search/search-url.ts";
 import { keyOf, withEdited, withoutDeleted } from "./results.ts";
 import { Search, type SearchState } from "./search.ts";
 

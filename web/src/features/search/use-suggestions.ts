@@ -1,14 +1,14 @@
 import { type KeyboardEvent, useEffect, useLayoutEffect, useState } from "react";
 import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
+import { type CaretToken, filterIn, tokenAt } from "./caret-token.ts";
 import { type Suggested, type Suggestion, suggest } from "./suggest.tsx";
-import { filterIn, type Typed, typedAt } from "./typed.ts";
 
 const ASK_AFTER_MS = 120;
 /** How long Enter waits for the server. Less than the time for which keys typed after it are held back. */
 const WAIT_MS_MAX = 3_500;
 
 /** Enter completes a filter by the first of its values, and searches for everything else as it was typed. */
-function firstOf(typed: Typed | null, [item]: readonly Suggestion[]): number {
+function firstOf(typed: CaretToken | null, [item]: readonly Suggestion[]): number {
     return typed && filterIn(typed.text) && item && "filter" in item.gives ? 0 : -1;
 }
 
@@ -16,7 +16,7 @@ export interface Suggestions {
     readonly items: readonly Suggestion[];
     /** The one that Enter takes; -1 for none. */
     readonly active: number;
-    readonly typed: Typed | null;
+    readonly typed: CaretToken | null;
     /** To be called when something was typed, with the text and the place of the caret. */
     look(words: string, caret: number): void;
     point(at: number): void;
@@ -26,7 +26,7 @@ export interface Suggestions {
 }
 
 interface Shown {
-    readonly typed: Typed;
+    readonly typed: CaretToken;
     readonly items: readonly Suggestion[];
     /** What the server adds to them. */
     readonly later?: Suggested["later"];
@@ -99,7 +99,7 @@ export function useSuggestions(
         close,
         point,
         look(words, caret) {
-            const next = typedAt(words, caret);
+            const next = tokenAt(words, caret);
             const { now, later } = suggest(next, words);
             setShown({ typed: next, items: now, later });
             setPointed(null);

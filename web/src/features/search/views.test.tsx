@@ -79,7 +79,7 @@ describe("SearchField", () => {
         type(field, "tide -before:");
         await click("option", "Choose a day…");
         type(screen.getByLabelText("Day"), "2026-05-03");
-        await click("button", "Use");
+        await click("button", "Apply");
         expect(searches).toEqual(["-before:2026-05-03 tide"]);
         expect(screen.queryByLabelText("Day")).toBeNull();
         expect(document.activeElement).toBe(field);

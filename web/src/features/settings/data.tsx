@@ -44,14 +44,14 @@ export function Data() {
                     run={({ password = "", messages }) => eraseAccount(client.api, password, !!messages).then(signOut)}
                     onClose={() => setAsking(false)}
                 >
-                    {(mistakes) => (
+                    {(errors) => (
                         <>
                             <Switch name="messages" label={text("data.messages")} hint={text("data.messagesHint")} />
                             {hasPassword && (
                                 <PasswordField
                                     name="password"
                                     label={text("signIn.password")}
-                                    error={mistakes.password}
+                                    error={errors.password}
                                     autoComplete="current-password"
                                     required
                                 />

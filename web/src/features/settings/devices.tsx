@@ -1,10 +1,10 @@
 import { type Device, listDevices, signOutDevice, signOutOthers } from "@hubbub/sdk";
 import { Monitor, Smartphone, Terminal } from "lucide-react";
 import { useState } from "react";
-import { Aging } from "@/lib/aging.ts";
 import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
 import { momentOf, shortDateOf } from "@/lib/format.ts";
+import { LiveText } from "@/lib/live-text.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { Button } from "@/ui/button.tsx";
@@ -64,7 +64,7 @@ export function Devices() {
                     onClose={() => ask(null)}
                 >
                     <p>
-                        <Aging words={() => whereOf(asked)} />
+                        <LiveText words={() => whereOf(asked)} />
                     </p>
                 </Confirm>
             )}
@@ -96,7 +96,7 @@ function DeviceRow({ device, onSignOut }: { device: Device; onSignOut: () => voi
             }
             hint={
                 <span title={momentOf(device.used_at)}>
-                    <Aging words={() => whereOf(device)} />
+                    <LiveText words={() => whereOf(device)} />
                 </span>
             }
         >

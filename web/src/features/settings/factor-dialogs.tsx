@@ -40,7 +40,7 @@ export function AppDialog({ enrollment, onAdded, onClose }: AppDialogProps) {
             run={({ code = "" }) => confirmTotp(client.api, code).then(onAdded)}
             onClose={onClose}
         >
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     <p>{text("factors.scan")}</p>
                     <QrCode value={enrollment.uri} />
@@ -48,7 +48,7 @@ export function AppDialog({ enrollment, onAdded, onClose }: AppDialogProps) {
                     <Field
                         name="code"
                         label={text("factors.code")}
-                        error={mistakes.code}
+                        error={errors.code}
                         inputMode="numeric"
                         autoComplete="one-time-code"
                         required

@@ -45,7 +45,7 @@ function Form({ settings: { keywords = [], quiet_hours: hours } }: { settings: N
                 name="keywords"
                 label={text("keywords.label")}
                 hint={text("keywords.labelHint")}
-                error={form.mistakes.keywords}
+                error={form.errors.keywords}
                 defaultValue={keywords.join(", ")}
                 autoComplete="off"
             />
@@ -61,7 +61,7 @@ function Form({ settings: { keywords = [], quiet_hours: hours } }: { settings: N
                         name="from"
                         type="time"
                         label={text("keywords.from")}
-                        error={form.mistakes.from}
+                        error={form.errors.from}
                         defaultValue={hours?.from ?? "22:00"}
                         required
                     />
@@ -69,7 +69,7 @@ function Form({ settings: { keywords = [], quiet_hours: hours } }: { settings: N
                         name="to"
                         type="time"
                         label={text("keywords.to")}
-                        error={form.mistakes.to}
+                        error={form.errors.to}
                         defaultValue={hours?.to ?? "07:00"}
                         required
                     />

@@ -23,7 +23,7 @@ export function Password() {
     const others = devices ? devices.length - 1 : null;
     const form = useForm({
         check: ({ password = "" }) => ({
-            password: charsLeft(password) ? text("account.passwordMistake") : undefined,
+            password: charsLeft(password) ? text("account.passwordError") : undefined,
         }),
         run: async ({ current_password, password = "", keep }) => {
             await updateMe(client.api, { current_password, password, keep_sessions: keep === "on" });
@@ -45,12 +45,12 @@ export function Password() {
                     <PasswordField
                         name="current_password"
                         label={text("password.current")}
-                        error={form.mistakes.current_password}
+                        error={form.errors.current_password}
                         autoComplete="current-password"
                         required
                     />
                 )}
-                <NewPasswordField name="password" label={text("password.new")} error={form.mistakes.password} />
+                <NewPasswordField name="password" label={text("password.new")} error={form.errors.password} />
                 <Switch
                     name="keep"
                     label={text("password.keep")}

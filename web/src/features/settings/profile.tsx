@@ -13,8 +13,8 @@ import { SaveBar } from "@/ui/save-bar.tsx";
 import { Loading } from "@/ui/states.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import { MailPanel } from "./mail-panel.tsx";
+import { PublicName } from "./public-name.tsx";
 import css from "./settings.module.css";
-import { WebName } from "./web-name.tsx";
 
 export function Profile() {
     const me = useMe();
@@ -28,7 +28,7 @@ export function Profile() {
             />
             <ProfileForm me={me} />
             {"email" in me && me.email && <MailPanel email={me.email} />}
-            <WebName me={me} />
+            <PublicName me={me} />
         </>
     );
 }
@@ -66,7 +66,7 @@ function ProfileForm({ me }: { me: User | Me }) {
                     name="display"
                     label={text("profile.display")}
                     hint={text("profile.displayHint")}
-                    error={form.mistakes.display}
+                    error={form.errors.display}
                     value={value.display}
                     onChange={(event) => change({ display: event.currentTarget.value })}
                     autoComplete="name"
@@ -78,7 +78,7 @@ function ProfileForm({ me }: { me: User | Me }) {
                     type="email"
                     label={text("profile.email")}
                     hint={text("profile.emailHint")}
-                    error={form.mistakes.email}
+                    error={form.errors.email}
                     value={value.email}
                     onChange={(event) => change({ email: event.currentTarget.value })}
                     autoComplete="email"

@@ -1,9 +1,9 @@
 import { createToken, listTokens, type MadeToken, revokeToken, type Token } from "@hubbub/sdk";
 import { useState } from "react";
-import { Aging } from "@/lib/aging.ts";
 import { agoOf } from "@/lib/ago.ts";
 import { client } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
+import { LiveText } from "@/lib/live-text.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
@@ -44,7 +44,7 @@ export function Tokens() {
             )}
             <Panel title={text("tokens.yours")}>
                 {value?.map((token) => (
-                    <Row key={token.id} title={token.name} hint={<Aging words={() => factsOf(token)} />}>
+                    <Row key={token.id} title={token.name} hint={<LiveText words={() => factsOf(token)} />}>
                         <Button
                             kind="quiet"
                             onClick={() => ask(token)}
@@ -96,12 +96,12 @@ function NewToken({ onMade }: { onMade: (token: MadeToken) => void }) {
                         name="name"
                         label={text("tokens.name")}
                         placeholder={text("tokens.placeholder")}
-                        error={form.mistakes.name}
+                        error={form.errors.name}
                         autoComplete="off"
                         maxLength={100}
                         required
                     />
-                    <Select name="days" label={text("tokens.ends")} defaultValue="90" error={form.mistakes.expires_at}>
+                    <Select name="days" label={text("tokens.ends")} defaultValue="90" error={form.errors.expires_at}>
                         {DAYS.map((days) => (
                             <option key={days} value={days}>
                                 {text("tokens.days", { count: days })}

@@ -25,11 +25,11 @@ export function useConfirmation(hasPassword = true) {
             run={({ password = "" }) => confirmPassword(client.api, password).then(() => attempt(waiting.action()))}
             onClose={() => setWaiting(null)}
         >
-            {(mistakes) => (
+            {(errors) => (
                 <PasswordField
                     name="password"
                     label={text("signIn.password")}
-                    error={mistakes.password}
+                    error={errors.password}
                     autoComplete="current-password"
                     required
                 />

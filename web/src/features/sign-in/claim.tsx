@@ -5,27 +5,27 @@ import { useState } from "react";
 import { Link } from "wouter";
 import { navigate } from "wouter/use-browser-location";
 import { client, useMe } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { routes } from "@/lib/routes.ts";
 import { signedIn, useSession } from "@/lib/session.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { why } from "@/lib/why.ts";
 import { AccountNameField } from "@/parts/account/account-name-field.tsx";
-import { accountMistakes, accountName, nameIsTaken } from "@/parts/account/account-rules.ts";
+import { accountErrors, accountName, nameIsTaken } from "@/parts/account/account-rules.ts";
 import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { Loading } from "@/ui/states.tsx";
-import css from "./gate.module.css";
-import { Gate } from "./gate.tsx";
-import { withNext } from "./next-address.ts";
+import css from "./auth-layout.module.css";
+import { AuthLayout } from "./auth-layout.tsx";
+import { withNext } from "./next-url.ts";
 import { Notice } from "./notice.tsx";
 
 const KEY = "hubbub.claim";
 
-/** The token is kept during a sign-in, since an address with it in its query would reach logs. */
+/** The token is kept during a sign-in, since a URL with it in its query would reach logs. */
 function tokenHere(): string {
     const given = location.hash.slice(1);
     try {
@@ -44,27 +44,27 @@ export default function Claim() {
     }
     if (!value) {
         return (
-            <Gate title={text("invite.eyebrow")} lead={refusal && why(refusal)}>
+            <AuthLayout title={text("invite.eyebrow")} lead={refusal && errorMessage(refusal)}>
                 {refusal ? <Button onClick={reload}>{text("common.retry")}</Button> : <Loading />}
-            </Gate>
+            </AuthLayout>
         );
     }
     const { person, community_name: community } = value;
     return (
-        <Gate
+        <AuthLayout
             title={text("claims.title", { name: person.display })}
             lead={text("claims.lead", { community })}
             picture={<Avatar id={person.id} name={person.display} size={80} />}
         >
             <ClaimForm token={token} offer={value} />
-        </Gate>
+        </AuthLayout>
     );
 }
 
 function ClaimForm({ token, offer }: { token: string; offer: ClaimOffer }) {
     const [isSignedIn, me] = [useSession() === "signed-in", useMe()];
     const form = useForm({
-        check: (values) => (isSignedIn ? {} : accountMistakes(values)),
+        check: (values) => (isSignedIn ? {} : accountErrors(values)),
         run: async ({ name = "", password = "" }) => {
             if (isSignedIn) await claimByLink(client.api, token).then(() => client.directory.read(offer.community));
             else await registerByClaim(client.api, { token, name: accountName(name), password });
@@ -79,7 +79,7 @@ function ClaimForm({ token, offer }: { token: string; offer: ClaimOffer }) {
                 {!isSignedIn && (
                     <>
                         <AccountNameField
-                            error={form.mistakes.name}
+                            error={form.errors.name}
                             defaultValue={offer.name
                                 .toLowerCase()
                                 .replace(/[^a-z0-9_.-]/g, "")
@@ -88,7 +88,7 @@ function ClaimForm({ token, offer }: { token: string; offer: ClaimOffer }) {
                         <NewPasswordField
                             name="password"
                             label={text("signIn.password")}
-                            error={form.mistakes.password}
+                            error={form.errors.password}
                         />
                     </>
                 )}

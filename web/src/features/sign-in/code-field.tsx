@@ -1,11 +1,11 @@
 import type { Refusal } from "@hubbub/sdk";
 import { useState } from "react";
 import { text } from "@/lib/text/text.ts";
-import type { Mistakes, Values } from "@/lib/use-form.ts";
+import type { FormErrors, Values } from "@/lib/use-form.ts";
 import { Field } from "@/ui/field.tsx";
 
 /** The error for a refusal that asks for a second factor, if this is one. */
-export const explainCode = ({ field }: Refusal, { totp }: Values): Mistakes | undefined =>
+export const explainCode = ({ field }: Refusal, { totp }: Values): FormErrors | undefined =>
     field === "totp" ? { totp: text(totp ? "factors.wrong" : "factors.needed") } : undefined;
 
 /** Appears once the server has asked for a code, and then stays. */

@@ -2,19 +2,19 @@ import { acceptInvite, type Community } from "@hubbub/sdk";
 import { Link } from "wouter";
 import { navigate } from "wouter/use-browser-location";
 import { client, useCommunities } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { routes } from "@/lib/routes.ts";
 import { useSession } from "@/lib/session.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { why } from "@/lib/why.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { Loading } from "@/ui/states.tsx";
-import css from "./gate.module.css";
-import { Gate } from "./gate.tsx";
-import { withNext } from "./next-address.ts";
+import css from "./auth-layout.module.css";
+import { AuthLayout } from "./auth-layout.tsx";
+import { withNext } from "./next-url.ts";
 import { Notice } from "./notice.tsx";
 
 /** `/invite/CODE`: shows the community to anyone, and lets a signed-in person join with one click. */
@@ -25,14 +25,14 @@ export default function Invite({ params: { code } }: { params: { code: string } 
     }
     if (!value) {
         return (
-            <Gate title={text("invite.eyebrow")} lead={refusal && why(refusal)}>
+            <AuthLayout title={text("invite.eyebrow")} lead={refusal && errorMessage(refusal)}>
                 {refusal ? <Button onClick={reload}>{text("common.retry")}</Button> : <Loading />}
-            </Gate>
+            </AuthLayout>
         );
     }
     const { community } = value;
     return (
-        <Gate
+        <AuthLayout
             title={community.name}
             eyebrow={text("invite.eyebrow")}
             lead={community.description || undefined}
@@ -40,7 +40,7 @@ export default function Invite({ params: { code } }: { params: { code: string } 
         >
             <p className={css.count}>{text("invite.members", { count: community.member_count })}</p>
             <WaysIn code={code} community={community} />
-        </Gate>
+        </AuthLayout>
     );
 }
 

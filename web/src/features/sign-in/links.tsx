@@ -1,9 +1,9 @@
 import { Route, Switch } from "wouter";
-import { ByMail } from "./by-mail.tsx";
 import Claim from "./claim.tsx";
-import { FromProvider } from "./from-provider.tsx";
 import Invite from "./invite.tsx";
+import { MailLinkPage } from "./mail-link-page.tsx";
 import NewPassword from "./new-password.tsx";
+import { ProviderCallback } from "./provider-callback.tsx";
 import SetUp from "./set-up.tsx";
 
 /** The pages that a link from outside leads to, whether or not somebody is signed in. */
@@ -14,8 +14,8 @@ export default function Links() {
             <Route path="/reset" component={NewPassword} />
             <Route path="/invite/:code" component={Invite} />
             <Route path="/claim" component={Claim} />
-            <Route path="/mail" component={ByMail} />
-            <Route path="/signed-in" component={FromProvider} />
+            <Route path="/mail" component={MailLinkPage} />
+            <Route path="/signed-in" component={ProviderCallback} />
         </Switch>
     );
 }

@@ -8,26 +8,26 @@ import { signedIn } from "@/lib/session.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { AccountNameField } from "@/parts/account/account-name-field.tsx";
-import { accountMistakes, accountName, inviteCode, nameIsTaken } from "@/parts/account/account-rules.ts";
+import { accountErrors, accountName, inviteCode, nameIsTaken } from "@/parts/account/account-rules.ts";
 import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
 import { useSignInOptions } from "@/parts/account/sign-in-options.ts";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
+import css from "./auth-layout.module.css";
+import { AuthLayout } from "./auth-layout.tsx";
 import { DisplayNameField } from "./display-name-field.tsx";
-import css from "./gate.module.css";
-import { Gate } from "./gate.tsx";
-import { nextAddress, withNext } from "./next-address.ts";
-import { OtherWays } from "./other-ways.tsx";
+import { nextUrl, withNext } from "./next-url.ts";
+import { OtherMethods } from "./other-methods.tsx";
 import { useDestination } from "./use-destination.ts";
 
 export default function Register() {
     const given = new URLSearchParams(location.search).get("invite") ?? "";
     const invited = usePreview(given);
     const [hasInvite, setHasInvite] = useState(false);
-    const next = nextAddress(location.search);
+    const next = nextUrl(location.search);
     const form = useForm({
-        check: accountMistakes,
+        check: accountErrors,
         run: async ({ name = "", password = "", display = "", invite = given }) => {
             const code = inviteCode(invite);
             const shown = display.trim();
@@ -56,17 +56,17 @@ export default function Register() {
     const community = invited?.community.name ?? destination ?? "";
     const lead = invited ? "register.introInvite" : destination ? "register.introCommunity" : "register.intro";
     return (
-        <Gate title={text("register.title")} lead={text(lead, { community })}>
+        <AuthLayout title={text("register.title")} lead={text(lead, { community })}>
             <form {...form.props} className={css.form}>
-                <DisplayNameField error={form.mistakes.display} />
-                <AccountNameField error={form.mistakes.name} />
-                <NewPasswordField name="password" label={text("signIn.password")} error={form.mistakes.password} />
+                <DisplayNameField error={form.errors.display} />
+                <AccountNameField error={form.errors.name} />
+                <NewPasswordField name="password" label={text("signIn.password")} error={form.errors.password} />
                 {hasInvite && (
                     <Field
                         name="invite"
                         label={text("register.invite")}
                         hint={text("register.inviteHint")}
-                        error={form.mistakes.invite}
+                        error={form.errors.invite}
                         defaultValue={given}
                         autoComplete="off"
                         autoCapitalize="none"
@@ -78,7 +78,7 @@ export default function Register() {
                     {text("register.submit")}
                 </Button>
             </form>
-            <OtherWays
+            <OtherMethods
                 providers={providers}
                 next={invited ? routes.community(invited.community.id) : next}
                 invite={given}
@@ -96,7 +96,7 @@ export default function Register() {
                     </Link>
                 </p>
             </div>
-        </Gate>
+        </AuthLayout>
     );
 }
 

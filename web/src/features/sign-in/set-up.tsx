@@ -8,14 +8,14 @@ import { signedIn } from "@/lib/session.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { AccountNameField } from "@/parts/account/account-name-field.tsx";
-import { accountMistakes, accountName } from "@/parts/account/account-rules.ts";
+import { accountErrors, accountName } from "@/parts/account/account-rules.ts";
 import { NewPasswordField } from "@/parts/account/new-password-field.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
+import css from "./auth-layout.module.css";
+import { AuthLayout } from "./auth-layout.tsx";
 import { DisplayNameField } from "./display-name-field.tsx";
-import css from "./gate.module.css";
-import { Gate } from "./gate.tsx";
 
 /** `/setup#TOKEN`, the link that a new server prints: the owner's account, then a first community. */
 export default function SetUp() {
@@ -24,19 +24,19 @@ export default function SetUp() {
     if (hasAccount) return <FirstCommunity />;
     if (token) return <OwnerAccount token={token} done={() => setHasAccount(true)} />;
     return (
-        <Gate title={text("setUp.title")} lead={text("setUp.noToken")}>
+        <AuthLayout title={text("setUp.title")} lead={text("setUp.noToken")}>
             <div className={css.form}>
                 <Link href={routes.home} className={css.button}>
                     {text("setUp.toSignIn")}
                 </Link>
             </div>
-        </Gate>
+        </AuthLayout>
     );
 }
 
 function OwnerAccount({ token, done }: { token: string; done: () => void }) {
     const form = useForm({
-        check: accountMistakes,
+        check: accountErrors,
         run: async ({ name = "", password = "", display = "" }) => {
             const shown = display.trim();
             await client.api.setUp({ token, name: accountName(name), password, ...(shown ? { display: shown } : {}) });
@@ -46,17 +46,17 @@ function OwnerAccount({ token, done }: { token: string; done: () => void }) {
         explain: ({ code }) => (code === "unauthorized" ? { form: text("setUp.used") } : undefined),
     });
     return (
-        <Gate title={text("setUp.title")} eyebrow={text("setUp.step", { step: 1 })} lead={text("setUp.intro")}>
+        <AuthLayout title={text("setUp.title")} eyebrow={text("setUp.step", { step: 1 })} lead={text("setUp.intro")}>
             <form {...form.props} className={css.form}>
-                <DisplayNameField error={form.mistakes.display} />
-                <AccountNameField error={form.mistakes.name} />
-                <NewPasswordField name="password" label={text("signIn.password")} error={form.mistakes.password} />
+                <DisplayNameField error={form.errors.display} />
+                <AccountNameField error={form.errors.name} />
+                <NewPasswordField name="password" label={text("signIn.password")} error={form.errors.password} />
                 <FormNote form={form} />
                 <Button kind="primary" type="submit" busy={form.isBusy}>
                     {text("setUp.submit")}
                 </Button>
             </form>
-        </Gate>
+        </AuthLayout>
     );
 }
 
@@ -72,7 +72,7 @@ function FirstCommunity() {
         },
     });
     return (
-        <Gate
+        <AuthLayout
             key="community"
             title={text("setUp.communityTitle")}
             eyebrow={text("setUp.step", { step: 2 })}
@@ -82,7 +82,7 @@ function FirstCommunity() {
                 <Field
                     name="name"
                     label={text("setUp.communityName")}
-                    error={form.mistakes.name}
+                    error={form.errors.name}
                     placeholder="Rivermouth"
                     autoComplete="off"
                     maxLength={100}
@@ -92,7 +92,7 @@ function FirstCommunity() {
                     name="description"
                     label={text("setUp.communityAbout")}
                     hint={text("setUp.communityAboutHint")}
-                    error={form.mistakes.description}
+                    error={form.errors.description}
                     autoComplete="off"
                     maxLength={1024}
                 />
@@ -104,6 +104,6 @@ function FirstCommunity() {
                     {text("setUp.later")}
                 </Link>
             </form>
-        </Gate>
+        </AuthLayout>
     );
 }

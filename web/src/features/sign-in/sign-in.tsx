@@ -10,18 +10,18 @@ import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { PasswordField } from "@/ui/password-field.tsx";
+import css from "./auth-layout.module.css";
+import { AuthLayout } from "./auth-layout.tsx";
 import { CodeField, explainCode } from "./code-field.tsx";
-import css from "./gate.module.css";
-import { Gate } from "./gate.tsx";
-import { nextAddress, withNext } from "./next-address.ts";
-import { OtherWays, PasskeyButton } from "./other-ways.tsx";
+import { nextUrl, withNext } from "./next-url.ts";
+import { OtherMethods, PasskeyButton } from "./other-methods.tsx";
 import { useDestination } from "./use-destination.ts";
 
-/** Shown at any address while signed out. After signing in, the requested page replaces it. */
+/** Shown at any URL while signed out. After signing in, the requested page replaces it. */
 export function SignIn() {
     const hasEnded = useSession() === "ended";
     const isAsked = location.pathname !== routes.signIn;
-    const next = isAsked ? location.pathname + location.search : nextAddress(location.search);
+    const next = isAsked ? location.pathname + location.search : nextUrl(location.search);
     const { providers, mail } = useSignInOptions();
     const enter = () => {
         if (!isAsked) navigate(next, { replace: true });
@@ -33,21 +33,21 @@ export function SignIn() {
         explain: (refusal, values) => {
             const { name = "", password = "" } = values;
             if (refusal.field === "totp") return explainCode(refusal, values);
-            if (refusal.code === "unauthorized") return { password: text("signIn.mistake") };
+            if (refusal.code === "unauthorized") return { password: text("signIn.error") };
             if (refusal.code !== "password_change_required") return undefined;
             navigate(`/reset#${name.trim()}:${password}`);
             return {};
         },
     });
     const community = useDestination(next) ?? "";
-    const lead = community ? "signIn.introCommunity" : next === routes.home ? "signIn.intro" : "signIn.introAddress";
+    const lead = community ? "signIn.introCommunity" : next === routes.home ? "signIn.intro" : "signIn.introUrl";
     return (
-        <Gate title={text("signIn.title")} lead={text(hasEnded ? "why.signedOut" : lead, { community })}>
+        <AuthLayout title={text("signIn.title")} lead={text(hasEnded ? "error.signedOut" : lead, { community })}>
             <form {...form.props} className={css.form}>
                 <Field
                     name="name"
                     label={text("signIn.name")}
-                    error={form.mistakes.name}
+                    error={form.errors.name}
                     autoComplete="username"
                     autoCapitalize="none"
                     autoCorrect="off"
@@ -57,17 +57,17 @@ export function SignIn() {
                 <PasswordField
                     name="password"
                     label={text("signIn.password")}
-                    error={form.mistakes.password}
+                    error={form.errors.password}
                     autoComplete="current-password"
                     required
                 />
-                <CodeField error={form.mistakes.totp} />
+                <CodeField error={form.errors.totp} />
                 <FormNote form={form} />
                 <Button kind="primary" type="submit" busy={form.isBusy}>
                     {text("signIn.submit")}
                 </Button>
             </form>
-            <OtherWays providers={providers} next={next} />
+            <OtherMethods providers={providers} next={next} />
             <PasskeyButton onSignedIn={enter} />
             <div className={css.more}>
                 <p>
@@ -85,6 +85,6 @@ export function SignIn() {
                     </details>
                 )}
             </div>
-        </Gate>
+        </AuthLayout>
     );
 }

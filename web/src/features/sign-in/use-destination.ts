@@ -1,9 +1,9 @@
 import type { Community } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 
-/** The name of the open community that `address` leads into, if the server tells it to a visitor. */
-export function useDestination(address: string): string | null {
-    const id = /^\/(?:communities|rooms)\/(\w+)/.exec(address)?.[1];
+/** The name of the open community that `url` leads into, if the server tells it to a visitor. */
+export function useDestination(url: string): string | null {
+    const id = /^\/(?:communities|rooms)\/(\w+)/.exec(url)?.[1];
     const [found, setFound] = useState<{ id: string; name: string } | null>(null);
     useEffect(() => {
         if (!id) return;

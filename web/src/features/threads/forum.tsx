@@ -2,7 +2,7 @@ import type { RoomId } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { client, useTimeline } from "@/lib/client.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { CardList } from "@/parts/lists/card-list.tsx";
@@ -24,7 +24,11 @@ export default function Forum({ room }: { room: RoomId }) {
     const [tag, setTag] = useState<string>();
     const [isPosting, setPosting] = useState(false);
     const list = useThreads(room, { ...FILTERS[filter], ...(tag && { tag }) });
-    const [forum, may, { applied, messages }] = [useRoomDetails(room).value, useRights({ room }), useTimeline(room)];
+    const [forum, may, { applied, messages }] = [
+        useRoomDetails(room).value,
+        usePermissions({ room }),
+        useTimeline(room),
+    ];
     useEffect(() => {
         if (applied && !document.hidden) client.read(room, applied);
     }, [room, applied]);

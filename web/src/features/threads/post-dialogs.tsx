@@ -35,12 +35,12 @@ export function NewPostDialog({ forum, onClose }: { forum: Room; onClose: () => 
     };
     return (
         <Confirm title={text("forum.newPost")} action={text("forum.post")} size="medium" run={post} onClose={onClose}>
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     <Field
                         name="title"
                         label={text("forum.title")}
-                        error={mistakes.title}
+                        error={errors.title}
                         maxLength={100}
                         autoComplete="off"
                         required
@@ -48,7 +48,7 @@ export function NewPostDialog({ forum, onClose }: { forum: Room; onClose: () => 
                     <TextArea
                         name="text"
                         label={text("forum.text")}
-                        error={mistakes.text}
+                        error={errors.text}
                         defaultValue={client.drafts.of(forum.id).get()}
                         onInput={(event) => client.drafts.set(forum.id, event.currentTarget.value)}
                         rows={8}

@@ -2,7 +2,7 @@
 
 import type { Refusal } from "@hubbub/sdk";
 import { text } from "@/lib/text/text.ts";
-import type { Mistakes, Values } from "@/lib/use-form.ts";
+import type { FormErrors, Values } from "@/lib/use-form.ts";
 
 export const PASSWORD_CHARS_MIN = 10;
 
@@ -26,14 +26,14 @@ export const inviteCode = (pasted: string): string => {
 };
 
 /** What is wrong with the name and the password of a new account. */
-export function accountMistakes({ name, display, password }: Values): Mistakes {
+export function accountErrors({ name, display, password }: Values): FormErrors {
     const reserved = (typed = "") => (isReserved(typed) ? text("account.nameReserved") : undefined);
     return {
-        name: isAccountName(accountName(name ?? "")) ? reserved(name) : text("account.nameMistake"),
+        name: isAccountName(accountName(name ?? "")) ? reserved(name) : text("account.nameError"),
         display: reserved(display),
-        password: password === undefined || charsLeft(password) === 0 ? undefined : text("account.passwordMistake"),
+        password: password === undefined || charsLeft(password) === 0 ? undefined : text("account.passwordError"),
     };
 }
 
-export const nameIsTaken = (refusal: Refusal, { name }: Values): Mistakes | undefined =>
+export const nameIsTaken = (refusal: Refusal, { name }: Values): FormErrors | undefined =>
     refusal.code === "conflict" ? { name: text("account.nameTaken", { name: accountName(name ?? "") }) } : undefined;

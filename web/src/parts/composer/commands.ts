@@ -2,8 +2,8 @@
 
 import { asRefusal, type Command, listCommands, type RoomId, readRoom, runCommand } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { createStore } from "@/lib/store.ts";
-import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { lookUpNames, withMentions } from "./look-up.ts";
 
@@ -45,6 +45,6 @@ export function runOrSend(room: RoomId, written: string, send: () => void): void
         })
         .catch((error) => {
             client.drafts.set(room, written + client.drafts.of(room).get());
-            toast(why(asRefusal(error)));
+            toast(errorMessage(asRefusal(error)));
         });
 }

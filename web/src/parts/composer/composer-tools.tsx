@@ -6,9 +6,9 @@ import { type ReactNode, useLayoutEffect, useMemo, useState } from "react";
 import { createPortal } from "react-dom";
 import { client, useConnection, useValue } from "@/lib/client.ts";
 import { replies, setReply, takeReply } from "@/lib/reply.ts";
-import { standIn, takeStandIn } from "@/lib/stand-in.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
+import { takeTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
 import { draftFiles, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
@@ -20,13 +20,13 @@ import frame from "./composer.module.css";
 import { editLast } from "./edit-last.ts";
 import { EmojiButton } from "./emoji-button.tsx";
 import type { FieldProps } from "./field-props.ts";
-import { goOn } from "./go-on.ts";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
 import { withMentions } from "./look-up.ts";
 import { MarkdownTools } from "./markdown-tools.tsx";
 import { namesIn, withSources } from "./names.ts";
 import { ReplyBar } from "./reply-bar.tsx";
+import { resumeTyping } from "./resume-typing.ts";
 import { sendFinished, sendText } from "./send.ts";
 import { AlsoToRoom, MoreMenu } from "./send-options.tsx";
 import { Toolbar } from "./toolbar.tsx";
@@ -74,7 +74,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const left = limits.text_chars - (source.length > limits.text_chars - COUNTER_FROM ? lengthOf(source) : 0);
     const [RichField, leaveRich] = useRich(writing, room);
     useLayoutEffect(() => onRichChange(RichField !== null), [RichField, onRichChange]);
-    useStandIn(room, writing);
+    useTempField(room, writing);
 
     const send = () => {
         const written = writing.current();
@@ -134,11 +134,11 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
 }
 
 /** Takes over text typed for a thread before its pane opened. A layout effect, so that no key falls in between. */
-function useStandIn(room: RoomId, writing: Writing): void {
-    const awaited = useValue(standIn);
+function useTempField(room: RoomId, writing: Writing): void {
+    const awaited = useValue(tempField);
     useLayoutEffect(() => {
-        const taken = takeStandIn(room);
-        if (taken) goOn(writing, sendFinished(room, taken.parts()), taken);
+        const taken = takeTempField(room);
+        if (taken) resumeTyping(writing, sendFinished(room, taken.parts()), taken);
     }, [room, awaited]);
 }
 

@@ -8,14 +8,14 @@
 import type { RoomId } from "@hubbub/sdk";
 import { type ComponentType, Suspense, useLayoutEffect, useRef, useState } from "react";
 import { soon } from "@/lib/soon.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import css from "./composer.module.css";
 import type { ComposerToolsProps } from "./composer-tools.tsx";
 import { DraftArea } from "./draft-area.tsx";
-import { useClosed } from "./use-closed.ts";
+import { useReadOnlyReason } from "./use-read-only-reason.ts";
 
 const LazyTools = soon(() => import("./composer-tools.tsx"));
-const WhyClosed = soon(() => import("@/parts/moderation/why-closed.tsx"));
+const ReadOnlyReason = soon(() => import("@/parts/moderation/read-only-reason.tsx"));
 
 interface ComposerProps {
     room: RoomId;
@@ -26,14 +26,14 @@ interface ComposerProps {
 }
 
 export function Composer(props: ComposerProps) {
-    const closed = useClosed(props.room);
+    const closed = useReadOnlyReason(props.room);
     return (
         <div className={css.composer} data-composer={props.room}>
             {closed ? (
                 <p className={css.closed}>
-                    <Part instead={closed}>
-                        <WhyClosed room={props.room} otherwise={closed} />
-                    </Part>
+                    <Boundary instead={closed}>
+                        <ReadOnlyReason room={props.room} otherwise={closed} />
+                    </Boundary>
                 </p>
             ) : (
                 <Form {...props} />
@@ -54,7 +54,7 @@ function Form({ room, label, Tools = LazyTools }: ComposerProps) {
         <>
             <div className={css.slot}>
                 {card && (
-                    <Part>
+                    <Boundary>
                         <Suspense fallback={null}>
                             <Tools
                                 room={room}
@@ -65,7 +65,7 @@ function Form({ room, label, Tools = LazyTools }: ComposerProps) {
                                 onRichChange={setRich}
                             />
                         </Suspense>
-                    </Part>
+                    </Boundary>
                 )}
             </div>
             <div className={css.card} data-field="" ref={setCard}>

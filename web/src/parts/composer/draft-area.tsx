@@ -2,7 +2,7 @@ import type { RoomId } from "@hubbub/sdk";
 import type { KeyboardEvent, ReactNode, RefObject } from "react";
 import { client, useValue } from "@/lib/client.ts";
 import { takeReply } from "@/lib/reply.ts";
-import { isSendKey } from "@/lib/stand-in.ts";
+import { isSendKey } from "@/lib/temp-field.ts";
 import { sendText } from "./send.ts";
 import { TextArea } from "./text-area.tsx";
 

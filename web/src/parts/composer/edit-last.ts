@@ -1,8 +1,8 @@
 import type { RoomId } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { editorOf, startEditing } from "@/lib/editing.ts";
-import { focusComposer } from "@/lib/focus-writing.ts";
-import { openStandIn, standIn, takeStandIn } from "@/lib/stand-in.ts";
+import { focusComposer } from "@/lib/focus-composer.ts";
+import { openTempField, takeTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { isWaitingToSend } from "./send.ts";
 
@@ -24,17 +24,17 @@ export async function editLast(room: RoomId): Promise<void> {
         const last = lastOwn(room);
         return last && startEditing(room, last.seq);
     }
-    const held = openStandIn(`${room} last`, text("messages.edit"));
+    const held = openTempField(`${room} last`, text("messages.edit"));
     for (let waited = 0; waited < ARRIVAL_MS_MAX && isSending(room); waited += LOOK_EVERY_MS) {
         await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
     }
-    if (standIn.get() !== held) return;
+    if (tempField.get() !== held) return;
     const last = lastOwn(room);
     if (last && !held.isLeft && !isSending(room) && !client.timelines.get(room).outgoing.length) {
         held.place = editorOf(room, last.seq);
         return startEditing(room, last.seq);
     }
-    takeStandIn(held.place);
+    takeTempField(held.place);
     client.drafts.set(room, client.drafts.of(room).get() + held.parts().join("\n"));
     if (!held.isLeft) focusComposer(room);
 }

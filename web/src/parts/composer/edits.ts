@@ -47,27 +47,27 @@ export const coded: Change = (now) => {
     return { text: spliced(now, from, to, before + chosen + after), from: begin, to: begin + chosen.length };
 };
 
-const ADDRESS = /^(?:https?:\/\/|mailto:)\S+$/;
+const URL_PATTERN = /^(?:https?:\/\/|mailto:)\S+$/;
 
-/** A link from the selection; the caret goes to what is missing: the address, or the words. */
+/** A link from the selection; the caret goes to what is missing: the URL, or the words. */
 export const linked: Change = (now) => {
     const [from, to] = wordsOf(now);
     const chosen = now.text.slice(from, to);
-    const [words, address] = ADDRESS.test(chosen) ? ["", chosen] : [chosen, "https://"];
-    const caret = words ? from + words.length + 3 + address.length : from + 1;
-    return { text: spliced(now, from, to, `[${words}](${address})`), from: caret, to: caret };
+    const [words, url] = URL_PATTERN.test(chosen) ? ["", chosen] : [chosen, "https://"];
+    const caret = words ? from + words.length + 3 + url.length : from + 1;
+    return { text: spliced(now, from, to, `[${words}](${url})`), from: caret, to: caret };
 };
 
-/** The selected words lead to an address that was pasted over them. */
+/** The selected words lead to a URL that was pasted over them. */
 export const linkedTo =
-    (address: string): Change =>
+    (url: string): Change =>
     (now) => {
         const [from, to] = wordsOf(now);
-        const link = `[${now.text.slice(from, to)}](${address})`;
+        const link = `[${now.text.slice(from, to)}](${url})`;
         return { text: spliced(now, from, to, link), from: from + link.length, to: from + link.length };
     };
 
-export const isAddress = (words: string): boolean => ADDRESS.test(words.trim());
+export const isUrl = (words: string): boolean => URL_PATTERN.test(words.trim());
 
 /** Begins each selected line with `prefix`, or takes it away where all have it. */
 export const prefixed =

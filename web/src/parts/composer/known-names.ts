@@ -15,7 +15,7 @@ export function roomsBeside(room: RoomId): RoomEntry[] {
     );
 }
 
-/** A thread that was opened by its address has none of its own yet: then it is that of the room beside it. */
+/** A thread that was opened by its URL has none of its own yet: then it is that of the room beside it. */
 const communityOf = (room: RoomEntry | undefined): string | null =>
     room?.community ?? client.state.rooms.get().get(room?.parent?.room ?? "")?.community ?? null;
 

@@ -3,12 +3,12 @@ import { useConnection } from "@/lib/client.ts";
 import { usePreferences } from "@/lib/preferences.ts";
 import { text } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
-import { isAddress, linkedTo } from "./edits.ts";
+import { isUrl, linkedTo } from "./edits.ts";
 import { fieldKeys } from "./field-keys.ts";
 import type { FieldProps } from "./field-props.ts";
+import { HighlightOverlay } from "./highlight-overlay.tsx";
 import { FIELD_LENGTH_FACTOR, placeOfChar } from "./length.ts";
 import type { Named } from "./names.ts";
-import { Painted } from "./painted.tsx";
 import { selectionIn, textareaField } from "./textarea-field.ts";
 import { useSuggestions } from "./use-suggestions.tsx";
 import type { Field } from "./use-writing.ts";
@@ -46,7 +46,7 @@ export function MarkdownTools({ writing, room, area, named, ...keys }: FieldProp
     });
     return (
         <>
-            <Painted
+            <HighlightOverlay
                 text={writing.text}
                 named={named}
                 end={placeOfChar(writing.text, limits.text_chars)}
@@ -85,7 +85,7 @@ function paste(event: ClipboardEvent, field: Field | null): void {
     const words = event.clipboardData?.getData("text/plain") ?? "";
     const { value, selectionStart, selectionEnd, maxLength } = event.currentTarget as HTMLTextAreaElement;
     const selected = value.slice(selectionStart, selectionEnd);
-    if (selected && isAddress(words) && !isAddress(selected)) {
+    if (selected && isUrl(words) && !isUrl(selected)) {
         event.preventDefault();
         field?.insert(linkedTo(words.trim())({ text: selected, from: 0, to: selected.length }).text);
         return;

@@ -4,20 +4,20 @@ import { asRefusal, type RoomId, type Seq } from "@hubbub/sdk";
 import { useLayoutEffect, useMemo, useRef, useState } from "react";
 import { client, useConnection, useValue } from "@/lib/client.ts";
 import { editorOf } from "@/lib/editing.ts";
-import { focusComposer } from "@/lib/focus-writing.ts";
-import { standIn, takeStandIn } from "@/lib/stand-in.ts";
+import { errorMessage } from "@/lib/error-message.ts";
+import { focusComposer } from "@/lib/focus-composer.ts";
+import { takeTempField, tempField } from "@/lib/temp-field.ts";
 import { text as say } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { Button } from "@/ui/button.tsx";
 import frame from "./composer.module.css";
 import { EmojiButton } from "./emoji-button.tsx";
 import type { FieldProps } from "./field-props.ts";
-import { goOn } from "./go-on.ts";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
 import { lookUpNames, withMentions } from "./look-up.ts";
 import { MarkdownTools } from "./markdown-tools.tsx";
 import { namesIn, toShown } from "./names.ts";
+import { resumeTyping } from "./resume-typing.ts";
 import { sendFinished } from "./send.ts";
 import { TextArea } from "./text-area.tsx";
 import css from "./tools.module.css";
@@ -64,19 +64,19 @@ export default function MessageEditor({ room, seq, text, mayBeEmpty, onDone }: M
             await client.edit(room, seq, sourceNow());
             onDone("saved");
         } catch (error) {
-            setProblem(why(asRefusal(error)));
+            setProblem(errorMessage(asRefusal(error)));
             setBusy(false);
             if (!client.drafts.of(room).get()) writing.field.current?.focus();
         }
     };
 
     // A layout effect, or the next key would go to the previously focused field.
-    const awaited = useValue(standIn);
+    const awaited = useValue(tempField);
     useLayoutEffect(() => {
-        const taken = takeStandIn(editorOf(room, seq));
+        const taken = takeTempField(editorOf(room, seq));
         if (!taken) return;
         const [words = "", ...after] = taken.parts();
-        goOn(writing, words, taken);
+        resumeTyping(writing, words, taken);
         // Enter alone may be the repeated key that chose "Edit".
         if (!after.length || (!words && !after.join(""))) return;
         void save();

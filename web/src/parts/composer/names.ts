@@ -1,11 +1,11 @@
 /**
  * People, roles and rooms in what somebody writes, and in what is sent: `@ada` is `<@ID>` there, `#general` is `<#ID>`.
- * Names in code and in addresses stay names.
+ * Names in code and in URLs stay names.
  */
 
 import type { RoomId, UserId } from "@hubbub/sdk";
-import { isInAddress } from "@/parts/markdown/links.ts";
-import { verbatimRanges } from "@/parts/markdown/places.ts";
+import { isInUrl } from "@/parts/markdown/links.ts";
+import { verbatimRanges } from "@/parts/markdown/positions.ts";
 
 /** Who and what can be named. */
 export interface Names {
@@ -57,7 +57,7 @@ export function namesIn(text: string, names: Names): Named[] {
     if (!found.length) return [];
     const verbatim = verbatimRanges(text);
     return found
-        .filter(({ from }) => !isInAddress(text, from) && !verbatim.some(([begin, end]) => from >= begin && from < end))
+        .filter(({ from }) => !isInUrl(text, from) && !verbatim.some(([begin, end]) => from >= begin && from < end))
         .sort((one, other) => one.from - other.from);
 }
 

@@ -2,8 +2,8 @@
 
 import type { RoomId } from "@hubbub/sdk";
 import { ChartNoAxesColumn, CirclePlus, Clock } from "lucide-react";
-import { useRights } from "@/lib/rights.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { usePermissions } from "@/lib/permissions.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
@@ -13,7 +13,7 @@ import { Menu } from "@/ui/menu.tsx";
 import css from "./send-options.module.css";
 
 export function MoreMenu({ room, written }: { room: RoomId; written: () => string }) {
-    const [may, isDirect] = [useRights({ room }), useRoomFacts(room)?.community === null];
+    const [may, isDirect] = [usePermissions({ room }), useRoomMetadata(room)?.community === null];
     const poll = {
         label: text("polls.new"),
         icon: <ChartNoAxesColumn size={16} />,
@@ -42,13 +42,13 @@ interface AlsoToRoomProps {
 /** Nothing outside threads, and where the server would refuse it. */
 export function AlsoToRoom(props: AlsoToRoomProps) {
     // Most threads are not in the room list.
-    const kind = useRoomFacts(props.thread)?.kind ?? "thread";
+    const kind = useRoomMetadata(props.thread)?.kind ?? "thread";
     return kind === "thread" ? <AlsoToParent {...props} /> : null;
 }
 
 function AlsoToParent({ thread, checked, onChange }: AlsoToRoomProps) {
     const id = useRoomDetails(thread).value?.parent?.room ?? "";
-    const [room, may] = [useRoomFacts(id), useRights({ room: id })];
+    const [room, may] = [useRoomMetadata(id), usePermissions({ room: id })];
     if (!room || room.kind === "forum" || !may("send") || (room.slowModeS && !may("bypassSlowMode"))) return null;
     return (
         <label className={css.also}>

@@ -61,7 +61,7 @@ addEventListener("pagehide", () => {
     sendReady();
 });
 
-/** Sends the parts of a stand-in that were ended with Enter, and returns the unfinished rest. */
+/** Sends the parts of a temporary field that were ended with Enter, and returns the unfinished rest. */
 export function sendFinished(room: RoomId, parts: readonly string[]): string {
     for (const text of parts.slice(0, -1)) sendText(room, text);
     return parts.at(-1) ?? "";

@@ -3,7 +3,7 @@ import { type KeyboardEvent, memo, useState } from "react";
 import { type Preferences, setPreferences, usePreferences } from "@/lib/preferences.ts";
 import { text } from "@/lib/text/text.ts";
 import { IconButton } from "@/ui/button.tsx";
-import { readingKey } from "@/ui/reading-key.ts";
+import { logicalKey } from "@/ui/logical-key.ts";
 import { FORMATS, shortcutOf } from "./formats.ts";
 import css from "./tools.module.css";
 import type { Writing } from "./use-writing.ts";
@@ -25,7 +25,7 @@ export const Toolbar = memo(function Toolbar({ field, held, isUnfolded, isPrevie
     const isRich = way === "rich";
     const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
         const buttons = [...event.currentTarget.querySelectorAll("button")];
-        const step = { ArrowRight: 1, ArrowLeft: -1 }[readingKey(event.key)];
+        const step = { ArrowRight: 1, ArrowLeft: -1 }[logicalKey(event.key)];
         if (!step) return;
         event.preventDefault();
         const next = (stop + step + buttons.length) % buttons.length;

@@ -1,6 +1,6 @@
 /** What the word at the caret asks for: a person, a room, an emoji or a command. */
 
-import { codeRanges } from "@/parts/markdown/places.ts";
+import { codeRanges } from "@/parts/markdown/positions.ts";
 
 export interface Trigger {
     readonly kind: "@" | "#" | ":" | "/";

@@ -2,7 +2,7 @@ import type { RoomId } from "@hubbub/sdk";
 import { type ReactNode, useEffect, useId, useLayoutEffect, useMemo, useRef } from "react";
 import { useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
-import { place } from "@/ui/place.ts";
+import { position } from "@/ui/position.ts";
 import { type Suggestion, suggest } from "./suggest.tsx";
 import { activeOf, isOpen, Suggester } from "./suggester.ts";
 import css from "./suggestions.module.css";
@@ -87,7 +87,7 @@ function List({ id, items, active, field, onChoose, onPoint }: ListProps) {
         if (!current || !anchor) return;
         current.style.width = `${Math.min(anchor.clientWidth, 460)}px`;
         if (!current.matches(":popover-open")) current.showPopover?.();
-        place(current, anchor.getBoundingClientRect(), "below", "start");
+        position(current, anchor.getBoundingClientRect(), "below", "start");
     });
     useLayoutEffect(() => {
         box.current?.children[active]?.scrollIntoView({ block: "nearest" });

@@ -19,7 +19,7 @@ import { type KeyboardEvent, useId, useLayoutEffect, useMemo, useRef, useState }
 import { VList, type VListHandle } from "virtua";
 import { useValue } from "@/lib/client.ts";
 import { type Key, text } from "@/lib/text/text.ts";
-import { readingKey } from "@/ui/reading-key.ts";
+import { logicalKey } from "@/ui/logical-key.ts";
 import { useCustomEmoji } from "./custom.ts";
 import CustomEmoji from "./custom-emoji.tsx";
 import { drawableEmoji } from "./drawable.ts";
@@ -81,7 +81,7 @@ export default function EmojiPicker({ onPick, onClose }: EmojiPickerProps) {
     const onKeyDown = (event: KeyboardEvent) => {
         if (event.nativeEvent.isComposing) return;
         if (event.key.startsWith("Arrow")) {
-            const next = moved(rows, place, readingKey(event.key));
+            const next = moved(rows, place, logicalKey(event.key));
             // Left and right move the caret until the selection has moved down into the grid.
             if (place < 0 && (event.key === "ArrowLeft" || event.key === "ArrowRight")) return;
             setPlace(next);

@@ -5,10 +5,10 @@ import { Paperclip } from "lucide-react";
 import { lazy, useEffect, useRef, useState } from "react";
 import { createPortal } from "react-dom";
 import { useValue } from "@/lib/client.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
+import { Boundary } from "@/ui/boundary.tsx";
 import { IconButton } from "@/ui/button.tsx";
-import { Part } from "@/ui/part.tsx";
 import css from "./uploads.module.css";
 import { addFiles, uploads } from "./uploads.ts";
 
@@ -19,9 +19,9 @@ export function Uploads({ room }: { room: RoomId }) {
     const hasAny = useValue(uploads).some((upload) => upload.room === room);
     return (
         hasAny && (
-            <Part instead={null}>
+            <Boundary instead={null}>
                 <UploadList room={room} />
-            </Part>
+            </Boundary>
         )
     );
 }
@@ -30,7 +30,7 @@ export function Uploads({ room }: { room: RoomId }) {
 export function AddFiles({ room }: { room: RoomId }) {
     const input = useRef<HTMLInputElement>(null);
     const [dropArea, setDropArea] = useState<DOMRect | null>(null);
-    const mayAttach = useRights({ room })("attach");
+    const mayAttach = usePermissions({ room })("attach");
 
     // Without the right, the server's refusal says why nothing is added.
     useEffect(() => {

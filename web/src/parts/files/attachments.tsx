@@ -1,6 +1,6 @@
 import type { Attachment, RoomId } from "@hubbub/sdk";
 import { lazy } from "react";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import css from "./attachments.module.css";
 import { kindOf } from "./kind.ts";
 
@@ -12,9 +12,9 @@ export function Attachments({ room, files }: { room: RoomId; files: readonly Att
         <ul className={css.files}>
             {files.map((file) => (
                 <li key={file.id} data-kind={kindOf(file)} style={{ "--w": file.width, "--h": file.height } as object}>
-                    <Part instead={file.name}>
+                    <Boundary instead={file.name}>
                         <FileView room={room} file={file} />
-                    </Part>
+                    </Boundary>
                 </li>
             ))}
         </ul>

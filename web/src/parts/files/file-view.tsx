@@ -11,7 +11,7 @@ import css from "./file-view.module.css";
 import { kindOf } from "./kind.ts";
 import { shownPictures } from "./shown-picture.ts";
 import { sizeOf } from "./size.ts";
-import { addressOf, useAddress } from "./use-address.ts";
+import { urlOf, useFileUrl } from "./use-file-url.ts";
 
 const ICONS: Record<string, typeof File> = { video: Film, audio: Music, text: FileText };
 
@@ -42,7 +42,7 @@ function Heading({ file }: { file: Attachment }) {
                 <small>{note}</small>
             </p>
             {isReady(file) && (
-                <a href={addressOf(id, "download")} download aria-label={text("files.download", { name })}>
+                <a href={urlOf(id, "download")} download aria-label={text("files.download", { name })}>
                     <Download size={18} />
                 </a>
             )}
@@ -57,7 +57,7 @@ function placeholderOf({ placeholder }: Attachment): string | undefined {
 
 function Picture({ room, file }: { room: RoomId; file: Attachment }) {
     const isStill = file.animated && matchMedia("(prefers-reduced-motion: reduce)").matches;
-    const { src, hasFailed, onError } = useAddress(file.id, isStill ? "still" : "medium");
+    const { src, hasFailed, onError } = useFileUrl(file.id, isStill ? "still" : "medium");
     const [isLoaded, setLoaded] = useState(false);
     const placeholder = useMemo(() => placeholderOf(file), [file.placeholder]);
     const open = () => {
@@ -90,7 +90,7 @@ function Picture({ room, file }: { room: RoomId; file: Attachment }) {
 function Preview({ id }: { id: string }) {
     const { value = "" } = useLoaded(id, async () => {
         const headers = { authorization: `Bearer ${await client.api.token()}` };
-        const response = await fetch(addressOf(id, "preview"), { headers });
+        const response = await fetch(urlOf(id, "preview"), { headers });
         return response.ok ? (await response.text()).split("\n", 6).join("\n") : "";
     });
     return (
@@ -101,14 +101,14 @@ function Preview({ id }: { id: string }) {
 }
 
 function Player({ file, Element }: { file: Attachment; Element: "video" | "audio" }) {
-    const { src, hasFailed, onError } = useAddress(file.id, "original");
+    const { src, hasFailed, onError } = useFileUrl(file.id, "original");
     const place = useRef({ time: 0, isPlaying: false });
     if (hasFailed) return <p className={css.note}>{text("files.unplayable")}</p>;
     const remember = ({ currentTarget }: SyntheticEvent<HTMLMediaElement>) => {
         if (currentTarget.readyState)
             place.current = { time: currentTarget.currentTime, isPlaying: !currentTarget.paused };
     };
-    // A new address starts from the beginning.
+    // A new URL starts from the beginning.
     const goOn = ({ currentTarget }: SyntheticEvent<HTMLMediaElement>) => {
         const { time, isPlaying } = place.current;
         if (time) currentTarget.currentTime = time;

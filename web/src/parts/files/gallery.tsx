@@ -5,12 +5,12 @@ import { ChevronLeft, ChevronRight, Download, X, ZoomIn, ZoomOut } from "lucide-
 import { type KeyboardEvent, useLayoutEffect, useRef, useState } from "react";
 import { text } from "@/lib/text/text.ts";
 import { IconButton } from "@/ui/button.tsx";
-import { readingKey } from "@/ui/reading-key.ts";
+import { logicalKey } from "@/ui/logical-key.ts";
 import { useModal } from "@/ui/use-modal.ts";
 import css from "./gallery.module.css";
 import { shownPictures } from "./shown-picture.ts";
 import { sizeOf } from "./size.ts";
-import { addressOf, useAddress } from "./use-address.ts";
+import { urlOf, useFileUrl } from "./use-file-url.ts";
 
 const ZOOM_MAX = 8;
 
@@ -36,7 +36,7 @@ export default function Gallery({ pictures, start }: { pictures: readonly Attach
         };
         // While it is zoomed, the arrows move the picture.
         const keys: Record<string, () => void> = zoom > 1 ? zoomKeys : { ...zoomKeys, ...pageKeys };
-        const action = keys[readingKey(event.key)];
+        const action = keys[logicalKey(event.key)];
         if (!action || event.ctrlKey || event.metaKey || event.altKey) return;
         event.preventDefault();
         action();
@@ -64,7 +64,7 @@ export default function Gallery({ pictures, start }: { pictures: readonly Attach
                     aria-disabled={zoom === ZOOM_MAX}
                     onClick={() => zoomTo(zoom * 2)}
                 />
-                <a href={addressOf(id, "download")} download aria-label={text("files.download", { name })}>
+                <a href={urlOf(id, "download")} download aria-label={text("files.download", { name })}>
                     <Download size={20} />
                 </a>
                 <IconButton label={text("common.close")} icon={<X size={20} />} onClick={modal.close} />
@@ -91,7 +91,7 @@ export default function Gallery({ pictures, start }: { pictures: readonly Attach
 
 function Stage({ picture, zoom, onToggle }: { picture: Attachment; zoom: number; onToggle: () => void }) {
     const { id, name, description, width, height, animated } = picture;
-    const { src, onError } = useAddress(id, animated || zoom > 1 ? "original" : "large");
+    const { src, onError } = useFileUrl(id, animated || zoom > 1 ? "original" : "large");
     const stage = useRef<HTMLDivElement>(null);
     /** The middle of what is shown, as fractions of the picture. */
     const middle = useRef({ x: 0.5, y: 0.5 });

@@ -2,7 +2,7 @@ import { type ReactNode, useRef, useState } from "react";
 import { text } from "@/lib/text/text.ts";
 import { Button } from "@/ui/button.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
-import { uploadFile, whyNotUploaded } from "./transport.ts";
+import { uploadErrorMessage, uploadFile } from "./transport.ts";
 
 export const PICTURE_TYPES = "image/png,image/jpeg,image/gif,image/webp";
 
@@ -25,7 +25,7 @@ export function PictureChooser({ avatar, hasPicture, save }: PictureChooserProps
         try {
             await save(file ? (await uploadFile(file)).id : "");
         } catch (error) {
-            setProblem(whyNotUploaded(error));
+            setProblem(uploadErrorMessage(error));
         }
         setBusy(false);
     };

@@ -2,8 +2,8 @@
 
 import { asRefusal, type Put, type StoredFile, type UploadOptions, upload } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 
 /** A request that makes no progress for this long has lost its connection. */
 const SILENT_MS_MAX = 60_000;
@@ -53,7 +53,7 @@ export async function uploadFile(file: File, options: Omit<UploadOptions, "name"
 }
 
 /** Why an upload failed, as a sentence. */
-export const whyNotUploaded = (error: unknown): string =>
+export const uploadErrorMessage = (error: unknown): string =>
     error instanceof DOMException && error.name === "NotReadableError"
         ? text("files.unreadable")
-        : why(asRefusal(error));
+        : errorMessage(asRefusal(error));

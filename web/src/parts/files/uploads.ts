@@ -7,11 +7,11 @@
 
 import { type Attachment, attachmentOf, deleteFile, describeFile, type RoomId, type StoredFile } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
+import { asSentence } from "@/lib/error-message.ts";
 import { createStore } from "@/lib/store.ts";
 import { text } from "@/lib/text/text.ts";
-import { asSentence } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
-import { uploadFile, whyNotUploaded } from "./transport.ts";
+import { uploadErrorMessage, uploadFile } from "./transport.ts";
 
 const FILES_MAX = 10;
 const AT_ONCE = 3;
@@ -20,7 +20,7 @@ export interface Upload {
     readonly key: number;
     readonly room: RoomId;
     readonly file: File;
-    /** A local address of the file, if it is a picture. */
+    /** A local URL of the file, if it is a picture. */
     readonly preview: string | undefined;
     readonly state: "queued" | "sending" | "offline" | "done" | "failed";
     readonly sent: number;
@@ -138,7 +138,7 @@ async function send(message: WaitingMessage, files: readonly Upload[]): Promise<
         if (left.length) message.send(left);
         forget(files);
     } catch (error) {
-        for (const { key } of files) change(key, { state: "failed", problem: whyNotUploaded(error) });
+        for (const { key } of files) change(key, { state: "failed", problem: uploadErrorMessage(error) });
     }
     beingSent.delete(message);
 }
@@ -157,7 +157,7 @@ async function run({ key, room, file, id, cancel }: Upload): Promise<void> {
     } catch (error) {
         // A file that the server has rejected or forgotten can only begin again.
         const isGone = ["file_rejected", "not_found"].includes((error as { code?: string }).code ?? "");
-        change(key, { state: "failed", problem: whyNotUploaded(error), ...(isGone && { id: undefined }) });
+        change(key, { state: "failed", problem: uploadErrorMessage(error), ...(isGone && { id: undefined }) });
     }
     advance();
 }

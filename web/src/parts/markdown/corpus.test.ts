@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "./parse.ts";
-import { codeRanges, verbatimRanges } from "./places.ts";
+import { codeRanges, verbatimRanges } from "./positions.ts";
 import type { Block } from "./tree.ts";
 
 interface Case {
@@ -45,7 +45,7 @@ test("code is found where it stands in the text", () => {
     expect(codeRanges(text).map(([from, to]) => text.slice(from, to))).toEqual(["`b\n> c`", "e", "`` f` ``"]);
 });
 
-test("addresses are found where they stand in the text", () => {
+test("URLs are found where they stand in the text", () => {
     const text = "> https://a.example/?u=@ada, @bob\n\n[@eve](https://b.example/-#tides) `c`";
     expect(verbatimRanges(text).map(([from, to]) => text.slice(from, to))).toEqual([
         "https://a.example/?u=@ada",

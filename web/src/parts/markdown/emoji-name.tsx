@@ -2,7 +2,7 @@ import { useEffect } from "react";
 import { useValue } from "@/lib/client.ts";
 import { soon } from "@/lib/soon.ts";
 import { emojiNames, loadEmojiNames } from "@/parts/emoji/names.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import css from "./markdown.module.css";
 
 const CustomEmoji = soon(() => import("@/parts/emoji/custom-emoji.tsx"));
@@ -14,9 +14,9 @@ export function EmojiName({ name }: { name: string }) {
     const words = <span className={css.unknown}>{`:${name}:`}</span>;
     return (
         names?.get(name.toLowerCase()) ?? (
-            <Part instead={words}>
+            <Boundary instead={words}>
                 <CustomEmoji name={name}>{words}</CustomEmoji>
-            </Part>
+            </Boundary>
         )
     );
 }

@@ -26,7 +26,7 @@ interface Group {
 }
 
 const LINK_END = /\]\\*\((?:https?:\/\/|mailto:)/gi;
-/** Escapes that depend only on the adjacent characters: before an emoji's name or a link's address. */
+/** Escapes that depend only on the adjacent characters: before an emoji's name or a link's URL. */
 const LOCAL = /(?<![\p{L}\p{N}\\])\\+:[\w+-]{1,64}:|(?<=\])\\+\((?:[Hh][Tt][Tt][Pp][Ss]?:\/\/|mailto:)/uy;
 
 function vanish(escaped: Escape): void {

@@ -4,7 +4,7 @@ import { client } from "@/lib/client.ts";
 import { text as say } from "@/lib/text/text.ts";
 import { emojiNames } from "@/parts/emoji/names.ts";
 import { parse } from "./parse.ts";
-import { wordsOf } from "./shape.ts";
+import { wordsOf } from "./plain-text.ts";
 import type { Inline } from "./tree.ts";
 
 export function excerptOf(text: string, max = 200): string {

@@ -1,24 +1,24 @@
-/** Addresses in a text: where they end, and which are safe to follow. */
+/** URLs in a text: where they end, and which are safe to follow. */
 
-/** Where an address ends for certain. Marks that turn the direction of writing would hide where it leads. */
+/** Where a URL ends for certain. Marks that turn the direction of writing would hide where it leads. */
 const STOP = /[\s\p{Cc}<>`|\\"、。，．！？；：「」『』（）【】《》\u200e\u200f\u202a-\u202e\u2066-\u2069()[\]]/gu;
-/** An address without brackets around it also ends at the quotation marks and brackets of any language. */
+/** A URL without brackets around it also ends at the quotation marks and brackets of any language. */
 const BARE_STOP = new RegExp(`${STOP.source}|[\\p{Ps}\\p{Pe}\\p{Pi}\\p{Pf}＂＇｡､…]`, "gu");
-/** Such a mark that opens within an address, as in `/Крейсер_«Аврора»`. */
+/** Such a mark that opens within a URL, as in `/Крейсер_«Аврора»`. */
 const OPENING = /[([{]|(?<=[/_=+(-])[\p{Ps}\p{Pi}](?<![「『（【《])(?=[\p{L}\p{N}])/uy;
 const CLOSING = /[\p{Pe}\p{Pi}\p{Pf}](?<![」』）】》])/uy;
 const APOSTROPHE = /’\p{Script=Latin}/uy;
 /** Punctuation that belongs to the sentence when it stands last. */
 const TRAILING = /(?:[?!.,:;*_~']|(?![!-~])[\p{Po}\p{Pd}])$/u;
-/** The beginning of an address that is no link, such as `example.org/?u=`. */
-const ADDRESS = /(?:\.[A-Za-z]{2,}|:\/)\/[\w/?#&=%+.,;:~@!$*-]*$/;
+/** The beginning of a URL that is no link, such as `example.org/?u=`. */
+const URL_PATTERN = /(?:\.[A-Za-z]{2,}|:\/)\/[\w/?#&=%+.,;:~@!$*-]*$/;
 /** How far back it is looked for. */
-const ADDRESS_MAX = 256;
+const URL_LENGTH_MAX = 256;
 const EVERYONE = /(?<![\p{Alphabetic}\p{N}/])@(?:everyone|here)(?![\p{Alphabetic}\p{N}])/uy;
 /** Without the flag for both cases: with classes of letters it takes browsers long to prepare. */
 const SCHEME = /(?:[Hh][Tt][Tt][Pp][Ss]?:\/\/(?=[\p{L}\p{N}[])|[Mm][Aa][Ii][Ll][Tt][Oo]:(?=\w))/uy;
 const TITLE = /[ \t\n]+"[^"@<`\\]*"[ \t\n]*/y;
-/** Brackets open at once within an address. */
+/** Brackets open at once within a URL. */
 const OPEN_MAX = 4;
 
 const matchAt = (pattern: RegExp, text: string, at: number): string | null => {
@@ -26,17 +26,17 @@ const matchAt = (pattern: RegExp, text: string, at: number): string | null => {
     return pattern.exec(text)?.[0] ?? null;
 };
 
-/** Whether the place is within an address, one without a scheme included. */
-export const isInAddress = (text: string, at: number): boolean =>
-    ADDRESS.test(text.slice(Math.max(0, at - ADDRESS_MAX), at));
+/** Whether the place is within a URL, one without a scheme included. */
+export const isInUrl = (text: string, at: number): boolean =>
+    URL_PATTERN.test(text.slice(Math.max(0, at - URL_LENGTH_MAX), at));
 
-/** `@everyone` or `@here` at `at`, if it is a word of its own and no part of an address. */
+/** `@everyone` or `@here` at `at`, if it is a word of its own and no part of a URL. */
 export function everyoneAt(text: string, at: number): string | null {
     const word = matchAt(EVERYONE, text, at);
-    return word && !isInAddress(text, at) ? word : null;
+    return word && !isInUrl(text, at) ? word : null;
 }
 
-/** The end of the address that is under way at `at`. */
+/** The end of the URL that is under way at `at`. */
 function endOf(text: string, at: number, stops = STOP): number {
     let open = 0;
     stops.lastIndex = at;
@@ -56,7 +56,7 @@ export interface Found {
     readonly end: number;
 }
 
-/** An address that stands in the text by itself; a full stop or a mark behind it is none of it. */
+/** A URL that stands in the text by itself; a full stop or a mark behind it is none of it. */
 export function bareLink(text: string, at: number): Found | null {
     const scheme = matchAt(SCHEME, text, at);
     const isWww = !scheme && /^[Ww]{3}\.[\p{L}\p{N}]/u.test(text.slice(at, at + 6));
@@ -65,9 +65,9 @@ export function bareLink(text: string, at: number): Found | null {
     for (let last: string | undefined = ""; last !== undefined; last = TRAILING.exec(text.slice(end - 2, end))?.[0]) {
         end -= last.length;
     }
-    const address = text.slice(at, end);
-    if (isWww) return address.includes(".", 4) ? { href: `https://${address}`, end } : null;
-    return end > at + (scheme?.length ?? 0) ? { href: address, end } : null;
+    const url = text.slice(at, end);
+    if (isWww) return url.includes(".", 4) ? { href: `https://${url}`, end } : null;
+    return end > at + (scheme?.length ?? 0) ? { href: url, end } : null;
 }
 
 /** `(https://…)` or `(https://… "title")` behind the words of a link. */

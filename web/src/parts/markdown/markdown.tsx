@@ -7,7 +7,7 @@ import css from "./markdown.module.css";
 import { PersonMention, RoleMention, RoomMention } from "./mentions.tsx";
 import { MessageLink } from "./message-link.tsx";
 import { parse } from "./parse.ts";
-import { isOnlyEmoji, wordsOf } from "./shape.ts";
+import { isOnlyEmoji, wordsOf } from "./plain-text.ts";
 import { Spoiler } from "./spoiler.tsx";
 import { TaskMark } from "./task-mark.tsx";
 import type { Block, Inline } from "./tree.ts";

@@ -1,11 +1,11 @@
 import { Link } from "wouter";
 import { useMe, useUser } from "@/lib/client.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { showPerson } from "@/parts/person/show-person.ts";
-import { Part } from "@/ui/part.tsx";
+import { Boundary } from "@/ui/boundary.tsx";
 import css from "./markdown.module.css";
 
 const RoleName = soon(() => import("@/parts/roles/role-name.tsx"));
@@ -25,15 +25,15 @@ export function PersonMention({ id, isQuiet }: { id: string; isQuiet: boolean })
 export function RoleMention({ id }: { id: string }) {
     return (
         <span className={css.mention}>
-            <Part instead={text("markdown.role")}>
+            <Boundary instead={text("markdown.role")}>
                 <RoleName id={id} />
-            </Part>
+            </Boundary>
         </span>
     );
 }
 
 export function RoomMention({ id, isQuiet }: { id: string; isQuiet: boolean }) {
-    const room = useRoomFacts(id);
+    const room = useRoomMetadata(id);
     if (isQuiet || !room) return <span className={css.mention}>#{room?.name ?? text("markdown.unknownRoom")}</span>;
     return (
         <Link href={routes.room(id)} className={css.mention}>

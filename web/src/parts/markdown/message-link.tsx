@@ -9,7 +9,7 @@ interface MessageLinkProps {
     children: ReactNode;
 }
 
-/** A link that says where it leads: by its tip, and beside its words when these read like another address. */
+/** A link that says where it leads: by its tip, and beside its words when these read like another URL. */
 export function MessageLink({ href, words, children }: MessageLinkProps) {
     const own = `${location.origin}/`;
     const path = href.slice(own.length - 1);

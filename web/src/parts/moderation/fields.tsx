@@ -2,16 +2,16 @@
 
 import { durationOf } from "@/lib/duration.ts";
 import { text } from "@/lib/text/text.ts";
-import type { Mistakes } from "@/lib/use-form.ts";
+import type { FormErrors } from "@/lib/use-form.ts";
 import { Field, Select } from "@/ui/field.tsx";
 
-export function ReasonField({ mistakes, hint, initial = "" }: { mistakes: Mistakes; hint?: string; initial?: string }) {
+export function ReasonField({ errors, hint, initial = "" }: { errors: FormErrors; hint?: string; initial?: string }) {
     return (
         <Field
             name="reason"
             label={text("members.reason")}
             hint={hint ?? text("members.reasonHint")}
-            error={mistakes.reason}
+            error={errors.reason}
             defaultValue={initial}
             maxLength={512}
             autoComplete="off"
@@ -27,12 +27,12 @@ interface DurationProps {
     initial?: number;
     /** The label of a first choice without a duration, whose value is empty. */
     none?: string;
-    mistakes: Mistakes;
+    errors: FormErrors;
 }
 
-export function DurationField({ name, label, choices, initial, none, mistakes }: DurationProps) {
+export function DurationField({ name, label, choices, initial, none, errors }: DurationProps) {
     return (
-        <Select name={name} label={label} error={mistakes[name]} defaultValue={String(initial ?? "")}>
+        <Select name={name} label={label} error={errors[name]} defaultValue={String(initial ?? "")}>
             {none && <option value="">{none}</option>}
             {choices.map((seconds) => (
                 <option key={seconds} value={seconds}>

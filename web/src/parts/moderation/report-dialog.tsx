@@ -25,12 +25,12 @@ export default function ReportDialog({ community, user, message, onClose }: Repo
             }}
             onClose={onClose}
         >
-            {(mistakes) => (
+            {(errors) => (
                 <Field
                     name="reason"
                     label={text("reports.reason")}
                     hint={text("reports.reasonHint", { name })}
-                    error={mistakes.reason}
+                    error={errors.reason}
                     maxLength={512}
                     autoComplete="off"
                     required

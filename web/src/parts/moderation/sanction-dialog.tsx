@@ -1,7 +1,7 @@
 import { banMember, type CommunityId, removeMember, timeOutMember, type UserId } from "@hubbub/sdk";
 import { client, useUser } from "@/lib/client.ts";
 import { DAY, HOUR, MINUTE } from "@/lib/duration.ts";
-import { given } from "@/lib/given.ts";
+import { omitNull } from "@/lib/omit-null.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -9,7 +9,7 @@ import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import { DurationField, ReasonField } from "./fields.tsx";
 
-/** From the mildest to the strictest. Each is also the name of the right that it needs. */
+/** From the mildest to the strictest. Each is also the name of the permission that it needs. */
 export const SANCTIONS = ["timeout", "kick", "ban"] as const;
 export const TIMEOUTS = [MINUTE, 10 * MINUTE, HOUR, DAY, 7 * DAY, 28 * DAY];
 
@@ -28,13 +28,13 @@ export default function SanctionDialog({ community, user, action, onClose }: San
         const for_s = Number(values.for_s);
         if (action === "kick") await removeMember(client.api, community, user, reason ?? "");
         else if (action === "timeout")
-            await timeOutMember(client.api, community, user, { for_s, ...given({ reason }) });
+            await timeOutMember(client.api, community, user, { for_s, ...omitNull({ reason }) });
         else {
             await banMember(
                 client.api,
                 community,
                 user,
-                given({
+                omitNull({
                     reason,
                     for_s: for_s || null,
                     purge_s: Number(values.purge_s) || null,
@@ -52,11 +52,11 @@ export default function SanctionDialog({ community, user, action, onClose }: San
             run={run}
             onClose={onClose}
         >
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     <p>{text(`moderation.${action}Ask`, { name })}</p>
                     <ReasonField
-                        mistakes={mistakes}
+                        errors={errors}
                         hint={text(action === "kick" ? "members.reasonHint" : "moderation.reasonHint")}
                     />
                     {action === "timeout" && (
@@ -65,7 +65,7 @@ export default function SanctionDialog({ community, user, action, onClose }: San
                             label={text("moderation.duration")}
                             choices={TIMEOUTS}
                             initial={HOUR}
-                            mistakes={mistakes}
+                            errors={errors}
                         />
                     )}
                     {action === "ban" && (
@@ -75,14 +75,14 @@ export default function SanctionDialog({ community, user, action, onClose }: San
                                 label={text("moderation.duration")}
                                 choices={[DAY, 7 * DAY, 30 * DAY]}
                                 none={text("moderation.permanent")}
-                                mistakes={mistakes}
+                                errors={errors}
                             />
                             <DurationField
                                 name="purge_s"
                                 label={text("moderation.purge")}
                                 choices={[HOUR, DAY, 7 * DAY]}
                                 none={text("moderation.noPurge")}
-                                mistakes={mistakes}
+                                errors={errors}
                             />
                             <Switch name="revoke_invite" label={text("moderation.revokeInvite")} />
                         </>

@@ -2,7 +2,7 @@ import { type CommunityId, listReports, type ModerationReport } from "@hubbub/sd
 import { useEffect } from "react";
 import { client } from "@/lib/client.ts";
 import { deferred, hurry } from "@/lib/deferred.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { type Paged, usePaged } from "@/lib/use-paged.ts";
 
 /** A flood of reports causes one read in this time. */
@@ -13,7 +13,7 @@ const GATHER_MS = 500;
  * `isDeferred` is for a view that only counts them.
  */
 export function useReports(id: CommunityId, { isDeferred = false } = {}): Paged<ModerationReport> {
-    const isModerator = useRights({ community: id })("manageMessages");
+    const isModerator = usePermissions({ community: id })("manageMessages");
     const reports = usePaged<ModerationReport>(`${id} ${isModerator}`, async (cursor) => {
         if (!isModerator) return { items: [], next: null };
         if (isDeferred) await deferred();

@@ -4,8 +4,8 @@ import { blockedPeople } from "@/lib/blocked.ts";
 import { client } from "@/lib/client.ts";
 import { ME, node, page, show, user } from "@/testing/views.ts";
 import { followBlocks } from "./blocks.ts";
+import ReadOnlyReason from "./read-only-reason.tsx";
 import { followRestrictions } from "./restrictions.ts";
-import WhyClosed from "./why-closed.tsx";
 
 const C = "/v1/communities/c";
 const READ_ONLY = "5";
@@ -13,17 +13,17 @@ const inMs = (ms: number) => new Date(Date.now() + ms).toISOString();
 
 async function showClosed() {
     node.list.details = { permissions: READ_ONLY };
-    await show(<WhyClosed room="r" otherwise="No right." />);
+    await show(<ReadOnlyReason room="r" otherwise="No permission." />);
     onTestFinished(followRestrictions());
 }
 
-test("a timeout shows its reason, until the rights are back", async () => {
+test("a timeout shows its reason, until the permissions are back", async () => {
     node.on(`GET ${C}/timeouts/@me`, () => ({ until: inMs(0), reason: "Cool off" }));
     await showClosed();
-    await screen.findByText(/You are in a timeout until .* Reason: Cool off/);
+    await screen.findByText(/You are timed out until .* Reason: Cool off/);
     node.list.details = { permissions: "7" };
     node.pushList();
-    await screen.findByText("No right.");
+    await screen.findByText("No permission.");
 });
 
 test("a newcomer is told about raid mode", async () => {

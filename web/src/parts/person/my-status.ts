@@ -39,7 +39,7 @@ export async function setMyStatus(change: Partial<MyStatus>): Promise<void> {
 }
 
 /** The server's word on it, when the page begins and when another device changes it. */
-export function hearMyStatus({ status, text = "", emoji = "" }: Presence): void {
+export function receiveMyStatus({ status, text = "", emoji = "" }: Presence): void {
     const isPlain = status === "online" && !text && !emoji;
     const known = mine.get();
     const wasForgotten = !isCompared && isPlain && (known.status !== "online" || known.text || known.emoji);
@@ -50,6 +50,6 @@ export function hearMyStatus({ status, text = "", emoji = "" }: Presence): void 
 }
 
 /** The server remembers for all devices that the person is invisible, and says so with the account. */
-export function hearInvisible(): void {
+export function receiveInvisible(): void {
     keep({ ...mine.get(), status: "invisible" });
 }

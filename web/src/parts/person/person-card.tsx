@@ -3,17 +3,17 @@ import { Crown, MessageCircle, Pencil } from "lucide-react";
 import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { useLocation } from "wouter";
 import { client, useCommunities, useMe, usePresence, useUser } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { shortDateOf } from "@/lib/format.ts";
-import { useRights } from "@/lib/rights.ts";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { usePermissions } from "@/lib/permissions.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { RoleBadges } from "@/parts/roles/role-badges.tsx";
 import { Avatar, hueOf } from "@/ui/avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Badge } from "@/ui/panel.tsx";
-import { place } from "@/ui/place.ts";
+import { position } from "@/ui/position.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { BlockButton, MemberActions } from "./member-actions.tsx";
 import css from "./person-card.module.css";
@@ -25,7 +25,7 @@ export default function PersonCard({ user: id, opener, room: roomId }: ShownPers
     const user = useUser(id);
     const presence = usePresence(id);
     const me = useMe();
-    const room = useRoomFacts(roomId ?? "");
+    const room = useRoomMetadata(roomId ?? "");
     const community = useCommunities().get(room?.community ?? "");
     const [member, setMember] = useState<Member | null>(null);
     const joinedAt = member?.joined_at;
@@ -37,10 +37,10 @@ export default function PersonCard({ user: id, opener, room: roomId }: ShownPers
         if (!element) return;
         element.showPopover?.();
         const at = opener.getBoundingClientRect();
-        place(element, at, "beside");
+        position(element, at, "beside");
         element.focus();
         // The card grows when the member's roles and the actions on them arrive.
-        const observer = new ResizeObserver(() => place(element, at, "beside"));
+        const observer = new ResizeObserver(() => position(element, at, "beside"));
         observer.observe(element);
         return () => observer.disconnect();
     }, [opener]);
@@ -59,7 +59,7 @@ export default function PersonCard({ user: id, opener, room: roomId }: ShownPers
         try {
             navigate(routes.room(await client.openDirect([id])));
         } catch (error) {
-            toast(why(asRefusal(error)));
+            toast(errorMessage(asRefusal(error)));
         }
     };
     const name = user?.display ?? text("common.someone");
@@ -139,12 +139,12 @@ interface RemoveProps {
     onDone: () => void;
 }
 
-/** Removes a person from a private room, if the reader has the right. */
+/** Removes a person from a private room, if the reader has the permission. */
 function Remove({ id, name, roomId, onDone }: RemoveProps) {
     const [isAsking, ask] = useState(false);
     const [busy, setBusy] = useState(false);
-    const may = useRights({ room: roomId });
-    const room = useRoomFacts(roomId);
+    const may = usePermissions({ room: roomId });
+    const room = useRoomMetadata(roomId);
     const community = useCommunities().get(room?.community ?? "");
     if (!room?.private || !community || community.owner === id || !may("manageRoom")) return null;
 
@@ -156,7 +156,7 @@ function Remove({ id, name, roomId, onDone }: RemoveProps) {
             toast(text("people.removed", { name }));
             onDone();
         } catch (error) {
-            toast(why(asRefusal(error)));
+            toast(errorMessage(asRefusal(error)));
             setBusy(false);
         }
     };

@@ -1,11 +1,11 @@
 import { type CommunityId, type Member, setMemberRole, setPersonalRights } from "@hubbub/sdk";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Choices } from "./choices.tsx";
-import { RightSwitches } from "./right-groups.tsx";
+import { PermissionSwitches } from "./permission-groups.tsx";
 import css from "./roles.module.css";
 import { useRank } from "./use-roles.ts";
 
@@ -15,9 +15,9 @@ interface MemberRolesProps {
     onClose: () => void;
 }
 
-/** Edits a member's roles and personal rights. */
+/** Edits a member's roles and personal permissions. */
 export default function MemberRolesDialog({ community, member, onClose }: MemberRolesProps) {
-    const may = useRights({ community });
+    const may = usePermissions({ community });
     const { lowerRoles } = useRank(community);
     const saved = BigInt(member.personal_permissions ?? 0);
     const [roles, setRoles] = useState(member.roles);
@@ -43,7 +43,7 @@ export default function MemberRolesDialog({ community, member, onClose }: Member
                 <summary>{text("roles.personal")}</summary>
                 <div className={css.group}>
                     <p>{text("roles.personalHint")}</p>
-                    <RightSwitches value={personal} may={may} onChange={setPersonal} />
+                    <PermissionSwitches value={personal} may={may} onChange={setPersonal} />
                 </div>
             </details>
         </Confirm>

@@ -3,12 +3,12 @@ import { useContext } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { TextRoom } from "./text-room.ts";
+import { SourceRoom } from "./source-room.ts";
 import { useRoles } from "./use-roles.ts";
 
 /** The name in a role mention. */
 export default function RoleName({ id }: { id: string }) {
-    const room = useContext(TextRoom) ?? location.pathname.split("/")[2] ?? "";
+    const room = useContext(SourceRoom) ?? location.pathname.split("/")[2] ?? "";
     const listed = client.state.rooms.get().get(room);
     // Most threads are not in the room list.
     const { value: unlisted } = useLoaded(room, async () => (listed ? null : readRoom(client.api, room)));

@@ -38,7 +38,7 @@ export function useRank(id: CommunityId): Rank {
     const position = positionOf(me, mine?.roles);
     return {
         position,
-        // Among members without roles, the server also considers personal rights.
+        // Among members without roles, the server also considers personal permissions.
         outranks: ({ user, roles }) => {
             const theirs = positionOf(user.id, roles);
             return user.id !== me && (theirs === 0 || theirs < position);

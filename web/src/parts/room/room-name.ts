@@ -1,5 +1,5 @@
 import { isConversation, type RoomEntry, type RoomId } from "@hubbub/sdk";
-import { useRoomFacts } from "@/lib/room-facts.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { text } from "@/lib/text/core.ts";
 
 /** How a sentence names a room: "#general", or the people of a conversation. */
@@ -9,4 +9,4 @@ export function nameOfRoom(room: RoomEntry | undefined): string {
     return room.kind === "thread" ? room.name : `#${room.name}`;
 }
 
-export const useRoomName = (id: RoomId): string => nameOfRoom(useRoomFacts(id));
+export const useRoomName = (id: RoomId): string => nameOfRoom(useRoomMetadata(id));

@@ -2,10 +2,10 @@
 
 import { asRefusal, NotificationLevels, type RoomId } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
+import { errorMessage } from "@/lib/error-message.ts";
 import { LEVELS_COPY, type Level, type Levels, LOCAL_LEVELS, levelOf } from "@/lib/notification-levels.ts";
 import { load, save } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
-import { why } from "@/lib/why.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 /** Refusals after which another upload would fail too. */
@@ -20,7 +20,7 @@ export function setLevel(room: RoomId, level: Level, seconds?: number): void {
     const until = seconds ? new Date(client.serverNow() + seconds * 1_000).toISOString() : undefined;
     levels.set(room, level === levelOf(room, others) ? null : level, until).then(
         () => dropLocal(room),
-        (error) => toast(`${text("notifications.notSaved")} ${why(asRefusal(error))}`),
+        (error) => toast(`${text("notifications.notSaved")} ${errorMessage(asRefusal(error))}`),
     );
 }
 

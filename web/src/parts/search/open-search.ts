@@ -6,8 +6,8 @@ import { recentRooms } from "@/lib/recent-rooms.ts";
 import { createStore } from "@/lib/store.ts";
 import { typeAhead } from "@/lib/typed-ahead.ts";
 import { inRoom } from "./room-filter.ts";
-import { searchPath, shownIn } from "./search-address.ts";
 import { writeFilter } from "./search-text.ts";
+import { searchPath, shownIn } from "./search-url.ts";
 
 /** How often somebody has asked to write into the field; it takes the focus each time. */
 export const fieldAsked = createStore(0);

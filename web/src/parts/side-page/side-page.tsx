@@ -20,7 +20,7 @@ interface SidePageProps {
     title: string;
     /** A picture before the title. */
     picture?: ReactNode;
-    /** The page's base address, to which each section appends its name. On a phone it shows only the list. */
+    /** The page's base URL, to which each section appends its name. On a phone it shows only the list. */
     root: string;
     groups: readonly SideGroup[];
     section: string;

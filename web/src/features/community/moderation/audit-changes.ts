@@ -4,13 +4,13 @@ import type { Overwrite } from "@hubbub/sdk";
 import { durationOf } from "@/lib/duration.ts";
 import { shortMomentOf } from "@/lib/format.ts";
 import { isKey, text } from "@/lib/text/text.ts";
-import { namesOf } from "@/parts/roles/rights.ts";
+import { namesOf } from "@/parts/roles/permissions.ts";
 
 export type Changes = Record<string, { old: unknown; new: unknown }>;
 /** The name of a role, room or user, if it is known. */
 export type NameOf = (id: string) => string | undefined;
 
-const RIGHT_FIELDS = ["permissions", "member_permissions", "allow", "deny"];
+const PERMISSION_FIELDS = ["permissions", "member_permissions", "allow", "deny"];
 const USER = /^<@(\w+)>$/;
 const TIMESTAMP = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/;
 
@@ -21,14 +21,14 @@ export const subjectOf = ({ subject }: Changes): string | undefined =>
 export function linesOf(changes: Changes, nameOf: NameOf): string[] {
     return Object.entries(changes).flatMap(([field, change]) => {
         const key = [`field.${field}`, `automod.${field}`].find(isKey);
-        const difference = RIGHT_FIELDS.includes(field)
-            ? rightsDifference(change.old, change.new)
+        const difference = PERMISSION_FIELDS.includes(field)
+            ? permissionsDifference(change.old, change.new)
             : valueDifference(wordsOf(field, change.old, nameOf), wordsOf(field, change.new, nameOf), change.old);
         return difference ? `${key ? text(key) : field}: ${difference}` : [];
     });
 }
 
-function rightsDifference(old: unknown, now: unknown): string {
+function permissionsDifference(old: unknown, now: unknown): string {
     const setOf = (value: unknown) => (/^\d+$/.test(String(value)) ? BigInt(String(value)) : 0n);
     const [added, removed] = [namesOf(setOf(now) & ~setOf(old)), namesOf(setOf(old) & ~setOf(now))];
     return [added && `+ ${added}`, removed && `− ${removed}`].filter(Boolean).join("; ");
@@ -38,7 +38,7 @@ const valueDifference = (before: string, after: string, old: unknown): string =>
     old === null || before === after ? after : `${before || "–"} → ${after || "–"}`;
 
 function overwriteOf({ id, allow, deny }: Overwrite, nameOf: NameOf): string {
-    return `${nameOf(id) ?? id} (${rightsDifference(deny, allow)})`;
+    return `${nameOf(id) ?? id} (${permissionsDifference(deny, allow)})`;
 }
 
 function wordsOf(field: string, value: unknown, nameOf: NameOf): string {

@@ -8,7 +8,7 @@ import {
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
 import { durationOf, MINUTE } from "@/lib/duration.ts";
-import { type Given, given } from "@/lib/given.ts";
+import { type OmitNull, omitNull } from "@/lib/omit-null.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
@@ -20,13 +20,13 @@ import { Field, Select, TextArea } from "@/ui/field.tsx";
 import { Switch } from "@/ui/switch.tsx";
 import css from "../community.module.css";
 import { useCommunityRooms } from "../use-community-rooms.ts";
-import { Trial } from "./automod-trial.tsx";
+import { DryRun } from "./automod-dry-run.tsx";
 
 const ACTIONS = ["alert", "block", "timeout"] as const;
 
 type Limit = "mentions_max" | "repeats_max" | "timeout_s";
 /** A rule in the form, where a limit that is not set is null. */
-type Draft = Omit<Required<Given<AutomodSettings>>, Limit> & Record<Limit, number | null>;
+type Draft = Omit<Required<OmitNull<AutomodSettings>>, Limit> & Record<Limit, number | null>;
 
 const NEW_RULE: Draft = {
     name: "",
@@ -53,14 +53,14 @@ interface AutomodDialogProps {
 }
 
 export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDialogProps) {
-    const [initial] = useState<Draft>({ ...NEW_RULE, ...given(rule?.settings ?? {}) });
+    const [initial] = useState<Draft>({ ...NEW_RULE, ...omitNull(rule?.settings ?? {}) });
     const [settings, setSettings] = useState(initial);
     const change = (changes: Partial<Draft>) => setSettings((before) => ({ ...before, ...changes }));
     const roles = useRoles(community)?.filter(({ id }) => id !== community) ?? [];
     const rooms = useCommunityRooms(community).map(({ id, name }) => ({ id, name: `#${name}` }));
     const save = async ({ reason }: Values) => {
-        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings: given(settings) }, reason);
-        else await createAutomodRule(client.api, community, given(settings), reason);
+        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings: omitNull(settings) }, reason);
+        else await createAutomodRule(client.api, community, omitNull(settings), reason);
         await onSaved();
     };
     const lines = (field: "words" | "patterns" | "allowed_words" | "allowed_domains") => (
@@ -93,13 +93,13 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
             run={save}
             onClose={onClose}
         >
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     <Field
                         name="name"
                         label={text("community.name")}
                         hint={text("automod.nameHint")}
-                        error={mistakes.name}
+                        error={errors.name}
                         defaultValue={initial.name}
                         onChange={(event) => change({ name: event.currentTarget.value.trim() })}
                         maxLength={100}
@@ -159,13 +159,13 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
                         chosen={settings.exempt_rooms}
                         onChange={(exempt_rooms) => change({ exempt_rooms })}
                     />
-                    <Trial community={community} settings={given(settings)} />
+                    <DryRun community={community} settings={omitNull(settings)} />
                     <Switch
                         label={text("automod.enabled")}
                         checked={settings.enabled}
                         onChange={(event) => change({ enabled: event.currentTarget.checked })}
                     />
-                    <ReasonField mistakes={mistakes} />
+                    <ReasonField errors={errors} />
                 </>
             )}
         </Confirm>

@@ -76,7 +76,7 @@ export function Automod({ id }: SectionProps) {
                     run={({ reason }) => deleteAutomodRule(client.api, id, asked.id, reason).then(reload)}
                     onClose={() => ask(null)}
                 >
-                    {(mistakes) => <ReasonField mistakes={mistakes} />}
+                    {(errors) => <ReasonField errors={errors} />}
                 </Confirm>
             )}
         </>

@@ -2,7 +2,7 @@ import { endRaidMode, readRaidMode, startRaidMode } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { DAY, HOUR, MINUTE } from "@/lib/duration.ts";
 import { shortMomentOf } from "@/lib/format.ts";
-import { given } from "@/lib/given.ts";
+import { omitNull } from "@/lib/omit-null.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
@@ -24,7 +24,7 @@ export function Raid({ id }: SectionProps) {
     const form = useForm({
         run: async ({ for_s, newcomers_s, reason = "" }) => {
             const lengths = { for_s: Number(for_s), newcomers_s: Number(newcomers_s) };
-            await startRaidMode(client.api, id, given({ ...lengths, reason: reason.trim() || null }));
+            await startRaidMode(client.api, id, omitNull({ ...lengths, reason: reason.trim() || null }));
             await reload();
         },
     });
@@ -43,13 +43,13 @@ export function Raid({ id }: SectionProps) {
             </Panel>
         );
     }
-    const lengths = { choices: LENGTHS, initial: HOUR, mistakes: form.mistakes };
+    const lengths = { choices: LENGTHS, initial: HOUR, errors: form.errors };
     return (
         <form {...form.props}>
             <Panel isForm>
                 <DurationField name="for_s" label={text("moderation.duration")} {...lengths} />
                 <DurationField name="newcomers_s" label={text("raid.newcomers")} {...lengths} />
-                <ReasonField mistakes={form.mistakes} />
+                <ReasonField errors={form.errors} />
                 <FormNote form={form} />
                 <div className={css.bar}>
                     <Button kind="danger" type="submit" busy={form.isBusy}>

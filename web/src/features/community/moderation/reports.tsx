@@ -2,8 +2,8 @@ import { type CommunityId, type ModerationReport, resolveReport } from "@hubbub/
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
 import { shortMomentOf } from "@/lib/format.ts";
-import { given } from "@/lib/given.ts";
-import { useRights } from "@/lib/rights.ts";
+import { omitNull } from "@/lib/omit-null.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { useReports } from "@/parts/moderation/use-reports.ts";
@@ -17,7 +17,7 @@ import { PagedRows } from "../paged-rows.tsx";
 import type { SectionProps } from "../section-props.ts";
 import { useAfterDialog } from "../use-after-dialog.ts";
 import { Actor } from "./actor.tsx";
-import { MessagePlace } from "./message-place.tsx";
+import { MessageLocation } from "./message-location.tsx";
 
 type Step = "upheld" | "dismissed" | "delete";
 
@@ -28,7 +28,7 @@ export function Reports({ id }: SectionProps) {
     useAfterDialog(list.reload);
     const run = async ({ room, seq, id: report }: ModerationReport, step: Step, reason: string) => {
         if (step !== "delete")
-            await resolveReport(client.api, id, report, { outcome: step, ...given({ reason: reason || null }) });
+            await resolveReport(client.api, id, report, { outcome: step, ...omitNull({ reason: reason || null }) });
         else if (room && seq) await client.delete(room, seq, reason);
         await list.reload();
     };
@@ -54,7 +54,7 @@ export function Reports({ id }: SectionProps) {
                     run={({ reason = "" }) => run(asked.report, asked.step, reason.trim())}
                     onClose={() => ask(null)}
                 >
-                    {(mistakes) => <ReasonField mistakes={mistakes} />}
+                    {(errors) => <ReasonField errors={errors} />}
                 </Confirm>
             )}
         </>
@@ -69,7 +69,7 @@ interface ReportCardProps {
 
 function ReportCard({ community, report, onStep }: ReportCardProps) {
     const { user, reporter, room, seq, reason, created_at } = report;
-    const may = useRights({ community });
+    const may = usePermissions({ community });
     return (
         <article className={css.entry}>
             <p>
@@ -79,7 +79,7 @@ function ReportCard({ community, report, onStep }: ReportCardProps) {
                 {room && (
                     <>
                         {" · "}
-                        <MessagePlace room={room} seq={seq} />
+                        <MessageLocation room={room} seq={seq} />
                     </>
                 )}
                 {room && !seq && ` · ${text("reports.refused")}`}

@@ -14,11 +14,11 @@ import { PagedRows } from "../paged-rows.tsx";
 import type { SectionProps } from "../section-props.ts";
 import { Actor } from "./actor.tsx";
 
-export function Sanctions({ id, rights }: SectionProps) {
+export function Sanctions({ id, permissions }: SectionProps) {
     return (
         <>
-            {rights.may("timeout") && <SanctionList community={id} kind="timeouts" />}
-            {rights.may("ban") && <SanctionList community={id} kind="bans" />}
+            {permissions.may("timeout") && <SanctionList community={id} kind="timeouts" />}
+            {permissions.may("ban") && <SanctionList community={id} kind="bans" />}
         </>
     );
 }
@@ -68,7 +68,7 @@ function SanctionList({ community, kind }: { community: CommunityId; kind: Sanct
                     }}
                     onClose={() => ask(null)}
                 >
-                    {(mistakes) => <ReasonField mistakes={mistakes} />}
+                    {(errors) => <ReasonField errors={errors} />}
                 </Confirm>
             )}
         </>

@@ -2,7 +2,7 @@ import { fireEvent, screen, waitFor } from "@testing-library/preact";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { click, node, page, show, textsOf, type, user } from "@/testing/views.ts";
 import SanctionDialog from "../../../parts/moderation/sanction-dialog.tsx";
-import { bitOf } from "../../../parts/roles/rights.ts";
+import { bitOf } from "../../../parts/roles/permissions.ts";
 import CommunitySettings from "../community-settings.tsx";
 
 const C = "/v1/communities/c";
@@ -19,7 +19,7 @@ test("a ban is permanent by default, and sends its reason, purge and invite choi
     await show(<SanctionDialog community="c" user="bo" action="ban" onClose={() => {}} />);
     type(screen.getByLabelText("Reason"), " Spam ");
     fireEvent.change(screen.getByLabelText(/Delete their messages/), { target: { value: "3600" } });
-    await click("switch", "Revoke the invite they came with");
+    await click("switch", "Revoke the invite they used");
     await click("button", "Ban");
     await waitFor(() => expect(bans).toHaveLength(1));
     expect(bans[0]?.body).toEqual({ reason: "Spam", purge_s: 3_600, revoke_invite: true });
@@ -45,7 +45,7 @@ test("the reports are read at once on a page that nobody has touched", async () 
     const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 60_000);
     onTestFinished(() => clock.mockRestore());
     rerender(<CommunitySettings id="c" section="reports" />);
-    await screen.findByText("No reports are waiting.");
+    await screen.findByText("No open reports.");
 });
 
 test("a new report appears as plain text without a reload, and leaves the queue when dismissed", async () => {
@@ -53,7 +53,7 @@ test("a new report appears as plain text without a reload, and leaves the queue 
     node.on(`GET ${C}/reports`, () => page(queue));
     const resolved = node.on(`POST ${C}/reports/1/resolve`, () => void queue.pop());
     await showSection("reports");
-    await screen.findByText("No reports are waiting.");
+    await screen.findByText("No open reports.");
     queue.push({
         id: "1",
         reporter: null,
@@ -69,7 +69,7 @@ test("a new report appears as plain text without a reload, and leaves the queue 
     expect(screen.getByRole("link", { name: "#general" }).getAttribute("href")).toBe("/rooms/r/4");
     await click("button", "Dismiss");
     fireEvent.submit(screen.getByLabelText("Reason").closest("form") as HTMLFormElement);
-    await screen.findByText("No reports are waiting.");
+    await screen.findByText("No open reports.");
     expect(resolved[0]?.body).toEqual({ outcome: "dismissed" });
 });
 
@@ -103,7 +103,7 @@ test("raid mode can be started and ended", async () => {
     expect(started[0]?.body).toEqual({ for_s: 3_600, newcomers_s: 3_600 });
 });
 
-test("the audit log names added and removed rights, and shows unknown actions as they are", async () => {
+test("the audit log names added and removed permissions, and shows unknown actions as they are", async () => {
     const entry = { ts: TS, by: null, target: "x", name: "Crew", reason: null };
     const changes = { name: { old: "Hands", new: "Crew" }, permissions: { old: "3", new: String(1n | bitOf("ban")) } };
     const overwrites = { old: null, new: [{ id: "me", kind: "member", allow: "1", deny: "2" }] };
@@ -119,6 +119,6 @@ test("the audit log names added and removed rights, and shows unknown actions as
     expect(textsOf("listitem").slice(-3)).toEqual([
         "Overwrites: Ada (+ View rooms; − Send messages)",
         "Name: Hands → Crew",
-        "Rights: + Ban members; − Send messages",
+        "Permissions: + Ban members; − Send messages",
     ]);
 });

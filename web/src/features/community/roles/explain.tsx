@@ -4,8 +4,8 @@ import { client, useMe } from "@/lib/client.ts";
 import { isKey, text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { PersonFilter } from "@/parts/person/person-filter.tsx";
-import { RightGroups } from "@/parts/roles/right-groups.tsx";
-import { rightOf } from "@/parts/roles/rights.ts";
+import { PermissionGroups } from "@/parts/roles/permission-groups.tsx";
+import { permissionOf } from "@/parts/roles/permissions.ts";
 import { Select } from "@/ui/field.tsx";
 import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
@@ -13,8 +13,8 @@ import css from "../community.module.css";
 import type { SectionProps } from "../section-props.ts";
 import { useCommunityRooms } from "../use-community-rooms.ts";
 
-/** Each right of one person in one place, with the rule that decides it. Everybody may ask about themselves. */
-export function Explain({ id, rights }: SectionProps) {
+/** Each permission of one person in one place, with the rule that decides it. Everybody may ask about themselves. */
+export function Explain({ id, permissions }: SectionProps) {
     const me = useMe();
     const rooms = useCommunityRooms(id);
     const [chosen, choose] = useState<User | null>(null);
@@ -40,15 +40,15 @@ export function Explain({ id, rights }: SectionProps) {
                         </option>
                     ))}
                 </Select>
-                {rights.may("manageRoles") && (
+                {permissions.may("manageRoles") && (
                     <PersonFilter label={text("explain.who")} community={id} value={person} onChange={choose} />
                 )}
             </div>
             {value ? (
                 <Panel isForm>
-                    <RightGroups isRoom={room !== ""}>
-                        {(right) => <Decision explained={value} right={right} />}
-                    </RightGroups>
+                    <PermissionGroups isRoom={room !== ""}>
+                        {(permission) => <Decision explained={value} permission={permission} />}
+                    </PermissionGroups>
                 </Panel>
             ) : refusal ? (
                 <Failed refusal={refusal} onRetry={reload} />
@@ -59,13 +59,13 @@ export function Explain({ id, rights }: SectionProps) {
     );
 }
 
-function Decision({ explained, right }: { explained: Explained; right: RightName }) {
-    const decision = explained.decisions.find((one) => rightOf(one.right) === right);
+function Decision({ explained, permission }: { explained: Explained; permission: RightName }) {
+    const decision = explained.decisions.find((one) => permissionOf(one.right) === permission);
     if (!decision) return null;
     const { allowed, rule, role_name } = decision;
     const key = `rule.${rule === "administrator" && role_name ? "administrator_role" : rule}`;
     return (
-        <Row title={text(`right.${right}`)} hint={isKey(key) ? text(key, { role: role_name ?? "" }) : rule}>
+        <Row title={text(`permission.${permission}`)} hint={isKey(key) ? text(key, { role: role_name ?? "" }) : rule}>
             <Badge kind={allowed ? "ok" : "plain"}>{text(allowed ? "explain.yes" : "explain.no")}</Badge>
         </Row>
     );

@@ -2,12 +2,12 @@ import { type CommunityId, deleteOverwrite, type Overwrite, type OverwritePlace,
 import { Pencil, Shield, Trash2, UserRound } from "lucide-react";
 import { useEffect, useState } from "react";
 import { client, useValue } from "@/lib/client.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
-import { RightGroups } from "@/parts/roles/right-groups.tsx";
-import { hasRight, hintOf, namesOf, withRight } from "@/parts/roles/rights.ts";
+import { PermissionGroups } from "@/parts/roles/permission-groups.tsx";
+import { hasPermission, hintOf, namesOf, withPermission } from "@/parts/roles/permissions.ts";
 import { useRank, useRoles } from "@/parts/roles/use-roles.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -94,10 +94,10 @@ export function Overwrites({ community, place, hint, overwrites, onChanged }: Ov
                     run={({ reason }) => deleteOverwrite(client.api, place, asked.id, reason).then(onChanged)}
                     onClose={() => ask(null)}
                 >
-                    {(mistakes) => (
+                    {(errors) => (
                         <>
                             <p>{text("permissions.deleteAsk")}</p>
-                            <ReasonField mistakes={mistakes} />
+                            <ReasonField errors={errors} />
                         </>
                     )}
                 </Confirm>
@@ -161,7 +161,7 @@ type OverwriteDialogProps = Pick<OverwritesProps, "community" | "place" | "onCha
 
 function OverwriteDialog({ community, place, overwrite, onChanged, onClose }: OverwriteDialogProps) {
     const name = useSubjectName(community, overwrite);
-    const may = useRights("room" in place ? place : { community });
+    const may = usePermissions("room" in place ? place : { community });
     const [allow, setAllow] = useState(BigInt(overwrite.allow));
     const [deny, setDeny] = useState(BigInt(overwrite.deny));
     const body = { allow: String(allow), deny: String(deny) };
@@ -173,18 +173,18 @@ function OverwriteDialog({ community, place, overwrite, onChanged, onClose }: Ov
             run={({ reason }) => setOverwrite(client.api, place, overwrite.id, body, reason).then(onChanged)}
             onClose={onClose}
         >
-            {(mistakes) => (
+            {(errors) => (
                 <>
-                    <RightGroups isRoom>
-                        {(right) => (
-                            <Row title={text(`right.${right}`)} hint={hintOf(right)}>
+                    <PermissionGroups isRoom>
+                        {(permission) => (
+                            <Row title={text(`permission.${permission}`)} hint={hintOf(permission)}>
                                 <div className={css.choice}>
                                     <Segments
-                                        label={text(`right.${right}`)}
+                                        label={text(`permission.${permission}`)}
                                         value={
-                                            hasRight(allow, right)
+                                            hasPermission(allow, permission)
                                                 ? "allow"
-                                                : hasRight(deny, right)
+                                                : hasPermission(deny, permission)
                                                   ? "deny"
                                                   : "inherit"
                                         }
@@ -192,17 +192,17 @@ function OverwriteDialog({ community, place, overwrite, onChanged, onClose }: Ov
                                             value,
                                             label: text(`permissions.${value}`),
                                         }))}
-                                        disabled={!may(right)}
+                                        disabled={!may(permission)}
                                         onChange={(choice) => {
-                                            setAllow(withRight(allow, right, choice === "allow"));
-                                            setDeny(withRight(deny, right, choice === "deny"));
+                                            setAllow(withPermission(allow, permission, choice === "allow"));
+                                            setDeny(withPermission(deny, permission, choice === "deny"));
                                         }}
                                     />
                                 </div>
                             </Row>
                         )}
-                    </RightGroups>
-                    <ReasonField mistakes={mistakes} />
+                    </PermissionGroups>
+                    <ReasonField errors={errors} />
                 </>
             )}
         </Confirm>

@@ -30,7 +30,7 @@ export const hasEditablePermissions = (room: RoomEntry): boolean => can(BigInt(r
 const keyOf = (category: string) => `/${category}`;
 
 /** The overwrites of one room or category. */
-export function Permissions({ id, rights: { may } }: SectionProps) {
+export function Permissions({ id, permissions: { may } }: SectionProps) {
     const all = useCommunityRooms(id);
     const rooms = all.filter(hasEditablePermissions);
     const stored = useValue(client.state.lists).get(id)?.categories;
@@ -104,11 +104,11 @@ export function Permissions({ id, rights: { may } }: SectionProps) {
                     }}
                     onClose={() => setCreating(false)}
                 >
-                    {(mistakes) => (
+                    {(errors) => (
                         <Field
                             name="name"
                             label={text("community.categoryName")}
-                            error={mistakes.name}
+                            error={errors.name}
                             maxLength={100}
                             autoComplete="off"
                             required

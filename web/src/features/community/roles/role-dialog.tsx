@@ -1,11 +1,11 @@
 import { type CommunityId, createRole, type Role, updateRole } from "@hubbub/sdk";
 import { useState } from "react";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
-import { useRights } from "@/lib/rights.ts";
+import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
-import { RightSwitches } from "@/parts/roles/right-groups.tsx";
+import { PermissionSwitches } from "@/parts/roles/permission-groups.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -23,15 +23,15 @@ interface RoleDialogProps {
 }
 
 export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
-    const may = useRights({ community });
-    const [rights, setRights] = useState(BigInt(role?.permissions ?? 0));
+    const may = usePermissions({ community });
+    const [permissions, setPermissions] = useState(BigInt(role?.permissions ?? 0));
     const [colour, setColour] = useState(role?.colour ?? "");
     const isEveryone = role?.id === community;
     const isOwner = useCommunities().get(community)?.owner === useMe()?.id;
     const save = async (values: Values) => {
         const basics = {
             name: values.name?.trim() ?? "",
-            permissions: String(rights),
+            permissions: String(permissions),
             listed_separately: values.separate === "on",
             mentionable: values.mentionable === "on",
         };
@@ -51,14 +51,14 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
             run={save}
             onClose={onClose}
         >
-            {(mistakes) => (
+            {(errors) => (
                 <>
                     {!isEveryone && (
                         <>
                             <Field
                                 name="name"
                                 label={text("community.name")}
-                                error={mistakes.name}
+                                error={errors.name}
                                 defaultValue={role?.name ?? ""}
                                 maxLength={100}
                                 autoComplete="off"
@@ -98,8 +98,8 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
                             )}
                         </>
                     )}
-                    <RightSwitches value={rights} may={may} onChange={setRights} />
-                    <ReasonField mistakes={mistakes} />
+                    <PermissionSwitches value={permissions} may={may} onChange={setPermissions} />
+                    <ReasonField errors={errors} />
                 </>
             )}
         </Confirm>

@@ -4,7 +4,7 @@ import { useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
-import { namesOf } from "@/parts/roles/rights.ts";
+import { namesOf } from "@/parts/roles/permissions.ts";
 import { RoleDot } from "@/parts/roles/role-badges.tsx";
 import { useRank, useRoles } from "@/parts/roles/use-roles.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -41,13 +41,13 @@ export function Roles({ id }: SectionProps) {
     const row = (role: Role) => {
         const { name } = role;
         const at = lowerRoles.indexOf(role);
-        const rights = namesOf(BigInt(role.permissions)) || text("roles.noRights");
+        const permissions = namesOf(BigInt(role.permissions)) || text("roles.noPermissions");
         return (
             <Row
                 key={role.id}
                 icon={<RoleDot role={role} />}
                 title={<bdi>{name}</bdi>}
-                hint={<span className={css.clamped}>{role.id === id ? text("roles.everyoneHint") : rights}</span>}
+                hint={<span className={css.clamped}>{role.id === id ? text("roles.everyoneHint") : permissions}</span>}
             >
                 {at >= 0 && (
                     <>
@@ -101,10 +101,10 @@ export function Roles({ id }: SectionProps) {
                     run={({ reason }) => deleteRole(client.api, id, asked.id, reason)}
                     onClose={() => ask(null)}
                 >
-                    {(mistakes) => (
+                    {(errors) => (
                         <>
                             <p>{text("roles.deleteAsk")}</p>
-                            <ReasonField mistakes={mistakes} />
+                            <ReasonField errors={errors} />
                         </>
                     )}
                 </Confirm>

@@ -1,7 +1,7 @@
 import { fireEvent, screen, waitFor, within } from "@testing-library/preact";
 import { expect, test } from "vitest";
 import { click, ME, node, page, refusal, show, textsOf, type, user } from "@/testing/views.ts";
-import { bitOf } from "../../../parts/roles/rights.ts";
+import { bitOf } from "../../../parts/roles/permissions.ts";
 import CommunitySettings from "../community-settings.tsx";
 
 const C = "/v1/communities/c";
@@ -22,12 +22,12 @@ async function showSection(section: string, permissions = MINE) {
     await show(<CommunitySettings id="c" section={section} />);
 }
 
-test("a member without rights is offered no section for managing or moderating", async () => {
+test("a member without permissions is offered no section for managing or moderating", async () => {
     await showSection("explain", "3");
-    expect(textsOf("listitem")).toEqual(["Overview", "Members", "Explain"]);
+    expect(textsOf("listitem")).toEqual(["Overview", "Members", "Check permissions"]);
 });
 
-test("only lower roles can be edited, and only with rights that one has", async () => {
+test("only lower roles can be edited, and only with permissions that one has", async () => {
     const saved = node.on(`PATCH ${C}/roles/crew`, () => ({}));
     await showSection("roles");
     await click("button", "Edit Crew");
@@ -68,7 +68,7 @@ test("members can be removed only from above", async () => {
     expect(textsOf("menuitem")).toEqual(["Roles…"]);
 });
 
-test("an overwrite never allows and denies the same right, and a changed room is no longer synced", async () => {
+test("an overwrite never allows and denies the same permission, and a changed room is no longer synced", async () => {
     let overwrite = { id: "crew", kind: "role" as const, allow: "2", deny: "0" };
     node.list.categories = [{ name: "Work", overwrites: [overwrite] }];
     node.on("GET /v1/rooms/r/overwrites", () => page([overwrite]));

@@ -6,10 +6,10 @@ import type { EditorView } from "prosemirror-view";
 import { client } from "@/lib/client.ts";
 import { text as say } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
-import { isAddress } from "../edits.ts";
-import { addressOf } from "./address.ts";
+import { isUrl } from "../edits.ts";
 import { inlineOf, read } from "./read.ts";
 import { schema } from "./schema.ts";
+import { urlOf } from "./url.ts";
 
 /** Pages of other programs hold much more than their words. What is longer comes as words alone. */
 const HTML_MAX = 500_000;
@@ -91,12 +91,12 @@ const wordsOf = (node: Node): string => {
     return `@${client.state.users.get(id)?.name ?? ""}`;
 };
 
-/** The selected words lead to an address that is pasted over them. */
+/** The selected words lead to a URL that is pasted over them. */
 function linkSelected({ state, dispatch }: EditorView, text: string): boolean {
     const { from, to, empty, $from, $to } = state.selection;
-    const href = addressOf(text.trim());
+    const href = urlOf(text.trim());
     if (empty || !href || !$from.sameParent($to) || $from.parent.type.spec.code) return false;
-    if (isAddress(state.doc.textBetween(from, to))) return false;
+    if (isUrl(state.doc.textBetween(from, to))) return false;
     dispatch(state.tr.addMark(from, to, schema.mark("link", { href })));
     return true;
 }

@@ -109,7 +109,7 @@ const coded: Command = (state, dispatch) => {
     return true;
 };
 
-/** By the names of the toolbar's formats. A link asks for its address first. */
+/** By the names of the toolbar's formats. A link asks for its URL first. */
 export const FORMATTING: Partial<Record<Key, Command>> = {
     "composer.strong": toggleMark(marks.strong),
     "composer.emphasis": toggleMark(marks.emphasis),

@@ -11,13 +11,13 @@ import { readInline } from "@/parts/markdown/inline.ts";
 import type { Format } from "../formats.ts";
 import { type Names, toSource } from "../names.ts";
 import type { Field, Selected } from "../use-writing.ts";
+import { autolinkDecorations } from "./autolink-decorations.ts";
 import { clipboard } from "./clipboard.ts";
 import { becomePlain, breakLine, FORMATTING, heldIn, isFence, leaveBlock, plainText, selectWords } from "./commands.ts";
 import { documentOf, textOf } from "./documents.ts";
 import { typedMarkdown } from "./input-rules.ts";
-import { liveDecorations } from "./live-decorations.ts";
 import { nodeViews } from "./node-views.tsx";
-import { placeInDocument, placeInText } from "./places.ts";
+import { positionInDocument, positionInText } from "./positions.ts";
 import { inlineOf } from "./read.ts";
 import { schema } from "./schema.ts";
 
@@ -68,7 +68,7 @@ export class Editor implements Field {
             }),
             keymap(baseKeymap),
             history(),
-            liveDecorations(names),
+            autolinkDecorations(names),
             clipboard({
                 write: (doc) => this.write(doc),
                 toSource: (words) => toSource(words, names()),
@@ -103,7 +103,7 @@ export class Editor implements Field {
     selected(): Selected | null {
         const { doc, selection } = this.view.state;
         if (!this.view.hasFocus()) return null;
-        const [from, to] = [selection.from, selection.to].map((at) => placeInText(doc, this.text(), at, this.write));
+        const [from, to] = [selection.from, selection.to].map((at) => positionInText(doc, this.text(), at, this.write));
         return { from: from ?? 0, to: to ?? 0 };
     }
 
@@ -119,7 +119,7 @@ export class Editor implements Field {
         const { doc, tr } = this.view.state;
         const names = this.options.names();
         const [anchor = 0, head] = [from, to].map((at) =>
-            placeInDocument(doc, this.text(), at, (text) => toSource(text, names)),
+            positionInDocument(doc, this.text(), at, (text) => toSource(text, names)),
         );
         this.view.dispatch(tr.setSelection(TextSelection.between(doc.resolve(anchor), doc.resolve(head ?? anchor))));
         this.view.focus();

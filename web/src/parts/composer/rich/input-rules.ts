@@ -4,9 +4,9 @@ import { InputRule, inputRules } from "prosemirror-inputrules";
 import type { MarkType, Node } from "prosemirror-model";
 import type { Transaction } from "prosemirror-state";
 import { emojiNames } from "@/parts/emoji/names.ts";
-import { addressOf } from "./address.ts";
 import { beginCode, separate, wrapInList } from "./commands.ts";
 import { schema } from "./schema.ts";
+import { urlOf } from "./url.ts";
 
 const { nodes, marks } = schema;
 
@@ -38,8 +38,8 @@ const MARKS = [
 
 const link = new InputRule(
     /\[([^[\]\ufffc]+)\]\(((?:https?:\/\/|mailto:)[^\s()]+)\)$/,
-    ({ tr }, [, words = "", address = ""], start, end) => {
-        const href = addressOf(address);
+    ({ tr }, [, words = "", url = ""], start, end) => {
+        const href = urlOf(url);
         if (!href) return null;
         tr.delete(start + 1 + words.length, end).delete(start, start + 1);
         return tr.addMark(start, start + words.length, marks.link.create({ href })).removeStoredMark(marks.link);

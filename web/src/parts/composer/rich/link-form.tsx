@@ -5,9 +5,9 @@ import { text } from "@/lib/text/text.ts";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
 import { Floating } from "@/ui/floating.tsx";
-import { addressOf } from "./address.ts";
 import css from "./rich.module.css";
 import { schema } from "./schema.ts";
+import { urlOf } from "./url.ts";
 
 const { link } = schema.marks;
 
@@ -32,21 +32,21 @@ export function LinkForm({ view, onClose }: { view: EditorView; onClose: () => v
     const submit = (event: FormEvent<HTMLFormElement>) => {
         event.preventDefault();
         event.stopPropagation();
-        const typed = String(new FormData(event.currentTarget).get("address")).trim();
-        const address = addressOf(typed) ?? (typed.includes(".") ? addressOf(`https://${typed}`) : null);
-        if (address) change(address);
-        else setProblem(text("composer.badAddress"));
+        const typed = String(new FormData(event.currentTarget).get("url")).trim();
+        const url = urlOf(typed) ?? (typed.includes(".") ? urlOf(`https://${typed}`) : null);
+        if (url) change(url);
+        else setProblem(text("composer.badUrl"));
     };
     return createPortal(
         <Floating at={at} role="dialog" label={text("composer.link")} onClose={onClose}>
             <form className={css.linkForm} noValidate onSubmit={submit}>
                 <Field
-                    name="address"
+                    name="url"
                     type="url"
                     data-focus=""
                     autoComplete="off"
                     placeholder="https://"
-                    label={text("composer.address")}
+                    label={text("composer.url")}
                     defaultValue={href}
                     error={problem || undefined}
                 />

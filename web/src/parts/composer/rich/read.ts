@@ -8,7 +8,7 @@ import type { Block, Inline } from "@/parts/markdown/tree.ts";
 import { schema } from "./schema.ts";
 import { tableOf } from "./table-source.ts";
 import { markdownOf } from "./write.ts";
-import { isSame } from "./write-words.ts";
+import { isSame } from "./write-inline.ts";
 
 /** A row of a table stays as it was written. */
 type Words = Inline[] | string;
@@ -81,7 +81,7 @@ function wordsOf(node: Inline, marks: readonly Mark[]): Node[] {
             return [nodes.mention.create({ kind: node.type, id: node.id }, null, marks)];
         case "link": {
             const [shown] = node.children;
-            // An address that stands by itself is a link by what it says, so that it can be changed like any word.
+            // A URL that stands by itself is a link by what it says, so that it can be changed like any word.
             if (typeof shown === "string" && isSame(readInline(shown), [node])) return [schema.text(shown, marks)];
             return inlineOf(node.children, markTypes.link.create({ href: node.href }).addToSet(marks));
         }

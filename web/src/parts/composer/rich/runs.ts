@@ -2,7 +2,7 @@
 
 import type { Inline } from "@/parts/markdown/tree.ts";
 
-/** A link is named with its address, so that marks can be compared. */
+/** A link is named with its URL, so that marks can be compared. */
 export type Mark = "emphasis" | "strong" | "strike" | "spoiler" | `link ${string}`;
 
 export interface Run {

@@ -3,8 +3,8 @@
 import { type Attrs, type DOMOutputSpec, type MarkSpec, type NodeSpec, Schema } from "prosemirror-model";
 import { text } from "@/lib/text/text.ts";
 import markdown from "@/parts/markdown/markdown.module.css";
-import { addressOf } from "./address.ts";
 import { tableFrom } from "./table-source.ts";
+import { urlOf } from "./url.ts";
 
 const nodes = {
     doc: { content: "block+" },
@@ -172,7 +172,7 @@ const marks = {
             {
                 tag: "a[href]",
                 getAttrs: (dom): Attrs | false => {
-                    const href = addressOf(dom.getAttribute("href") ?? "");
+                    const href = urlOf(dom.getAttribute("href") ?? "");
                     return href ? { href } : false;
                 },
             },

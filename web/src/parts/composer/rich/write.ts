@@ -4,9 +4,9 @@ import type { Node } from "prosemirror-model";
 import { readBlocks } from "@/parts/markdown/blocks.ts";
 import { parse } from "@/parts/markdown/parse.ts";
 import type { Names } from "../names.ts";
-import { liveOf } from "./live-words.ts";
+import { autolinksOf } from "./autolinks.ts";
 import { type Mark, paragraphsOf, type Run } from "./runs.ts";
-import { writeWords } from "./write-words.ts";
+import { writeInline } from "./write-inline.ts";
 
 export const markdownOf = (doc: Node, names: Names | null = null): string => new Writer(names).blocks(doc);
 
@@ -52,7 +52,7 @@ class Writer {
 
     private heading(node: Node): string {
         const marks = `${"#".repeat(node.attrs.level)} `;
-        const words = writeWords(
+        const words = writeInline(
             this.runs(node),
             // Signs at its end would be taken for those that may close it.
             (words) => words.replace(/^[ \t]+|[ \t]+$/g, "").replace(/(?<=[ \t])(?=\\*#+$)/, "\\"),
@@ -99,7 +99,7 @@ class Writer {
                 const text = node.text ?? "";
                 const isLink = marks.some((mark) => mark.startsWith("link "));
                 let after = 0;
-                for (const live of liveOf(node, this.names)) {
+                for (const live of autolinksOf(node, this.names)) {
                     if (isLink && live.node.type === "link") continue;
                     add(text.slice(after, live.from));
                     add(live.node);
@@ -119,7 +119,7 @@ const isTight = (before: string, next: string): boolean =>
         : /^(?:codeBlock|heading|rule)$/.test(before);
 
 const writeParagraph = (runs: readonly Run[]): string =>
-    writeWords(runs, startingPlain, (words) => {
+    writeInline(runs, startingPlain, (words) => {
         const [block, next] = parse(words);
         return block?.type === "paragraph" && !next ? block.children : undefined;
     });

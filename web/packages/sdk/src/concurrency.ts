@@ -1,0 +1,12 @@
+/** Does `work` for each item, at most `lanes` at a time. A failure leaves the others alone. */
+export async function forEachConcurrently<T>(
+    items: Iterable<T>,
+    lanes: number,
+    work: (item: T) => Promise<unknown>,
+): Promise<void> {
+    const rest = [...items];
+    const lane = async () => {
+        for (let item = rest.shift(); item !== undefined; item = rest.shift()) await work(item).catch(() => {});
+    };
+    await Promise.all(Array.from({ length: lanes }, lane));
+}

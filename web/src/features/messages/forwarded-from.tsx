@@ -1,0 +1,31 @@
+import type { Forwarded, RoomId } from "@hubbub/sdk";
+import { Forward, MessagesSquare } from "lucide-react";
+import { Link } from "wouter";
+import { useUser } from "@/lib/client.ts";
+import { shortDateOf } from "@/lib/format.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
+import { routes } from "@/lib/routes.ts";
+import { text } from "@/lib/text/text.ts";
+import css from "./poll.module.css";
+
+/** Where a copied message came from, with a link if the reader has that room. */
+export default function ForwardedFrom({ room, from }: { room: RoomId; from: Forwarded }) {
+    const source = useRoomMetadata(from.room);
+    const name = useUser(from.by)?.display ?? text("common.someone");
+    const label = from.from_thread
+        ? text("forward.fromThread")
+        : text("forward.from", { name, date: shortDateOf(from.ts) });
+    const href = from.from_thread
+        ? routes.thread(room, from.room, from.seq)
+        : source && routes.message(from.room, from.seq);
+    return (
+        <p className={css.origin}>
+            {from.from_thread ? (
+                <MessagesSquare size={14} aria-hidden="true" />
+            ) : (
+                <Forward size={14} aria-hidden="true" />
+            )}
+            {href ? <Link href={href}>{label}</Link> : label}
+        </p>
+    );
+}

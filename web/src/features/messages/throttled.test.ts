@@ -1,0 +1,32 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { createStore } from "@/lib/store.ts";
+import { Throttled } from "./throttled.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+it("passes on a busy value twenty times a second, and the last one in the end", () => {
+    const source = createStore(0);
+    const throttled = new Throttled(
+        source,
+        (next) => next === 555,
+        () => 1,
+        Date.now,
+    );
+    let told = 0;
+    const end = throttled.subscribe(() => told++);
+    for (let change = 1; change <= 200; change++) {
+        source.set(change);
+        vi.advanceTimersByTime(10);
+    }
+    expect(told).toBeGreaterThan(30);
+    expect(told).toBeLessThan(60);
+    vi.advanceTimersByTime(100);
+    expect(throttled.get()).toBe(200);
+    expect(throttled.isBusy.get()).toBe(true);
+    vi.advanceTimersByTime(1_000);
+    expect(throttled.isBusy.get()).toBe(false);
+    source.set(555);
+    expect(throttled.get()).toBe(555);
+    end();
+});

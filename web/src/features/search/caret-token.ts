@@ -1,0 +1,35 @@
+/** What is being written at the caret: a word, or a filter with some of its value. */
+
+import { OPERATORS, type Operator } from "@/parts/search/search-text.ts";
+
+export interface CaretToken {
+    readonly from: number;
+    readonly to: number;
+    readonly text: string;
+}
+
+/** Letters as people type them: without case and accents. */
+export const plain = (name: string): string => name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
+
+/** The piece around the caret, up to the next blanks. Once a quote was opened, blanks belong to it. */
+export function tokenAt(words: string, caret: number): CaretToken {
+    const before = words.slice(0, caret);
+    const isQuoted = (before.match(/["“”„‟]/g)?.length ?? 0) % 2 === 1;
+    const begun = before.match(isQuoted ? /\S*["“”„‟][^"“”„‟]*$/ : /\S*$/)?.[0] ?? "";
+    const from = caret - begun.length;
+    const to = caret + (words.slice(caret).match(/^\S*/)?.[0].length ?? 0);
+    return { from, to, text: words.slice(from, to) };
+}
+
+interface Begun {
+    readonly operator: Operator;
+    /** What there is of its value, as names are compared. */
+    readonly asked: string;
+    readonly isExcluded: boolean;
+}
+
+export function filterIn(typed: string): Begun | null {
+    const [, minus, name = "", value = ""] = typed.match(/^(-?)(\w+):["“”„‟]?[@#]?([^"“”„‟]*)/) ?? [];
+    const operator = OPERATORS.find((one) => one === name.toLowerCase());
+    return operator ? { operator, asked: plain(value), isExcluded: minus === "-" } : null;
+}

@@ -1,0 +1,31 @@
+import type { Refusal } from "@hubbub/sdk";
+import { text } from "./text/core.ts";
+
+/** A refusal as a sentence for the reader. Codes without a text of their own use the server's message. */
+export function errorMessage(refusal: Refusal): string {
+    switch (refusal.code) {
+        case "offline":
+        case "timeout":
+        case "disconnected":
+            return text("error.offline");
+        case "rate_limited":
+            return text("error.rateLimited", { seconds: Math.ceil((refusal.retryAfterMs ?? 5_000) / 1_000) });
+        case "busy":
+        case "moving":
+        case "unavailable":
+            return text("error.busy");
+        case "internal":
+            return text("error.internal");
+        case "signed_out":
+            return text("error.signedOut");
+        default:
+            return asSentence(refusal.message.replaceAll("`", ""));
+    }
+}
+
+/** Capitalises a server message such as "there is no such room" and ends it with a full stop. */
+export function asSentence(message: string): string {
+    const words = message.trim();
+    const begun = words.charAt(0).toLocaleUpperCase() + words.slice(1);
+    return /[.!?…]$/.test(begun) ? begun : `${begun}.`;
+}

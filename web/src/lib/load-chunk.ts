@@ -1,0 +1,40 @@
+/**
+ * Loads a part of the page together with its styles, in place of Vite's own helper (vite.config.ts). That one asks for the
+ * script only when the styles are there, and is three times as long.
+ */
+
+const styles = new Map<string, Promise<unknown>>();
+
+function loadStyle(file: string): Promise<unknown> {
+    const known = styles.get(file);
+    if (known) return known;
+    const url = `/${file}`;
+    const loading = new Promise<void>((resolve, reject) => {
+        // The page begins with some.
+        if (document.querySelector(`link[rel=stylesheet][href="${url}"]`)) return resolve();
+        const link = document.createElement("link");
+        link.rel = "stylesheet";
+        link.href = url;
+        link.onload = () => resolve();
+        link.onerror = () => {
+            // The next try asks again.
+            styles.delete(file);
+            link.remove();
+            reject(new Error(`could not import ${url}`));
+        };
+        document.head.append(link);
+    });
+    styles.set(file, loading);
+    return loading;
+}
+
+/** Called by the build for each `import()`, with the files of its styles. */
+export async function __vitePreload<T>(load: () => Promise<T>, files: readonly string[] = []): Promise<T> {
+    try {
+        const [part] = await Promise.all([load(), ...files.map(loadStyle)]);
+        return part;
+    } catch (error) {
+        dispatchEvent(new Event("vite:preloadError"));
+        throw error;
+    }
+}

@@ -1,5 +1,0 @@
-import type { RoomId } from "@hubbub/sdk";
-import { createContext } from "react";
-
-/** The room in which a text was written, where that is not the open room. */
-export const TextRoom = createContext<RoomId | null>(null);
