@@ -22,8 +22,8 @@ async function failingJob({ visit }) {
         const olga = await visit(node).open("olga", { path: "/operator/jobs" });
         const retried = olga.waitForResponse((response) => response.url().endsWith("/retry") && response.ok());
         await Promise.all([retried, olga.getByRole("button", { name: "Retry now" }).click()]);
-        await olga.getByRole("button", { name: "Cancel job" }).click();
-        await olga.getByRole("dialog").getByRole("button", { name: "Cancel job" }).click();
+        await olga.getByRole("button", { name: "Delete job" }).click();
+        await olga.getByRole("dialog").getByRole("button", { name: "Delete job" }).click();
         await olga.getByRole("button", { name: "Retry now" }).waitFor({ state: "detached" });
         await olga.close();
     } finally {

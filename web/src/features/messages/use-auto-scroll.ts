@@ -3,7 +3,7 @@ import { AutoScroll } from "./auto-scroll.ts";
 
 const UP_KEYS = ["PageUp", "Home", "ArrowUp"];
 
-/** The autoScroll of a list, let go of by what the reader does to it. */
+/** Keeps a list scrolled to its end until the reader scrolls up. */
 export function useAutoScroll(scroller: RefObject<HTMLElement | null>, isFollowing: boolean): AutoScroll {
     const [autoScroll] = useState(() => new AutoScroll(() => scroller.current, isFollowing));
     useEffect(() => {

@@ -2,7 +2,7 @@ import { cancelJob, type Job, type JobKind, listJobs, readJobKinds, retryJob } f
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
 import { asSentence } from "@/lib/error-message.ts";
-import { momentOf, numberOf } from "@/lib/format.ts";
+import { numberOf, shortMomentOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -23,6 +23,8 @@ const BADGES = {
 } as const;
 
 const needsAttention = (kind: JobKind) => Boolean(kind.error) || kind.given_up > 0;
+/** The server puts the names of settings in backticks. */
+const reasonOf = (error: string) => asSentence(error.replaceAll("`", ""));
 
 /** The kinds of background work, and the stored jobs of those that need attention. */
 export function Jobs() {
@@ -42,7 +44,7 @@ export function Jobs() {
             >
                 {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable area must be reachable by keyboard */}
                 <section className={css.scroll} tabIndex={0} aria-label={text("jobs.kinds")}>
-                    <table className={css.table}>
+                    <table className={css.table} data-dense>
                         <thead>
                             <tr>
                                 <th>{text("jobs.kind")}</th>
@@ -82,9 +84,9 @@ function Trouble({ kind: { kind, error }, onChange }: { kind: JobKind; onChange:
     };
     return (
         <Panel title={kind}>
-            {value?.items.length === 0 && error && <Row title={text("jobs.failing")} hint={asSentence(error)} />}
+            {value?.items.length === 0 && error && <Row title={text("jobs.failing")} hint={reasonOf(error)} />}
             {value?.items.map((job) => (
-                <Row key={job.id} title={<JobTitle job={job} />} hint={job.error && asSentence(job.error)}>
+                <Row key={job.id} title={<JobTitle job={job} />} hint={job.error && reasonOf(job.error)}>
                     <Button onClick={() => attempt(change(retryJob(client.api, job.id)))}>{text("jobs.retry")}</Button>
                     {!job.periodic && (
                         <Button kind="quiet" onClick={() => setToCancel(job)}>
@@ -112,7 +114,7 @@ function Trouble({ kind: { kind, error }, onChange }: { kind: JobKind; onChange:
 function JobTitle({ job: { since, attempts, state } }: { job: Job }) {
     return (
         <>
-            {`${momentOf(since)} · ${text("jobs.attempts", { count: attempts })}`}
+            {`${shortMomentOf(since)} · ${text("jobs.attempts", { count: attempts })}`}
             <Badge kind={BADGES[state]}>{text(`jobs.${state}`)}</Badge>
         </>
     );
