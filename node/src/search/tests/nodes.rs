@@ -155,7 +155,7 @@ async fn a_lost_node_loses_no_message_and_a_part_that_is_missing_is_told() {
     }
     wires.services.set(services.iter().map(Arc::downgrade).collect()).expect("set once");
     for (number, service) in services.iter().enumerate() {
-        super::follow(&service, folder.path().join(number.to_string()), &stopping);
+        super::follow(service, folder.path().join(number.to_string()), &stopping);
     }
     while services.iter().any(|service| service.status().state != SearchState::Following) {
         tokio::time::sleep(Duration::from_millis(10)).await;
