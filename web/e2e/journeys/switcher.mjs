@@ -91,7 +91,7 @@ export default async function switcher({ node, visit }) {
             await page.getByRole("button", { name: "New message…" }).first().click();
             await page.keyboard.type("zoe\nnobody\nsam\n");
             const dialog = page.getByRole("dialog");
-            await dialog.getByRole("button", { name: "Take Sam Ek out" }).waitFor();
+            await dialog.getByRole("button", { name: "Remove Sam Ek" }).waitFor();
             assert.deepEqual(await dialog.getByRole("listitem").allTextContents(), ["Zoe Falk", "Sam Ek"]);
             await dialog.getByText("Not added: nobody").waitFor();
             await page.keyboard.press("Escape");

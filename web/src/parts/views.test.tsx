@@ -90,7 +90,7 @@ describe("PeoplePicker", () => {
         await click("checkbox", /Yuki/);
         const zoe = screen.getByRole<HTMLInputElement>("checkbox", { name: /Zoe/ });
         expect(zoe.disabled).toBe(true);
-        await click("button", "Take Omar out");
+        await click("button", "Remove Omar");
         expect(chosen()).toEqual(["Yuki"]);
         expect(zoe.disabled).toBe(false);
     });
