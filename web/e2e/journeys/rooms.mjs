@@ -19,7 +19,7 @@ export default async function rooms({ open, as, community: { community } }) {
     await ana.keyboard.type("tides\n");
     release();
     const dialog = ana.getByRole("dialog");
-    await dialog.getByText("There is one with this name already.").waitFor();
+    await dialog.getByText("This name is already taken.").waitFor();
     await dialog.getByLabel("Name").fill("lost-and-found");
     await dialog.getByLabel("Topic").fill("One glove at a time");
     await dialog.getByRole("button", { name: "Create" }).click();

@@ -73,14 +73,14 @@ test("a new report appears as plain text without a reload, and leaves the queue 
     expect(resolved[0]?.body).toEqual({ outcome: "dismissed" });
 });
 
-test("the result of a trial goes away when the rule is changed", async () => {
+test("the result of a dry run goes away when the rule is changed", async () => {
     node.on(`GET ${C}/automod`, () => page([]));
     const trials = node.on(`POST ${C}/automod/trial`, () => ({ checked: 40, matched: 2, samples: [] }));
     await showSection("automod");
     await click("button", "New rule");
     const words = screen.getByLabelText("Words and phrases");
     type(words, "barnacle*\n\n bilge rat ");
-    await click("button", /^Try on/);
+    await click("button", /^Test on/);
     await screen.findByText("Matches 2 of 40 messages.");
     expect(trials[0]?.body).toMatchObject({ words: ["barnacle*", "bilge rat"], enabled: false });
     type(words, "other");
