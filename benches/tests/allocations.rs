@@ -19,8 +19,9 @@ use std::{
 };
 
 use futures_util::future::join_all;
-use hubbub::{edge::socket::Socket, meters::EdgeMeters};
+use hubbub::edge::socket::Socket;
 use hubbub_actors::{Caller, Connection};
+use hubbub_app::meters::EdgeMeters;
 use hubbub_protocol::{
     error::CloseCode,
     frame::{Format, Frame},

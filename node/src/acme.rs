@@ -16,18 +16,17 @@ use std::{
     time::Duration,
 };
 
+use hubbub_base::{
+    config::{AcmeSettings, ListenConfig},
+    net::Tls,
+};
 use hubbub_cluster::identity::validity;
+use hubbub_identity::credentials::{Credentials, Kind, Stored};
 use hubbub_jobs::{Backoff, JobError, Periodic, Runner};
 use hubbub_protocol::{error::Refusal, ports::Clock, time::Timestamp};
 use parking_lot::Mutex;
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use serde::{Deserialize, Serialize};
-
-use crate::{
-    config::{AcmeSettings, NodeConfig},
-    credentials::{Credentials, Kind, Stored},
-    net::Tls,
-};
 
 /// How soon a node looks again for a certificate that is missing or due.
 const SOON: Duration = Duration::from_secs(2);
@@ -79,9 +78,9 @@ pub struct Acme {
 impl Acme {
     /// The certificates of a node that has a domain and no files for it.
     #[must_use]
-    pub fn of(config: &NodeConfig, tls: Option<&Arc<Tls>>) -> Option<Arc<Self>> {
-        let tls = tls.filter(|_| config.listen.tls_cert.is_empty())?.clone();
-        let (domain, settings) = (config.listen.domain.clone(), config.acme.clone());
+    pub fn of(listen: &ListenConfig, settings: &AcmeSettings, tls: Option<&Arc<Tls>>) -> Option<Arc<Self>> {
+        let tls = tls.filter(|_| listen.tls_cert.is_empty())?.clone();
+        let (domain, settings) = (listen.domain.clone(), settings.clone());
         Some(Arc::new(Self {
             domain,
             settings,

@@ -20,14 +20,17 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
+use hubbub_app::state::App;
+use hubbub_base::{disk::Disk, failure::Failure};
 use hubbub_cluster::{control::MemberState, runtime::ClusterStatus};
+use hubbub_operations::startup::Startup;
 use hubbub_protocol::ids::RoomId;
 use hubbub_storage::{ErrorChain, Store};
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::sync::watch;
 
-use crate::{disk::Disk, failure::Failure, metrics::Metrics, startup::Startup, state::App};
+use crate::metrics::Metrics;
 
 /// How long a look at the disk and the store may take: an answer comes within a second.
 const CHECK_WITHIN: Duration = Duration::from_millis(800);

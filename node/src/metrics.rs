@@ -1,7 +1,7 @@
 //! A node's metrics: `/metrics`.
 //!
 //! * [`catalog`] declares every metric; [`reference`](mod@reference) generates docs/metrics.md from it.
-//! * [`collect`] reads the [`meters`](crate::meters), [`hubbub_actors::meter`] and the rest of the node into a
+//! * [`collect`] reads the [`meters`](hubbub_app::meters), [`hubbub_actors::meter`] and the rest of the node into a
 //!   [`page`] at each scrape.
 //!
 //! # Invariant

@@ -7,46 +7,46 @@ mod sign_out;
 use std::{path::Path, sync::Arc, time::Duration};
 
 use hubbub_actors::{Hub, HubConfig, Ports};
+use hubbub_app::{
+    avatars::AvatarFiles,
+    meters::Routes,
+    state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
+};
+use hubbub_base::{
+    clock::{SystemClock, millis},
+    config::{NodeConfig, StoreConfig},
+    datadir::DataDir,
+    failure::Failure,
+    limits::Limits,
+    logs::Levels,
+    outgoing::OutgoingClient,
+    store,
+};
 use hubbub_cluster::SingleNode;
 use hubbub_files::decoder::Decoder;
+use hubbub_identity::{
+    auth::{Auth, AuthConfig, resume_token::ResumeTokens},
+    mail::Mailer,
+    oidc::Oidc,
+    security_log::HEAD_FILE,
+};
+use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
+use hubbub_media::{files::Files, link_previews::LinkPreviews};
+use hubbub_operations::{
+    backup::status::Backups, cache, imports::UploadedExport, member::Member, membership, membership::Membership,
+    startup::Startup, store_cluster,
+};
 use hubbub_protocol::{
     ids::TsidGenerator,
     peer::{NoPeers, PeerBus},
     ports::{Clock, Placement},
     shard::ShardBits,
 };
+use hubbub_search_service::{SearchInbox, SearchService};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
 use self::sign_out::HubSignOut;
-use crate::{
-    auth::{Auth, AuthConfig, resume_token::ResumeTokens},
-    backup::status::Backups,
-    cache,
-    clock::{SystemClock, millis},
-    config::{NodeConfig, StoreConfig},
-    datadir::DataDir,
-    failure::Failure,
-    files::Files,
-    http,
-    imports::UploadedExport,
-    limits::Limits,
-    link_previews::LinkPreviews,
-    logs::Levels,
-    mail::Mailer,
-    member::Member,
-    membership::{self, Membership},
-    meters::Routes,
-    oidc::Oidc,
-    outgoing::OutgoingClient,
-    push::WebPush,
-    search::{SearchInbox, SearchService},
-    security_log::HEAD_FILE,
-    startup::Startup,
-    state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
-    store, store_cluster,
-    webhooks::Webhooks,
-};
 
 /// The node part of the ids that a single node generates.
 const ONLY_SLOT: u16 = 1;
@@ -130,12 +130,19 @@ impl Node {
         let search = SearchService::new(&hub, placement.clone(), bus, config.edge.rate_limits, &config.search);
 
         let decoder = Decoder::of_this_program(usize::from(config.files.decoders));
-        let files = Files::open(hub.clone(), placement.clone(), data.path(), config, decoder)?;
+        let files = Files::open(
+            hub.clone(),
+            placement.clone(),
+            data.path(),
+            config.files.clone(),
+            config.store.space_min.0,
+            decoder,
+        )?;
         let outgoing = || OutgoingClient::new(config.outgoing.allowed_networks.clone());
         let app = Arc::new(AppState {
-            oidc: Oidc::new(config, auth.clone(), hub.clone(), files.clone())?,
-            mail: Mailer::new(config, auth.clone(), hub.clone())?,
-            link_previews: LinkPreviews::new(hub.clone(), files.clone(), config),
+            oidc: Oidc::new(&config.for_oidc(), auth.clone(), hub.clone(), Arc::new(AvatarFiles(files.clone())))?,
+            mail: Mailer::new(&config.for_mail(), auth.clone(), hub.clone())?,
+            link_previews: LinkPreviews::new(hub.clone(), files.clone(), &config.outgoing, config.edge.rate_limits),
             url: config.listen.public_url(),
             webhooks: Webhooks::new(hub.clone(), placement.clone(), outgoing()),
             uploaded_export: UploadedExport::new(data.path(), config.store.space_min.0),
@@ -148,7 +155,7 @@ impl Node {
             placement,
             auth,
             levels,
-            routes: Routes::of(&http::openapi(), hub.meters().clone()),
+            routes: Routes::of(&hubbub_api::openapi(), hub.meters().clone()),
             settings: Settings::of(config),
             doctor_settings: DoctorSettings::of(data.path(), config),
             started: SystemClock.now(),

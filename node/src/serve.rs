@@ -8,13 +8,12 @@ pub(crate) mod starting;
 
 use std::{path::Path, sync::Arc, time::Duration};
 
+use hubbub_base::{config::NodeConfig, datadir::DataDir, failure::Failure, logs::Levels, store::location};
+use hubbub_operations::store_upgrade;
 use tokio_util::sync::CancellationToken;
 
 use self::{listeners::Listeners, signals::Signals};
-use crate::{
-    config::NodeConfig, datadir::DataDir, edge::shared::Edge, failure::Failure, logs::Levels, node::Node,
-    store::location, store_upgrade,
-};
+use crate::{edge::shared::Edge, node::Node};
 
 /// How long a stopping node waits for its connections to end.
 const CONNECTIONS_END_WITHIN: Duration = Duration::from_secs(20);
@@ -47,7 +46,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
         return Ok(());
     };
     location::record_use(data_dir, &startup.config.store.url);
-    let edge = Edge::start(&node.app, &startup.config, &stopping);
+    let edge = Edge::start(&node.app, &startup.config.edge, &stopping);
     let background = background::start(&node.app, &edge, &startup, listeners.acme());
     node.serve_cluster(&stopping);
     listeners.open(&node.app, &edge).await?;

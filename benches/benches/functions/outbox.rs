@@ -1,9 +1,10 @@
 //! What waits for a connection that is behind: queued, given to one vectored write, taken out.
 
+use std::hint::black_box;
+
 use criterion::{BatchSize, Criterion, Throughput};
 use hubbub::edge::outbox::{Kind, Outbox};
 use hubbub_protocol::{frame::Format, ids::Seq};
-use std::hint::black_box;
 
 use super::samples::{ROOM, frame};
 

@@ -1,6 +1,8 @@
 //! One order at the certificate authority, and its failures in words.
 
 use hubbub_actors::secrets;
+use hubbub_base::config::AcmeSettings;
+use hubbub_identity::credentials::{Credentials, Kind};
 use hubbub_storage::ErrorChain;
 use instant_acme::{
     Account, AccountCredentials, AuthorizationStatus, ChallengeType, Error, Identifier, NewAccount, NewOrder,
@@ -9,10 +11,6 @@ use instant_acme::{
 use serde::{Deserialize, Serialize};
 
 use super::{Acme, Challenge, Issued, ORDER_WITHIN};
-use crate::{
-    config::AcmeSettings,
-    credentials::{Credentials, Kind},
-};
 
 /// The account at an authority.
 #[derive(Serialize, Deserialize)]

@@ -11,6 +11,9 @@ use std::{io, pin::pin, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use hubbub_actors::{Connection, session::SessionHandle};
+use hubbub_app::meters::OpRow;
+use hubbub_base::net::Stream;
+use hubbub_identity::auth::{Verified, VerifyError, token::TokenError};
 use hubbub_protocol::{
     error::{CloseCode, ErrorCode, Refusal},
     frame::{Format, Frame},
@@ -28,11 +31,6 @@ use super::{
     reader::{Incoming, Reader},
     shared::Edge,
     socket::Socket,
-};
-use crate::{
-    auth::{Verified, VerifyError, token::TokenError},
-    meters::OpRow,
-    net::Stream,
 };
 
 /// How long a client has to supply a new token after its token expires.

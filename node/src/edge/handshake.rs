@@ -11,6 +11,7 @@ use axum::{
 };
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use bytes::Bytes;
+use hubbub_base::net::{ConnectionPermit, Stream};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     frame::Format,
@@ -22,7 +23,6 @@ use tokio_rustls::server::TlsStream;
 use tungstenite::handshake::derive_accept_key;
 
 use super::{connection, shared::Edge};
-use crate::net::{ConnectionPermit, Stream};
 
 /// `GET /v1/ws`: answers 101 and goes on with the WebSocket, or refuses with the documented shape.
 pub async fn upgrade(State(edge): State<Arc<Edge>>, mut request: Request) -> Response {

@@ -11,10 +11,9 @@ use std::sync::{
 };
 
 use hubbub_actors::meter::Stamp;
+use hubbub_app::meters::{EdgeMeters, OpRow};
 use hubbub_protocol::{frame::Frame, limits::IN_FLIGHT_MAX};
 use parking_lot::Mutex;
-
-use crate::meters::{EdgeMeters, OpRow};
 
 #[derive(Debug, Clone, Copy)]
 struct PendingRequest {
@@ -111,7 +110,7 @@ mod tests {
         in_flight.end(&Frame::refused(2, &Refusal::new(ErrorCode::BadRequest, "no")));
         in_flight.end(&Frame::ok(1, &()));
         let answered = |name: &str| {
-            let row = crate::meters::op_names().position(|known| known == name).expect("a row");
+            let row = hubbub_app::meters::op_names().position(|known| known == name).expect("a row");
             let meter = &in_flight.meters.ops[row];
             let refused = meter.refusals.iter().map(|count| count.load(Ordering::Relaxed)).sum::<u64>();
             (meter.duration.counts().iter().sum::<u64>(), refused)

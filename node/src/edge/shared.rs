@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use hubbub_actors::Hub;
+use hubbub_app::{meters::EdgeMeters, state::App};
+use hubbub_base::{clock::millis, config::EdgeSettings};
+use hubbub_identity::{auth::Auth, oidc::Oidc};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-
-use crate::{auth::Auth, clock::millis, config::NodeConfig, meters::EdgeMeters, oidc::Oidc, state::App};
 
 /// Connection settings.
 #[derive(Debug, Clone)]
@@ -44,17 +45,17 @@ pub struct Edge {
 impl Edge {
     /// Creates the state shared by the connections of `app`.
     #[must_use]
-    pub fn start(app: &App, config: &NodeConfig, stopping: &CancellationToken) -> Arc<Self> {
+    pub fn start(app: &App, settings: &EdgeSettings, stopping: &CancellationToken) -> Arc<Self> {
         Arc::new(Self {
             hub: app.hub.clone(),
             auth: app.auth.clone(),
             oidc: app.oidc.clone(),
             config: EdgeConfig {
                 node: format!("n{}", app.placement.this_node()),
-                heartbeat_ms: millis(config.edge.heartbeat),
-                origins: config.edge.origins.clone(),
-                rate_limits: config.edge.rate_limits,
-                reconnect_after_ms: millis(config.edge.reconnect_after),
+                heartbeat_ms: millis(settings.heartbeat),
+                origins: settings.origins.clone(),
+                rate_limits: settings.rate_limits,
+                reconnect_after_ms: millis(settings.reconnect_after),
             },
             meters: EdgeMeters::new(app.hub.meters().clone()),
             connections: TaskTracker::new(),

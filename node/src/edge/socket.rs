@@ -23,6 +23,8 @@ use std::{
 use bytes::Bytes;
 use futures_util::{FutureExt, future::BoxFuture};
 use hubbub_actors::{Connection, meter::Stamp};
+use hubbub_app::meters::EdgeMeters;
+use hubbub_base::net::Stream;
 use hubbub_protocol::{
     error::CloseCode,
     frame::{Format, Frame},
@@ -32,13 +34,11 @@ use hubbub_protocol::{
 use parking_lot::Mutex;
 use tokio::{sync::Notify, time::Instant};
 
+pub use self::backlog::Backlog;
 use super::{
     in_flight::InFlight,
     outbox::{Kind, Outbox, SLICES_MAX},
 };
-use crate::{meters::EdgeMeters, net::Stream};
-
-pub use self::backlog::Backlog;
 
 /// How long the outbox may stay full, or replies may stall in it, before the connection is closed as too slow.
 const STUCK: Duration = Duration::from_millis(OUTBOX_STUCK_MS);

@@ -11,6 +11,9 @@ use std::{
 
 use bytes::Bytes;
 use hubbub_actors::{Caller, room::NewPost};
+use hubbub_api::testing::World;
+use hubbub_app::meters::EdgeMeters;
+use hubbub_base::net::Stream;
 use hubbub_protocol::{
     frame::Format,
     ids::{MessageKey, RoomId},
@@ -29,7 +32,6 @@ use super::{
     connection,
     shared::{Edge, EdgeConfig},
 };
-use crate::{meters::EdgeMeters, net::Stream, testing::World};
 
 /// More than the kernel buffers for a connection whose client is not reading.
 const SYSTEM_BYTES: usize = 6 * 1024 * 1024;

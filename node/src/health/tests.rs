@@ -2,8 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use hubbub_base::config::NodeConfig;
+use hubbub_operations::testing::cluster_status;
+
 use super::*;
-use crate::{config::NodeConfig, testing::status::cluster_status};
 
 fn found(status: &ClusterStatus) -> (Vec<String>, Vec<String>) {
     let mut found = Findings::default();

@@ -11,12 +11,11 @@
 //! * So all series together are at most [`SERIES_MAX`]; a test adds them up.
 
 use hubbub_actors::{directory::CACHES, meter::BOUNDS_US};
-use hubbub_protocol::peer::Class;
-
-use crate::meters::{
+use hubbub_app::meters::{
     ops::{CODES, LEFT_OUT, OPS},
     routes::{CLASSES, ROUTES_MAX},
 };
+use hubbub_protocol::peer::Class;
 
 /// The most series that a node exports, even after it has served every route and op with every outcome.
 pub const SERIES_MAX: usize = 9_500;

@@ -8,11 +8,20 @@ use std::sync::{
 };
 
 use hubbub_actors::Hub;
+use hubbub_app::{
+    meters::{
+        ops::{EdgeMeters, LEFT_OUT, code_names, op_names},
+        routes::{CLASSES, Routes},
+    },
+    state::App,
+};
+use hubbub_base::net::ConnectionLimit;
 use hubbub_cluster::{
     control::MemberState,
     runtime::ClusterStatus,
     transport::{PeerStatus, Transport},
 };
+use hubbub_operations::member::Member;
 use hubbub_protocol::{peer::Class, time::Timestamp};
 
 use super::{
@@ -20,16 +29,7 @@ use super::{
     catalog::{JOB_KINDS_MAX, PEERS_MAX},
     page::{Page, number, seconds},
 };
-use crate::{
-    edge::shared::Edge,
-    member::Member,
-    meters::{
-        ops::{EdgeMeters, LEFT_OUT, code_names, op_names},
-        routes::{CLASSES, Routes},
-    },
-    net::ConnectionLimit,
-    state::App,
-};
+use crate::edge::shared::Edge;
 
 /// The parts of a node that are measured.
 #[derive(Debug)]

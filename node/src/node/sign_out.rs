@@ -3,9 +3,8 @@
 use std::sync::OnceLock;
 
 use hubbub_actors::Hub;
+use hubbub_identity::auth::{Auth, SignOut};
 use hubbub_protocol::{ids::DeviceId, peer::BoxFuture};
-
-use crate::auth::{Auth, SignOut};
 
 /// Closes the sockets of devices that signed out, once the actors run.
 #[derive(Debug, Default)]

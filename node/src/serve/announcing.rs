@@ -5,11 +5,11 @@ use std::{
     time::Duration,
 };
 
+use hubbub_app::state::App;
+use hubbub_base::failure::Failure;
 use hubbub_storage::{Aftermath, ErrorChain};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-
-use crate::{failure::Failure, state::App};
 
 /// Pause between two tries to learn whether there is an owner.
 const AGAIN: Duration = Duration::from_secs(2);
@@ -60,10 +60,10 @@ pub(super) async fn announce(
 mod tests {
     use std::sync::Arc;
 
+    use hubbub_api::testing::World;
     use parking_lot::Mutex;
 
     use super::*;
-    use crate::testing::World;
 
     #[tokio::test(start_paused = true)]
     async fn a_store_that_is_away_ends_no_node_that_serves_and_the_link_follows() {

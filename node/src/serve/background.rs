@@ -2,19 +2,21 @@
 
 use std::{sync::Arc, time::Duration};
 
+use hubbub_app::{backup_runs, node_status, state::App};
+use hubbub_base::{config::urls, disk::Disk, limits::shared};
+use hubbub_operations::{startup::Startup, store_cluster};
+use hubbub_search_service::Indexing;
 use tokio::task::JoinHandle;
 
-use crate::{
-    acme::Acme, backup_runs, config::urls, disk::Disk, edge::shared::Edge, limits::shared, node_status,
-    search::Indexing, startup::Startup, state::App, store_cluster,
-};
+use crate::{acme::Acme, edge::shared::Edge};
 
 /// How soon an idle node reconnects after its database restarts.
 const RECONNECT_EVERY: Duration = Duration::from_secs(2);
 
 /// Starts the work. The task ends soon after `edge` stops.
 pub(super) fn start(app: &App, edge: &Arc<Edge>, startup: &Startup, acme: Option<&Arc<Acme>>) -> JoinHandle<()> {
-    node_status::publish(app, edge.clone());
+    let counted = edge.clone();
+    node_status::publish(app, move || counted.connections.len());
     app.uploaded_export.remove_leftovers();
 
     let mut runner = app.runner();

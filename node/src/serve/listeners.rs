@@ -3,27 +3,34 @@
 use std::{future::IntoFuture, path::Path, sync::Arc};
 
 use axum::{Router, routing::get};
-use hubbub_protocol::{ports::Clock, time::Timestamp};
-use tokio::{net::UnixListener, task::JoinHandle};
-use tokio_util::sync::CancellationToken;
-
-use super::{announcing::announce, starting::StartupRouter};
-use crate::{
-    acme::{Acme, plain_http},
+use hubbub_api::{extract::path, guard::slowdown};
+use hubbub_app::state::App;
+use hubbub_base::{
     clock::SystemClock,
     config::NodeConfig,
     datadir::socket,
     disk::Disk,
-    edge::{handshake, shared::Edge},
     failure::Failure,
-    health::{self, Readiness},
-    http,
+    net,
+    net::{ConnectionLimit, Proxies, Tls},
+    output,
+};
+use hubbub_operations::startup::Startup;
+use hubbub_pages::web;
+use hubbub_protocol::{ports::Clock, time::Timestamp};
+use tokio::{net::UnixListener, task::JoinHandle};
+use tokio_util::sync::CancellationToken;
+
+use super::{
+    announcing::announce,
+    starting::{self, StartupRouter},
+};
+use crate::{
+    acme::{Acme, plain_http},
+    edge::{handshake, shared::Edge},
+    health,
+    health::Readiness,
     metrics::{Metrics, Parts},
-    net::{self, ConnectionLimit, Proxies, Tls},
-    output, pages,
-    startup::Startup,
-    state::App,
-    web,
 };
 
 /// Connections for plain HTTP at once. Each lasts for a redirect.
@@ -71,7 +78,8 @@ impl Listeners {
             tokio::spawn(net::serve(proxies, listener, tls, limit, idle_timeout, routes, stopping.clone()))
         };
         let client_routes = clients.clone().routes(health::router(&readiness));
-        let operator_routes = operators.clone().routes(startup.operator_routes().merge(health::router(&readiness)));
+        let operator_routes =
+            operators.clone().routes(starting::operator_routes(&startup).merge(health::router(&readiness)));
         let admin_limit = ConnectionLimit::new(net::ADMIN_CONNECTIONS_MAX);
         // A separate instance, so that `doctor`'s findings about proxies cover only clients.
         let before_admin = Proxies::of(&config.edge.trusted_proxies);
@@ -87,7 +95,7 @@ impl Listeners {
             ),
             tokio::spawn(serve_socket(socket, operator_routes, stopping.clone())),
         ];
-        let acme = Acme::of(&config, tls.as_ref());
+        let acme = Acme::of(&config.listen, &config.acme, tls.as_ref());
         if let Some(address) = config.listen.http_address() {
             let unknown = || {
                 Failure::Usage(
@@ -130,8 +138,8 @@ impl Listeners {
         if let Some(tls) = self.tls.as_ref().filter(|_| self.acme.is_none()) {
             tokio::spawn(tls.clone().watch(app.clock.clone(), edge.stopping.clone()));
         }
-        self.operators.open(http::over_socket(app).merge(health::router(&self.readiness)));
-        self.clients.open(public_routes(app, edge, &self.readiness, http::public(app)));
+        self.operators.open(hubbub_api::over_socket(app).merge(health::router(&self.readiness)));
+        self.clients.open(public_routes(app, edge, &self.readiness, hubbub_api::public(app)));
         announce(app, self.startup.config.listen.public, &edge.stopping, output::to_stderr).await
     }
 
@@ -153,8 +161,8 @@ fn public_routes(app: &App, edge: &Arc<Edge>, readiness: &Arc<Readiness>, api: R
         .route("/v1/ws", get(handshake::upgrade))
         .with_state(edge.clone())
         .merge(health::router(readiness))
-        .fallback_service(pages::around(app, web::around(app, api)));
-    http::path::by_plain_paths(web::with_headers(http::slowdown::around(app, routes), app.settings.tls))
+        .fallback_service(hubbub_pages::around(app, web::around(app, api)));
+    path::by_plain_paths(web::with_headers(slowdown::around(app, routes), app.settings.tls))
 }
 
 async fn serve_socket(listener: UnixListener, routes: Router, stopping: CancellationToken) {

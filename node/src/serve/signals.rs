@@ -2,9 +2,9 @@
 
 use std::{future::pending, sync::Arc};
 
+use hubbub_base::failure::Failure;
+use hubbub_operations::member::Member;
 use tokio::signal::unix::{Signal, SignalKind, signal};
-
-use crate::{failure::Failure, member::Member};
 
 /// The signals that a node handles.
 #[derive(Debug)]

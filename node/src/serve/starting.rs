@@ -12,16 +12,15 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
+use hubbub_api::{admin::nodes::ClusterView, error::ApiError};
+use hubbub_app::{
+    doctor::{Report, collect},
+    state::Settings,
+};
+use hubbub_operations::startup::Startup;
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use tokio::sync::SetOnce;
 use tower::ServiceExt;
-
-use crate::{
-    doctor::{Report, collect},
-    http::{admin_nodes::ClusterView, error::ApiError},
-    startup::Startup,
-    state::Settings,
-};
 
 /// How long a request waits for the node to be up: most starts take less.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(1);
@@ -29,19 +28,17 @@ pub(crate) const PATIENCE: Duration = Duration::from_secs(1);
 /// How long a client is told to wait before retrying.
 const RETRY_MS: u64 = 1_000;
 
-impl Startup {
-    fn refusal(&self) -> ApiError {
-        Refusal::new(ErrorCode::Unavailable, self.waits_for()).after_ms(RETRY_MS).into()
-    }
+fn still_starting(startup: &Startup) -> ApiError {
+    Refusal::new(ErrorCode::Unavailable, startup.waits_for()).after_ms(RETRY_MS).into()
+}
 
-    /// What operators can see before the node is up.
-    pub(super) fn operator_routes(self: &Arc<Self>) -> Router {
-        Router::new()
-            .route("/v1/admin/settings", get(settings))
-            .route("/v1/admin/cluster", get(cluster))
-            .route("/v1/admin/doctor", get(doctor))
-            .with_state(self.clone())
-    }
+/// What operators can see before the node is up.
+pub(super) fn operator_routes(startup: &Arc<Startup>) -> Router {
+    Router::new()
+        .route("/v1/admin/settings", get(settings))
+        .route("/v1/admin/cluster", get(cluster))
+        .route("/v1/admin/doctor", get(doctor))
+        .with_state(startup.clone())
 }
 
 async fn settings(State(startup): State<Arc<Startup>>) -> Json<Settings> {
@@ -51,7 +48,7 @@ async fn settings(State(startup): State<Arc<Startup>>) -> Json<Settings> {
 pub(crate) async fn cluster(State(startup): State<Arc<Startup>>) -> Response {
     match startup.member() {
         Some(member) => Json(ClusterView::of(member)).into_response(),
-        None => startup.refusal().into_response(),
+        None => still_starting(&startup).into_response(),
     }
 }
 
@@ -92,7 +89,51 @@ impl StartupRouter {
     async fn wait(&self, request: Request) -> Response {
         match tokio::time::timeout(PATIENCE, self.open.wait()).await {
             Ok(routes) => routes.clone().oneshot(request).await.into_response(),
-            Err(_) => self.startup.refusal().into_response(),
+            Err(_) => still_starting(&self.startup).into_response(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use axum::{
+        Router,
+        body::{Body, to_bytes},
+        extract::Request,
+        http::StatusCode,
+        routing::get,
+    };
+    use hubbub_base::config::NodeConfig;
+    use tower::ServiceExt as _;
+
+    use super::*;
+
+    async fn asked(routes: &Router, path: &str) -> (StatusCode, String) {
+        let request = Request::builder().uri(path).body(Body::empty()).expect("a request");
+        let response = routes.clone().oneshot(request).await.expect("infallible");
+        let (head, body) = response.into_parts();
+        let body = to_bytes(body, 10_000).await.expect("short");
+        (head.status, String::from_utf8_lossy(&body).into_owned())
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn who_asks_a_node_that_starts_waits_for_a_moment_and_is_told_why() {
+        let startup = Startup::of(Path::new("/data"), &NodeConfig::default());
+        let router = StartupRouter::new(&startup);
+        let routes = router.clone().routes(Router::new().route("/healthz", get(async || "runs")));
+        assert_eq!(asked(&routes, "/healthz").await, (StatusCode::OK, "runs".to_owned()));
+        let begun = tokio::time::Instant::now();
+        let (status, body) = asked(&routes, "/v1/me").await;
+        assert_eq!((status, begun.elapsed()), (StatusCode::SERVICE_UNAVAILABLE, PATIENCE));
+        assert!(body.contains("it opens its store") && body.contains("unavailable"), "{body}");
+        let up = Router::new().route("/v1/me", get(async || "ada")).route("/healthz", get(async || "serves"));
+        let (early, ()) = tokio::join!(asked(&routes, "/v1/me"), async {
+            tokio::time::sleep(PATIENCE / 2).await;
+            router.open(up);
+        });
+        assert_eq!(early, (StatusCode::OK, "ada".to_owned()), "it was up in time");
+        assert_eq!(asked(&routes, "/healthz").await.1, "serves");
     }
 }

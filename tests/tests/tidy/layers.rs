@@ -31,7 +31,7 @@ const RULES: [(&str, Reach, &[&str]); 10] = [
 ];
 
 /// `(crate, the crates of ours that it may name)`. Those of tests and benches are free.
-const OURS: [(&str, &[&str]); 9] = [
+const OURS: [(&str, &[&str]); 10] = [
     ("hubbub-protocol", &[]),
     ("hubbub-storage", &["hubbub-protocol"]),
     ("hubbub-jobs", &["hubbub-protocol", "hubbub-storage"]),
@@ -40,7 +40,24 @@ const OURS: [(&str, &[&str]); 9] = [
     ("hubbub-cluster", &["hubbub-protocol"]),
     ("hubbub-actors", &["hubbub-protocol", "hubbub-storage", "hubbub-jobs"]),
     ("hubbub-client", &["hubbub-protocol"]),
-    ("hubbub-archive", &["hubbub-protocol", "hubbub-storage", "hubbub-jobs", "hubbub-actors", "hubbub-client"]),
+    ("hubbub-textfile", &[]),
+    (
+        "hubbub-archive",
+        &["hubbub-protocol", "hubbub-storage", "hubbub-jobs", "hubbub-actors", "hubbub-client", "hubbub-textfile"],
+    ),
+];
+
+/// The crates around the actors by layer, lowest first. Each knows only those of lower layers.
+const LAYERS: [&[&str]; 9] = [
+    &["hubbub-base"],
+    &["hubbub-actors"],
+    &["hubbub-identity", "hubbub-integrations", "hubbub-media", "hubbub-search-service"],
+    &["hubbub-operations"],
+    &["hubbub-app"],
+    &["hubbub-pages"],
+    &["hubbub-api"],
+    &["hubbub-node"],
+    &["hubbub-cli"],
 ];
 
 type Graph = BTreeMap<String, BTreeSet<String>>;
@@ -58,6 +75,13 @@ pub(crate) fn broken() -> Vec<String> {
     for (name, allowed) in OURS {
         let ours = known_to(&graph, name, Reach::Anywhere).into_iter().filter(|n| n.starts_with("hubbub"));
         findings.extend(ours.filter(|n| !allowed.contains(&n.as_str())).map(|n| format!("{name} knows {n}")));
+    }
+    for (layer, names) in LAYERS.iter().enumerate() {
+        for name in *names {
+            let known = known_to(&graph, name, Reach::Anywhere);
+            let not_lower = LAYERS[layer..].iter().copied().flatten().filter(|other| known.contains(**other));
+            findings.extend(not_lower.map(|other| format!("{name} knows {other}")));
+        }
     }
     findings
 }

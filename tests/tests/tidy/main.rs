@@ -93,11 +93,11 @@ fn no_files_import_each_other_in_a_cycle() {
 }
 
 #[test]
-fn the_modules_of_the_node_import_downwards() {
-    assert_none(&module_layers::broken_in_the_node(&Repository::open()), "layers of node/README.md");
+fn no_modules_import_each_other_in_a_cycle() {
+    assert_none(&module_layers::module_cycles(&Repository::open()), "move what both need into a module below them");
 }
 
 #[test]
 fn converters_of_archives_are_pure() {
-    assert_none(&module_layers::impure_converters(&Repository::open()), "layers of archive/README.md");
+    assert_none(&module_layers::impure_converters(&Repository::open()), "layers of services/archive/README.md");
 }

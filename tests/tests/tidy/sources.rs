@@ -44,17 +44,18 @@ fn length_finding(path: &str, lines: usize) -> Option<String> {
 pub(crate) fn written_without_a_sync(repository: &Repository) -> Vec<String> {
     let is_product = |path: &&str| {
         let crates = [
-            "actors/src/",
-            "archive/src/",
-            "cli/src/",
-            "client/src/",
-            "cluster/src/",
-            "node/src/",
-            "protocol/src/",
-            "search/src/",
-            "storage/src/",
+            "actors/",
+            "client/",
+            "cluster/",
+            "interfaces/",
+            "libs/",
+            "node/",
+            "protocol/",
+            "services/",
+            "storage/",
         ];
         crates.iter().any(|sources| path.starts_with(sources))
+            && path.contains("/src/")
             && !path.contains("test")
             && !path.ends_with("/disk.rs")
     };

@@ -1,7 +1,7 @@
 /**
  * What is searched for, as text and in its parts: `from:ana in:general tides` is two filters and a word.
  *
- * `search/src/query/pieces.rs` cuts it in the same way, and has the last word on what a part means.
+ * `libs/search/src/query/pieces.rs` cuts it in the same way, and has the last word on what a part means.
  */
 
 export const OPERATORS = ["from", "in", "has", "is", "mentions", "before", "after", "during"] as const;

@@ -1,0 +1,28 @@
+//! Accounts: signing in, second factors, tokens, profiles and personal data.
+
+pub mod auth;
+pub mod claims;
+pub mod factors;
+pub mod mail;
+pub mod oidc;
+pub mod personal_data;
+pub(crate) mod signing_in;
+pub mod tokens;
+pub mod users;
+pub mod well_known;
+
+use hubbub_app::state::App;
+use utoipa_axum::router::OpenApiRouter;
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .merge(auth::routes())
+        .merge(claims::routes())
+        .merge(factors::routes())
+        .merge(mail::routes())
+        .merge(oidc::routes())
+        .merge(personal_data::routes())
+        .merge(tokens::routes())
+        .merge(users::routes())
+        .merge(well_known::routes())
+}

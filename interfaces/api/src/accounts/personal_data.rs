@@ -1,0 +1,238 @@
+//! One person's own data: its export and its erasure, by that person or by an operator.
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    time::Duration,
+};
+
+use axum::{Json, extract::State, http::request::Parts, response::Response};
+use hubbub_actors::Caller;
+use hubbub_app::state::App;
+use hubbub_archive::bundle::{Bundle, file_path};
+use hubbub_protocol::{
+    attachment::{Attachment, FileState},
+    error::{ErrorCode, Refusal},
+    event::{Event, EventBody},
+    ids::{CommunityId, UserId},
+    rest,
+};
+use hubbub_storage::{
+    StoreError, StoredEvent,
+    facts::{Member, Session, User},
+    files::FileFilter,
+    refusal::store_refusal,
+    saved::Saved,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use tokio::sync::OwnedSemaphorePermit;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    admin::users::account,
+    error::ApiResult,
+    extract::{
+        body::{ApiJson, MaybeJson},
+        path::ApiPath,
+        peer::Peer,
+        signed_in::{Operator, SignedIn},
+    },
+    guard::record_limit,
+    zipped,
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(export_my_data))
+        .routes(routes!(erase_my_account))
+        .routes(routes!(admin_export_user))
+        .routes(routes!(admin_erase_user))
+}
+
+/// A slow reader gives up its turn after this time.
+const EXPORT_TIME_MAX: Duration = Duration::from_secs(3_600);
+/// More than anybody can have of the lists that are read in one piece.
+const LIST_MAX: usize = 100_000;
+
+/// A turn at reading all logs for one person.
+pub(crate) fn turn(app: &App) -> Result<OwnedSemaphorePermit, Refusal> {
+    let busy =
+        |_| Refusal::new(ErrorCode::Busy, "others are fetching or erasing their data: try again in a few minutes");
+    app.personal_data.clone().try_acquire_owned().map_err(busy)
+}
+
+async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Value, StoreError> {
+    let (store, id) = (app.store(), user.id);
+    let names: HashMap<CommunityId, String> =
+        store.communities_of(id).await?.into_iter().map(|one| (one.id, one.name)).collect();
+    let member = |one: &Member| json!({"id": one.community, "name": names.get(&one.community), "joined_at": one.joined_at, "roles": one.roles});
+    let session = |one: &Session| json!({"device": one.device, "address": one.address, "created_at": one.created_at, "used_at": one.used_at});
+    let saved = |one: &Saved| json!({"room": one.room, "seq": one.seq, "saved_at": one.saved_at, "remind_at": one.remind_at});
+    let profile = |one: &User| json!({"id": one.id, "name": one.name, "display": one.display, "email": one.email, "created_at": one.created_at});
+    Ok(json!({
+        "account": profile(user),
+        "claimed": store.users(claimed).await?.iter().map(profile).collect::<Value>(),
+        "communities": store.memberships(&[id]).await?.iter().map(member).collect::<Value>(),
+        "sessions": store.sessions_of(id, app.now()).await?.iter().map(session).collect::<Value>(),
+        "saved": store.saved_messages(id).await?.iter().map(saved).collect::<Value>(),
+        "scheduled": store.scheduled_messages(id).await?.iter().map(|one| json!(one.message)).collect::<Value>(),
+        "blocked": store.blocked_by(id, None, LIST_MAX).await?,
+        "room_preferences": store.room_preferences(id, None, LIST_MAX).await?,
+        "notification_settings": store.notification_settings(&[id]).await?.remove(&id),
+    }))
+}
+
+/// The line for one of a person's events, unless its message was deleted or the reaction taken back.
+async fn activity(app: &App, event: &StoredEvent) -> Result<Option<Value>, Refusal> {
+    let body = Event::decode(&event.push).ok().map(|event| event.body);
+    let seq = body.as_ref().and_then(EventBody::target).unwrap_or(event.seq);
+    let found = app.store().message(event.room, seq).await.map_err(|error| store_refusal(&error))?;
+    let Some(message) = found.filter(|message| !message.deleted) else { return Ok(None) };
+    let room = app.hub.directory().room(event.room).await?;
+    let mut line = match body {
+        Some(EventBody::ReactionAdded { emoji, .. }) if !message.has_reacted(&emoji, event.by) => return Ok(None),
+        Some(EventBody::ReactionAdded { emoji, .. }) => json!({"type": "reaction", "ts": event.ts, "emoji": emoji}),
+        _ => json!({"type": "message", "ts": message.written_at(), "text": message.text, "files": message.files}),
+    };
+    (line["room"], line["seq"], line["room_name"]) =
+        (json!(event.room), json!(seq), json!(room.map(|room| room.name.clone())));
+    Ok(Some(line))
+}
+
+async fn write_data(app: &App, user: &User, bundle: Bundle) -> Result<(), Refusal> {
+    let lost = |error: StoreError| store_refusal(&error);
+    let claimed: Vec<UserId> =
+        app.store().claims_of(user.id).await.map_err(lost)?.iter().map(|claim| claim.person.user).collect();
+    let mut account = account_json(app, user, &claimed).await.map_err(lost)?;
+    (account["linked_accounts"], account["passkeys"]) =
+        (json!(app.oidc.identities(user.id).await?), json!(app.auth.passkeys(user.id).await?));
+    bundle.file("account.json", zipped::pretty(&account)).await?;
+    bundle.file("activity.jsonl", Vec::new()).await?;
+    let (mut content, mut files) = (BTreeMap::new(), Vec::new());
+    for person in claimed.into_iter().chain([user.id]) {
+        let mut written = app.hub.communities().written_by(person).await?;
+        while let Some(events) = written.next().await? {
+            for event in &events {
+                let Some(line) = activity(app, event).await? else { continue };
+                bundle.write(format!("{line}\n").into()).await?;
+            }
+        }
+        let uploaded = FileFilter { owner: Some(person), state: Some(FileState::Ready), ..FileFilter::default() };
+        for file in app.store().list_files(&uploaded, None, LIST_MAX).await.map_err(lost)? {
+            let (Some(sha256), Attachment { id, name, media_type, .. }) = (file.sha256, file.attachment) else {
+                continue;
+            };
+            files.push(json!({"id": id, "name": name, "path": file_path(&sha256, &media_type)}));
+            content.insert(sha256, media_type);
+        }
+    }
+    bundle.file("files.json", zipped::pretty(&files.into())).await?;
+    bundle.add_content(&*app.files.for_archives(), &content).await?;
+    bundle.finish().await
+}
+
+fn export(app: &App, user: User) -> ApiResult<Response> {
+    let (turn, name, shared) = (turn(app)?, user.name.clone(), app.clone());
+    Ok(zipped::export(app, "hubbub-personal-data", &name, Some(EXPORT_TIME_MAX), move |bundle| {
+        Box::pin(async move {
+            let _turn = turn;
+            write_data(&shared, &user, bundle).await
+        })
+    }))
+}
+
+async fn erase(app: &App, user: &User, messages: bool) -> ApiResult<Json<rest::Erased>> {
+    Ok(Json(app.erasure().erase(user, messages, turn(app)?).await?))
+}
+
+async fn own_account(app: &App, caller: Caller) -> ApiResult<User> {
+    Ok(app.store().user(caller.user).await?.ok_or_else(|| Refusal::not_found("user"))?)
+}
+
+/// Everything that the caller has written, uploaded and chosen, as a zip file.
+#[utoipa::path(
+    get, path = "/v1/users/@me/export", tag = "users",
+    responses(
+        (status = 200, description = "A zip file; cut off when the node cannot go on", body = String, content_type = "application/zip"),
+    )
+)]
+async fn export_my_data(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Response> {
+    export(&app, own_account(&app, caller).await?)
+}
+
+/// Erases the caller's account, and its messages if asked to. This cannot be undone.
+#[utoipa::path(
+    post, path = "/v1/users/@me/erase", tag = "users",
+    request_body = rest::EraseAccount,
+    responses(
+        (status = 200, description = "It is erased", body = rest::Erased),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`"),
+        (status = 429, description = "`rate_limited`"),
+    )
+)]
+async fn erase_my_account(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    peer: Peer,
+    parts: Parts,
+    ApiJson(wanted): ApiJson<rest::EraseAccount>,
+) -> ApiResult<Json<rest::Erased>> {
+    let user = own_account(&app, caller).await?;
+    record_limit(&parts, app.limits.anonymous(peer.0, Some(&user.name), app.now()))?;
+    if app.auth.has_password(user.id).await? {
+        app.auth.confirm_password(caller, &wanted.password).await?;
+    } else {
+        app.auth.require_recent(caller).await?;
+    }
+    erase(&app, &user, wanted.messages).await
+}
+
+/// Everything that an account has written, uploaded and chosen, as a zip file.
+#[utoipa::path(
+    get, path = "/v1/admin/users/{id}/export", tag = "admin",
+    params(("id" = String, Path)),
+    responses(
+        (status = 200, description = "A zip file; cut off when the node cannot go on", body = String, content_type = "application/zip"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn admin_export_user(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath(id): ApiPath<String>,
+) -> ApiResult<Response> {
+    export(&app, account(&app, &id).await?)
+}
+
+/// `POST /v1/admin/users/{id}/erase`.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EraseUser {
+    /// Whether to delete its messages too. Otherwise they stay, without a name.
+    #[serde(default)]
+    pub messages: bool,
+}
+
+/// Erases an account. This cannot be undone.
+#[utoipa::path(
+    post, path = "/v1/admin/users/{id}/erase", tag = "admin",
+    params(("id" = String, Path)),
+    request_body = EraseUser,
+    responses(
+        (status = 200, description = "It is erased", body = rest::Erased),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn admin_erase_user(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath(id): ApiPath<String>,
+    MaybeJson(wanted): MaybeJson<EraseUser>,
+) -> ApiResult<Json<rest::Erased>> {
+    erase(&app, &account(&app, &id).await?, wanted.messages).await
+}

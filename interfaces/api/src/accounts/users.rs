@@ -1,0 +1,130 @@
+//! Accounts: the caller's own, and the public part of others.
+//!
+//! Any signed-in user may read the public part of any account by id: names appear beside old messages whose authors
+//! left long ago, and an id reveals no more than such a message does. Accounts cannot be enumerated; members are
+//! listed per community.
+
+use axum::{Json, extract::State, http::request::Parts};
+use hubbub_actors::{
+    briefs::{own_account, user_brief},
+    peers::Fact,
+};
+use hubbub_app::state::App;
+use hubbub_protocol::{error::Refusal, ids::UserId, limits::PAGE_MAX, push::Push, rest};
+use hubbub_storage::facts::User;
+use serde::Deserialize;
+use serde_json::Value;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::signing_in::language;
+use crate::{
+    error::ApiResult,
+    extract::{body::ApiJson, path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+    guard::audited::note,
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(me)).routes(routes!(user)).routes(routes!(users)).routes(routes!(update_me))
+}
+
+async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
+    let user = app.store().user(id).await?;
+    Ok(user.ok_or_else(|| Refusal::not_found("user"))?)
+}
+
+/// The caller's account.
+#[utoipa::path(
+    get, path = "/v1/users/@me", tag = "users",
+    responses(
+        (status = 200, description = "One's own account", body = rest::Me),
+        (status = 401, description = "`unauthorized`"),
+    )
+)]
+async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::Me>> {
+    Ok(Json(own_account(&find_user(&app, caller.user).await?)))
+}
+
+/// Updates the caller's account and notifies their devices. Changing the password requires the current one and
+/// signs out their other devices.
+#[utoipa::path(
+    patch, path = "/v1/users/@me", tag = "users", request_body = rest::UpdateMe,
+    responses(
+        (status = 200, description = "One's own account", body = rest::Me),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
+        (status = 403, description = "`forbidden`: the password so far is another"),
+        (status = 404, description = "`not_found`: there is no such picture"),
+        (status = 409, description = "`conflict`, `file_not_ready`"),
+    )
+)]
+async fn update_me(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    parts: Parts,
+    ApiJson(mut change): ApiJson<rest::UpdateMe>,
+) -> ApiResult<Json<rest::Me>> {
+    let is_new_address = change.email.is_some()
+        && change.email != find_user(&app, caller.user).await?.email.or_else(|| Some(String::new()));
+    let action = if change.password.is_some() {
+        Some("password.changed")
+    } else {
+        is_new_address.then_some("address.changed")
+    };
+    note(&parts, |notes| notes.action = action);
+    app.files.hold(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
+    let user = app.auth.update(caller.user, caller.device, change).await?;
+    app.hub.changed(vec![Fact::User(user.id)]).await;
+    if is_new_address && app.mail.is_on() && app.auth.require_recent(caller).await.is_ok() {
+        // The link can be asked for again.
+        drop(app.mail.send_confirmation(user.id, language(&parts.headers, None)).await);
+    }
+    let me = own_account(&user);
+    if let Ok(Value::Object(changed)) = serde_json::to_value(&me) {
+        app.hub.push(user.id, &Push::User { changed });
+    }
+    Ok(Json(me))
+}
+
+/// The public part of an account.
+#[utoipa::path(
+    get, path = "/v1/users/{id}", tag = "users", params(("id" = UserId, Path)),
+    responses(
+        (status = 200, description = "The account", body = rest::User),
+        (status = 401, description = "`unauthorized`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn user(State(app): State<App>, _: SignedIn, ApiPath(id): ApiPath<UserId>) -> ApiResult<Json<rest::User>> {
+    Ok(Json(user_brief(&find_user(&app, id).await?)))
+}
+
+/// The accounts to look up.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct UsersQuery {
+    /// Their ids, comma-separated; at most 100.
+    pub ids: String,
+}
+
+/// The public parts of several accounts, in any order. Unknown ids are omitted.
+#[utoipa::path(
+    get, path = "/v1/users", tag = "users", params(UsersQuery),
+    responses(
+        (status = 200, description = "The accounts, on one page", body = rest::Page<rest::User>),
+        (status = 400, description = "`bad_request`"),
+        (status = 401, description = "`unauthorized`"),
+    )
+)]
+async fn users(
+    State(app): State<App>,
+    _: SignedIn,
+    ApiQuery(query): ApiQuery<UsersQuery>,
+) -> ApiResult<Json<rest::Page<rest::User>>> {
+    let ids: Result<Vec<UserId>, _> = query.ids.split(',').map(str::parse).collect();
+    let ids = ids.ok().filter(|ids| ids.len() <= PAGE_MAX);
+    let ids = ids.ok_or_else(|| {
+        Refusal::field("ids", format!("`ids` are ids of users with commas between them, at most {PAGE_MAX}"))
+    })?;
+    let users = app.store().users(&ids).await?;
+    Ok(Json(rest::Page { items: users.iter().map(user_brief).collect(), next: None }))
+}

@@ -1,0 +1,124 @@
+//! An import in steps, as a browser makes it: upload in pieces, preview, import. All of them must reach one node.
+
+use axum::{Json, body::Body, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_archive::import::community;
+use hubbub_operations::imports::{ImportFile, ImportUpload, ReadImport};
+use serde::Deserialize;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::{ApiJson, MaybeJson},
+        query::ApiQuery,
+        signed_in::Operator,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(import_upload, begin_import_upload, discard_import_upload))
+        .routes(routes!(append_to_import_upload))
+        .routes(routes!(read_import_upload))
+}
+
+/// The state of this node's upload.
+#[utoipa::path(
+    get, path = "/v1/admin/import/upload", tag = "admin",
+    responses(
+        (status = 200, description = "The state of the upload", body = ImportUpload),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn import_upload(State(app): State<App>, _: Operator) -> ApiResult<Json<ImportUpload>> {
+    Ok(Json(app.uploaded_export.state()?))
+}
+
+/// Begins the upload of an export in any known format, or continues that of the same file.
+#[utoipa::path(
+    put, path = "/v1/admin/import/upload", tag = "admin",
+    request_body = ImportFile,
+    responses(
+        (status = 200, description = "The state of the upload", body = ImportUpload),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`"),
+        (status = 413, description = "`too_large`"),
+    )
+)]
+async fn begin_import_upload(
+    State(app): State<App>,
+    _: Operator,
+    ApiJson(file): ApiJson<ImportFile>,
+) -> ApiResult<Json<ImportUpload>> {
+    Ok(Json(app.uploaded_export.begin(file)?))
+}
+
+/// Deletes the upload. What has been imported stays.
+#[utoipa::path(
+    delete, path = "/v1/admin/import/upload", tag = "admin",
+    responses(
+        (status = 204, description = "It is deleted"),
+        (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn discard_import_upload(State(app): State<App>, _: Operator) -> ApiResult<StatusCode> {
+    app.uploaded_export.discard()?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Where a piece begins.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+struct OffsetQuery {
+    /// The upload's `received`.
+    offset: u64,
+}
+
+/// Adds a piece of the file.
+#[utoipa::path(
+    put, path = "/v1/admin/import/upload/content", tag = "admin",
+    params(OffsetQuery),
+    request_body(content = String, content_type = "application/octet-stream"),
+    responses(
+        (status = 200, description = "The state of the upload", body = ImportUpload),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn append_to_import_upload(
+    State(app): State<App>,
+    _: Operator,
+    ApiQuery(query): ApiQuery<OffsetQuery>,
+    body: Body,
+) -> ApiResult<Json<ImportUpload>> {
+    Ok(Json(app.uploaded_export.append(query.offset, body.into_data_stream()).await?))
+}
+
+/// Reads the upload for a preview, and imports it if a community is named. The work goes on after the response.
+#[utoipa::path(
+    post, path = "/v1/admin/import/upload/read", tag = "admin",
+    request_body = ReadImport,
+    responses(
+        (status = 200, description = "The state of the upload", body = ImportUpload),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn read_import_upload(
+    State(app): State<App>,
+    _: Operator,
+    MaybeJson(wanted): MaybeJson<ReadImport>,
+) -> ApiResult<Json<ImportUpload>> {
+    if let Some(name) = &wanted.community {
+        community::check(app.store(), name).await?;
+    }
+    Ok(Json(app.uploaded_export.read(wanted, app.hub.clone(), app.files.for_archives(), app.importing.clone())?))
+}

@@ -1,0 +1,26 @@
+//! `GET /v1/admin/doctor`: diagnoses the responding node, and its cluster as seen from that node.
+
+use axum::{Json, extract::State};
+use hubbub_app::{
+    doctor::{Report, collect},
+    state::App,
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::extract::signed_in::Operator;
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(doctor))
+}
+
+/// Checks this node and its cluster. Takes a few seconds if the store does not respond or shards are moving.
+#[utoipa::path(
+    get, path = "/v1/admin/doctor", tag = "admin",
+    responses(
+        (status = 200, description = "What was found", body = Report),
+        (status = 403, description = "`forbidden`"),
+    )
+)]
+async fn doctor(State(app): State<App>, _: Operator) -> Json<Report> {
+    Json(Report::of(&collect::running(&app).await))
+}

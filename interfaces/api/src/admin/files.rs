@@ -1,0 +1,125 @@
+//! `/v1/admin/files`: all files of the installation.
+
+use axum::{Json, extract::State};
+use hubbub_app::state::App;
+use hubbub_media::files::{
+    shown,
+    sweeping::{RemoveUnused, RemovedFiles},
+};
+use hubbub_protocol::{
+    attachment::FileState,
+    ids::{FileId, UserId},
+    rest::{self, Page},
+};
+use hubbub_storage::files::FileFilter;
+use serde::{Deserialize, Serialize};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::MaybeJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery},
+        signed_in::Operator,
+    },
+    files::page_of_files,
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(all_files))
+        .routes(routes!(remove_unused_files))
+        .routes(routes!(scan_file))
+        .routes(routes!(remove_file))
+}
+
+/// Which files to list.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+struct FilesQuery {
+    /// Only those in this state.
+    state: Option<FileState>,
+    /// Only those of this uploader.
+    by: Option<UserId>,
+}
+
+/// All files, oldest first.
+#[utoipa::path(
+    get, path = "/v1/admin/files", tag = "admin", params(FilesQuery, PageQuery),
+    responses(
+        (status = 200, description = "A page of files", body = Page<rest::File>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+    )
+)]
+async fn all_files(
+    State(app): State<App>,
+    _: Operator,
+    ApiQuery(wanted): ApiQuery<FilesQuery>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::File>>> {
+    let filter = FileFilter { owner: wanted.by, state: wanted.state, ..FileFilter::default() };
+    Ok(Json(page_of_files(&app, &filter, &query).await?))
+}
+
+/// Removes the files that nothing uses, as the nodes do every hour.
+#[utoipa::path(
+    post, path = "/v1/admin/files/remove-unused", tag = "admin", request_body = RemoveUnused,
+    responses(
+        (status = 200, description = "What was removed", body = RemovedFiles),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 503, description = "`unavailable`, `file_storage_failed`"),
+    )
+)]
+async fn remove_unused_files(
+    State(app): State<App>,
+    _: Operator,
+    MaybeJson(wanted): MaybeJson<RemoveUnused>,
+) -> ApiResult<Json<RemovedFiles>> {
+    Ok(Json(app.files.remove_unused(wanted).await?))
+}
+
+/// The outcome of a scan.
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ScannedFile {
+    /// The file, which is `rejected` if it was infected; null if it is too large to be scanned.
+    pub file: Option<rest::File>,
+}
+
+/// Scans a ready file again. If it is infected, every file with its content leaves its messages.
+#[utoipa::path(
+    post, path = "/v1/admin/files/{id}/scan", tag = "admin", params(("id" = FileId, Path)),
+    responses(
+        (status = 200, description = "The outcome", body = ScannedFile),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: there is no scanner; `file_not_ready`"),
+        (status = 503, description = "`unavailable`, `file_storage_failed`"),
+    )
+)]
+async fn scan_file(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath(id): ApiPath<FileId>,
+) -> ApiResult<Json<ScannedFile>> {
+    Ok(Json(ScannedFile { file: app.files.scan_again(id).await?.as_ref().map(shown) }))
+}
+
+/// Deletes a file, which then leaves all its messages.
+#[utoipa::path(
+    post, path = "/v1/admin/files/{id}/remove", tag = "admin", params(("id" = FileId, Path)),
+    responses(
+        (status = 200, description = "The file, which is `rejected` now", body = rest::File),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn remove_file(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath(id): ApiPath<FileId>,
+) -> ApiResult<Json<rest::File>> {
+    Ok(Json(shown(&app.files.remove(None, id).await?)))
+}

@@ -1,0 +1,102 @@
+//! `/v1/admin/jobs` and `/v1/admin/job-kinds`: background work.
+
+use axum::{Json, extract::State};
+use hubbub_app::state::App;
+use hubbub_jobs::{JobInfo, KindStatus};
+use hubbub_protocol::{ids::EntryId, rest::Page};
+use serde::{Deserialize, Serialize};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, page},
+        signed_in::Operator,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(job_kinds))
+        .routes(routes!(list_jobs))
+        .routes(routes!(retry_job))
+        .routes(routes!(cancel_job))
+}
+
+/// All kinds of background work.
+#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct JobKinds {
+    /// The kinds, by name.
+    pub kinds: Vec<KindStatus>,
+}
+
+/// What waits and what fails, for each kind of background work.
+#[utoipa::path(
+    get, path = "/v1/admin/job-kinds", tag = "admin",
+    responses(
+        (status = 200, description = "The kinds", body = JobKinds),
+        (status = 403, description = "`forbidden`"),
+    )
+)]
+async fn job_kinds(State(app): State<App>, _: Operator) -> ApiResult<Json<JobKinds>> {
+    Ok(Json(JobKinds { kinds: app.hub.jobs().read_status().await? }))
+}
+
+/// Which jobs to list.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+struct JobsQuery {
+    /// Only those of this kind.
+    kind: Option<String>,
+}
+
+/// The stored jobs, oldest first. A job that is done is deleted.
+#[utoipa::path(
+    get, path = "/v1/admin/jobs", tag = "admin", params(JobsQuery, PageQuery),
+    responses(
+        (status = 200, description = "A page of jobs", body = Page<JobInfo>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+    )
+)]
+async fn list_jobs(
+    State(app): State<App>,
+    _: Operator,
+    ApiQuery(wanted): ApiQuery<JobsQuery>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<JobInfo>>> {
+    let jobs = app.hub.jobs().list(wanted.kind.as_deref(), query.after()?, query.limit()? + 1).await?;
+    Ok(Json(page(jobs, query.limit()?, |job| job.id)))
+}
+
+/// Makes a job due now, also one that was given up.
+#[utoipa::path(
+    post, path = "/v1/admin/jobs/{id}/retry", tag = "admin", params(("id" = EntryId, Path)),
+    responses(
+        (status = 200, description = "The job", body = JobInfo),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn retry_job(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<EntryId>) -> ApiResult<Json<JobInfo>> {
+    Ok(Json(app.hub.jobs().retry(id).await?))
+}
+
+/// Deletes a job. A running attempt ends within a few seconds.
+#[utoipa::path(
+    post, path = "/v1/admin/jobs/{id}/cancel", tag = "admin", params(("id" = EntryId, Path)),
+    responses(
+        (status = 200, description = "The job, as it was", body = JobInfo),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: it is periodic"),
+    )
+)]
+async fn cancel_job(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath(id): ApiPath<EntryId>,
+) -> ApiResult<Json<JobInfo>> {
+    Ok(Json(app.hub.jobs().cancel(id).await?))
+}

@@ -1,0 +1,146 @@
+//! Imported people for an operator, who acts in the name of their community's owner.
+
+use axum::{Json, extract::State};
+use hubbub_actors::{briefs::user_brief, communities::Action};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, UserId},
+    rest::{self, Page},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    accounts::{claims, claims::PeopleQuery},
+    error::ApiResult,
+    extract::{
+        body::{ApiJson, MaybeJson},
+        path::ApiPath,
+        query::ApiQuery,
+        signed_in::Operator,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(admin_list_people))
+        .routes(routes!(admin_make_claim_links))
+        .routes(routes!(admin_assign_claim))
+        .routes(routes!(admin_undo_claim))
+        .routes(routes!(admin_remove_person))
+}
+
+async fn as_owner(app: &App, id: CommunityId) -> ApiResult<Action> {
+    let community = app.store().community(id).await?.ok_or_else(|| Refusal::not_found("community"))?;
+    Ok(Action { by: community.owner, community: id, reason: Some("done by an operator".to_owned()) })
+}
+
+async fn person(app: &App, id: UserId) -> ApiResult<Json<rest::User>> {
+    Ok(Json(user_brief(&app.store().user(id).await?.ok_or_else(|| Refusal::not_found("user"))?)))
+}
+
+/// The people who came with an import.
+#[utoipa::path(
+    get, path = "/v1/admin/communities/{c}/people", tag = "admin",
+    params(("c" = CommunityId, Path), PeopleQuery),
+    responses(
+        (status = 200, description = "A page of people", body = Page<rest::ImportedPerson>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn admin_list_people(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PeopleQuery>,
+) -> ApiResult<Json<Page<rest::ImportedPerson>>> {
+    query.page(&app, &as_owner(&app, id).await?).await
+}
+
+/// Makes personal links, each in place of its person's earlier one.
+#[utoipa::path(
+    post, path = "/v1/admin/communities/{c}/claim-links", tag = "admin",
+    params(("c" = CommunityId, Path)),
+    request_body = rest::NewClaimLinks,
+    responses(
+        (status = 200, description = "A page of links", body = Page<rest::ClaimLink>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn admin_make_claim_links(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath(id): ApiPath<CommunityId>,
+    MaybeJson(wanted): MaybeJson<rest::NewClaimLinks>,
+) -> ApiResult<Json<Page<rest::ClaimLink>>> {
+    claims::links(&app, &as_owner(&app, id).await?, wanted).await
+}
+
+/// Gives an imported person's history to a member.
+#[utoipa::path(
+    post, path = "/v1/admin/communities/{c}/people/{u}/claim", tag = "admin",
+    params(("c" = CommunityId, Path), ("u" = UserId, Path)),
+    request_body = rest::AssignClaim,
+    responses(
+        (status = 200, description = "The imported person", body = rest::User),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn admin_assign_claim(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
+    ApiJson(wanted): ApiJson<rest::AssignClaim>,
+) -> ApiResult<Json<rest::User>> {
+    app.hub.communities().assign_claim(&as_owner(&app, id).await?, user, wanted.user).await?;
+    person(&app, user).await
+}
+
+/// Undoes a claim.
+#[utoipa::path(
+    post, path = "/v1/admin/communities/{c}/people/{u}/unclaim", tag = "admin",
+    params(("c" = CommunityId, Path), ("u" = UserId, Path)),
+    responses(
+        (status = 200, description = "The imported person", body = rest::User),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn admin_undo_claim(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
+) -> ApiResult<Json<rest::User>> {
+    app.hub.communities().undo_claim(&as_owner(&app, id).await?, user).await?;
+    person(&app, user).await
+}
+
+/// Removes the name or the messages of an imported person.
+#[utoipa::path(
+    post, path = "/v1/admin/communities/{c}/people/{u}/remove", tag = "admin",
+    params(("c" = CommunityId, Path), ("u" = UserId, Path)),
+    request_body = rest::RemovePerson,
+    responses(
+        (status = 200, description = "It is removed", body = rest::Erased),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn admin_remove_person(
+    State(app): State<App>,
+    _: Operator,
+    ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
+    ApiJson(what): ApiJson<rest::RemovePerson>,
+) -> ApiResult<Json<rest::Erased>> {
+    Ok(Json(app.hub.communities().remove_person(&as_owner(&app, id).await?, user, what).await?))
+}

@@ -1,0 +1,328 @@
+//! Communities, their members and their log.
+
+pub mod directory;
+pub mod emoji;
+pub mod invites;
+pub mod member_lists;
+pub mod roles;
+pub mod welcome;
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_actors::{Caller, communities::Action};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::{CommunityId, UserId},
+    rest::{self, limit_of},
+};
+use serde::Deserialize;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, page, paginate},
+        signed_in::SignedIn,
+    },
+    messages::events::{EventPage, EventQuery, read_events},
+};
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(mine))
+        .routes(routes!(get))
+        .routes(routes!(members))
+        .routes(routes!(member))
+        .routes(routes!(join_or_own, remove_member))
+        .routes(routes!(create))
+        .routes(routes!(update, delete))
+        .routes(routes!(hand_over))
+        .routes(routes!(log))
+        .merge(directory::routes())
+        .merge(emoji::routes())
+        .merge(invites::routes())
+        .merge(member_lists::routes())
+        .merge(roles::routes())
+        .merge(welcome::routes())
+}
+
+/// The query of a list of members.
+#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct MemberQuery {
+    /// A prefix of the name or display name.
+    pub q: Option<String>,
+    /// How many items, 1 to 100; 50 when absent.
+    pub limit: Option<i64>,
+    /// Where to continue: `next` from the previous page.
+    pub cursor: Option<String>,
+}
+
+impl MemberQuery {
+    pub(crate) fn after(&self) -> Result<Option<UserId>, hubbub_protocol::error::Refusal> {
+        PageQuery { limit: self.limit, cursor: self.cursor.clone() }.after()
+    }
+}
+
+/// Creates a community with a text room named `general`.
+#[utoipa::path(
+    post, path = "/v1/communities", tag = "communities", request_body = rest::CreateCommunity,
+    operation_id = "create_community",
+    responses(
+        (status = 201, description = "The community", body = rest::Community),
+        (status = 400, description = "`bad_request`"),
+    )
+)]
+async fn create(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiJson(wanted): ApiJson<rest::CreateCommunity>,
+) -> ApiResult<(StatusCode, Json<rest::Community>)> {
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create(caller, wanted).await?)))
+}
+
+/// The caller's communities.
+#[utoipa::path(
+    get, path = "/v1/communities", tag = "communities",
+    operation_id = "list_communities",
+    params(PageQuery),
+    responses(
+        (status = 200, description = "A page of the communities one is a member of", body = rest::Page<rest::Community>),
+        (status = 400, description = "`bad_request`"),
+    )
+)]
+async fn mine(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<rest::Community>>> {
+    let mine = app.hub.communities().mine(caller).await?;
+    Ok(Json(paginate(mine, &query, |community| community.id)?))
+}
+
+/// A community.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "get_community",
+    responses(
+        (status = 200, description = "The community", body = rest::Community),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn get(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<Json<rest::Community>> {
+    Ok(Json(app.hub.communities().get(caller, id).await?))
+}
+
+/// Changes a community.
+#[utoipa::path(
+    patch, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "update_community",
+    request_body = rest::UpdateCommunity,
+    responses(
+        (status = 200, description = "The community", body = rest::Community),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn update(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiJson(mut change): ApiJson<rest::UpdateCommunity>,
+) -> ApiResult<Json<rest::Community>> {
+    app.files.hold(caller.user, "avatar", &mut change.avatar, id.raw()).await?;
+    Ok(Json(app.hub.communities().update(caller, id, change).await?))
+}
+
+/// Deletes a community. Only its owner may.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "delete_community",
+    responses(
+        (status = 204, description = "Deleted"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete(caller, id).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Transfers the caller's community to another member, who owns it from the next event on.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/owner", tag = "communities", params(("c" = CommunityId, Path)),
+    operation_id = "hand_over_community",
+    request_body = rest::HandOver,
+    responses(
+        (status = 200, description = "The community", body = rest::Community),
+        (status = 403, description = "`forbidden`: only its owner does"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: no member, or nobody who can sign in"),
+    )
+)]
+async fn hand_over(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiJson(next): ApiJson<rest::HandOver>,
+) -> ApiResult<Json<rest::Community>> {
+    Ok(Json(app.hub.communities().hand_over(caller, id, next.user).await?))
+}
+
+/// Members of a community, by id.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/members", tag = "communities",
+    operation_id = "list_community_members",
+    params(("c" = CommunityId, Path), MemberQuery),
+    responses(
+        (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn members(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<MemberQuery>,
+) -> ApiResult<Json<rest::Page<rest::Member>>> {
+    let limit = limit_of(query.limit)?;
+    let after = query.after()?;
+    let members = app.hub.communities().members(caller, id, after, limit + 1, query.q.as_deref()).await?;
+    Ok(Json(page(members, limit, |member| member.user.id)))
+}
+
+/// Parses a user in a path: a user id, or `@me` for the caller.
+pub(crate) fn user_of(text: &str, me: UserId) -> Result<UserId, hubbub_protocol::error::Refusal> {
+    if text == "@me" {
+        return Ok(me);
+    }
+    text.parse().map_err(|_| hubbub_protocol::error::Refusal::not_found("user"))
+}
+
+/// Joins a public community (`@me`).
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/members/{user}", tag = "communities",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "`@me`")),
+    responses(
+        (status = 200, description = "What was joined", body = rest::Joined),
+        (status = 403, description = "`forbidden`: others join by themselves"),
+        (status = 404, description = "`not_found`: none, or not public"),
+    )
+)]
+async fn join_or_own(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Joined>> {
+    if user_of(&user, caller.user)? != caller.user {
+        return Err(hubbub_protocol::error::Refusal::forbidden("make others members; send them an invite").into());
+    }
+    Ok(Json(app.hub.communities().join(caller, id).await?))
+}
+
+/// One member.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/members/{user}", tag = "communities",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    responses(
+        (status = 200, description = "The member", body = rest::Member),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn member(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Member>> {
+    let user = user_of(&user, caller.user)?;
+    Ok(Json(app.hub.communities().member(caller, id, user).await?))
+}
+
+/// The query of a change that the audit log records.
+#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct ReasonQuery {
+    /// The reason, for the log; at most 512 characters.
+    pub reason: Option<String>,
+}
+
+/// The query of leaving a community.
+#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct LeaveQuery {
+    /// The reason, for the log; at most 512 characters.
+    pub reason: Option<String>,
+    /// The member who takes over the community when its owner leaves.
+    pub successor: Option<UserId>,
+}
+
+impl ReasonQuery {
+    pub(crate) fn checked(self) -> Result<Option<String>, hubbub_protocol::error::Refusal> {
+        let max = hubbub_protocol::limits::REASON_CHARS_MAX;
+        self.reason.map(|text| hubbub_protocol::text::optional_line("reason", text, max)).transpose()
+    }
+
+    pub(crate) fn action(
+        self,
+        caller: Caller,
+        community: CommunityId,
+    ) -> Result<Action, hubbub_protocol::error::Refusal> {
+        Ok(Action { by: caller.user, community, reason: self.checked()?.filter(|text| !text.trim().is_empty()) })
+    }
+}
+
+/// Leaves a community (`@me`), or removes a member from it.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/members/{user}", tag = "communities",
+    operation_id = "remove_community_member",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), LeaveQuery),
+    responses(
+        (status = 204, description = "No member any more"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: the owner has to name a member as `successor`"),
+    )
+)]
+async fn remove_member(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiQuery(LeaveQuery { reason, successor }): ApiQuery<LeaveQuery>,
+) -> ApiResult<StatusCode> {
+    let (user, reason) = (user_of(&user, caller.user)?, ReasonQuery { reason }.checked()?);
+    if let Some(next) = successor.filter(|next| user == caller.user && *next != user) {
+        app.hub.communities().hand_over(caller, id, next).await?;
+    }
+    app.hub.communities().remove_member(caller, id, user, reason).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// The community's own log: members, rooms, settings, invites.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/events", tag = "communities",
+    params(("c" = CommunityId, Path), EventQuery),
+    responses(
+        (status = 200, description = "Events as pushes, in seq order", body = EventPage),
+        (status = 403, description = "`forbidden`: without the right to view it; `not_member`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn log(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<EventQuery>,
+) -> ApiResult<axum::response::Response> {
+    read_events(&app, caller, id.log(), &query).await
+}

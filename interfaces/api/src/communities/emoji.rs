@@ -1,0 +1,89 @@
+//! The custom emoji of a community.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::CommunityId,
+    rest::{self, Page},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::ReasonQuery;
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, paginate},
+        signed_in::SignedIn,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(list_emoji, create_emoji)).routes(routes!(delete_emoji))
+}
+
+/// The custom emoji, by name.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/emoji", tag = "communities",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of emoji", body = Page<rest::CustomEmoji>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_emoji(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::CustomEmoji>>> {
+    Ok(Json(paginate(app.hub.communities().emoji(caller, id).await?, &query, |emoji| emoji.name.clone())?))
+}
+
+/// Adds an emoji.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/emoji", tag = "communities",
+    params(("c" = CommunityId, Path), ReasonQuery),
+    request_body = rest::CreateEmoji,
+    responses(
+        (status = 201, description = "The emoji", body = rest::CustomEmoji),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn create_emoji(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(mut wanted): ApiJson<rest::CreateEmoji>,
+) -> ApiResult<(StatusCode, Json<rest::CustomEmoji>)> {
+    wanted.image.take_if(|id| id.is_empty());
+    app.files.hold(caller.user, "image", &mut wanted.image, id.raw()).await?;
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create_emoji(&query.action(caller, id)?, wanted).await?)))
+}
+
+/// Deletes an emoji.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/emoji/{name}", tag = "communities",
+    params(("c" = CommunityId, Path), ("name" = String, Path), ReasonQuery),
+    responses(
+        (status = 204, description = "It is deleted"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete_emoji(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, name)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_emoji(&query.action(caller, id)?, &name).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,219 @@
+//! Roles, who holds them, and personal permissions.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::{CommunityId, RoleId},
+    rest::{self, Page},
+    roles::Role,
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::{ReasonQuery, user_of};
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, paginate},
+        signed_in::SignedIn,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(list_roles, create_role))
+        .routes(routes!(update_role, delete_role))
+        .routes(routes!(add_member_role, remove_member_role))
+        .routes(routes!(set_personal_permissions))
+        .routes(routes!(explain_community))
+}
+
+/// The roles of a community by id, including the role of everyone.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/roles", tag = "roles",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of roles", body = Page<Role>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_roles(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<Role>>> {
+    Ok(Json(paginate(app.hub.communities().roles(caller, id).await?, &query, |role| role.id)?))
+}
+
+/// Creates a role.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/roles", tag = "roles",
+    params(("c" = CommunityId, Path), ReasonQuery),
+    request_body = rest::CreateRole,
+    responses(
+        (status = 201, description = "The role", body = Role),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn create_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::CreateRole>,
+) -> ApiResult<(StatusCode, Json<Role>)> {
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create_role(&query.action(caller, id)?, wanted).await?)))
+}
+
+/// Changes a role.
+#[utoipa::path(
+    patch, path = "/v1/communities/{c}/roles/{role}", tag = "roles",
+    params(("c" = CommunityId, Path), ("role" = RoleId, Path), ReasonQuery),
+    request_body = rest::UpdateRole,
+    responses(
+        (status = 200, description = "The role", body = Role),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn update_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(change): ApiJson<rest::UpdateRole>,
+) -> ApiResult<Json<Role>> {
+    Ok(Json(app.hub.communities().update_role(&query.action(caller, id)?, role, change).await?))
+}
+
+/// Deletes a role.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/roles/{role}", tag = "roles",
+    params(("c" = CommunityId, Path), ("role" = RoleId, Path), ReasonQuery),
+    responses(
+        (status = 204, description = "Deleted"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_role(&query.action(caller, id)?, role).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Gives a role to a member.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/members/{user}/roles/{role}", tag = "roles",
+    params(
+        ("c" = CommunityId, Path),
+        ("user" = String, Path, description = "A user's id, or `@me`"),
+        ("role" = RoleId, Path),
+        ReasonQuery,
+    ),
+    responses(
+        (status = 204, description = "The member has the role"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn add_member_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, true)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Takes a role from a member.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/members/{user}/roles/{role}", tag = "roles",
+    params(
+        ("c" = CommunityId, Path),
+        ("user" = String, Path, description = "A user's id, or `@me`"),
+        ("role" = RoleId, Path),
+        ReasonQuery,
+    ),
+    responses(
+        (status = 204, description = "The member does not have the role"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn remove_member_role(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, false)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Replaces a member's personal permissions.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/members/{user}/permissions", tag = "roles",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
+    request_body = rest::SetPersonalPermissions,
+    responses(
+        (status = 204, description = "Stored"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn set_personal_permissions(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::SetPersonalPermissions>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .set_personal_permissions(&query.action(caller, id)?, user_of(&user, caller.user)?, wanted.permissions)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// What a user may do in a community as a whole, and why.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/permissions/{user}/explain", tag = "roles",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    responses(
+        (status = 200, description = "The rights and where they come from", body = rest::Explained),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn explain_community(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Explained>> {
+    Ok(Json(app.hub.communities().explain_community(caller, id, user_of(&user, caller.user)?).await?))
+}

@@ -1,0 +1,76 @@
+//! A community's welcome page and its rules.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{ids::CommunityId, rest};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::ReasonQuery;
+use crate::{
+    error::ApiResult,
+    extract::{body::ApiJson, path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(welcome, set_welcome)).routes(routes!(accept_rules))
+}
+
+/// The welcome page; empty if the community has none.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/welcome", tag = "communities",
+    params(("c" = CommunityId, Path)),
+    responses(
+        (status = 200, description = "The page", body = rest::WelcomePage),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn welcome(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<Json<rest::WelcomePage>> {
+    Ok(Json(app.hub.communities().welcome(caller, id).await?))
+}
+
+/// Replaces the welcome page. Members who joined while there were no rules need not accept new ones.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/welcome", tag = "communities",
+    params(("c" = CommunityId, Path), ReasonQuery),
+    request_body = rest::Welcome,
+    responses(
+        (status = 204, description = "It is stored"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn set_welcome(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::Welcome>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_welcome(&query.action(caller, id)?, &wanted).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Accepts the rules.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/welcome/accept", tag = "communities",
+    params(("c" = CommunityId, Path)),
+    responses(
+        (status = 204, description = "They are accepted"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn accept_rules(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().accept_rules(caller, id).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,140 @@
+//! REST errors: always `{"error": {…}}`, with the HTTP status that matches the code.
+
+use axum::{
+    http::{HeaderValue, StatusCode, header},
+    response::{IntoResponse, Response},
+};
+use hubbub_protocol::error::Refusal;
+use hubbub_storage::{StoreError, refusal::store_refusal};
+use serde::Serialize;
+use utoipa::openapi::{Content, OpenApi, Ref, RefOr};
+
+/// A refusal to be sent as an HTTP response.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ApiError {
+    refusal: Refusal,
+    status: StatusCode,
+}
+
+/// The result of a handler.
+pub type ApiResult<T> = Result<T, ApiError>;
+
+/// The body of an error.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub struct ErrorBody {
+    /// What was wrong.
+    pub error: Refusal,
+}
+
+impl ApiError {
+    /// A refusal with an explicit HTTP status instead of its code's default.
+    #[must_use]
+    pub const fn with_status(refusal: Refusal, status: StatusCode) -> Self {
+        Self { refusal, status }
+    }
+
+    /// The underlying refusal.
+    #[must_use]
+    pub const fn refusal(&self) -> &Refusal {
+        &self.refusal
+    }
+}
+
+impl From<Refusal> for ApiError {
+    fn from(refusal: Refusal) -> Self {
+        let status = StatusCode::from_u16(refusal.code.status()).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+        Self { refusal, status }
+    }
+}
+
+impl From<StoreError> for ApiError {
+    fn from(error: StoreError) -> Self {
+        store_refusal(&error).into()
+    }
+}
+
+impl IntoResponse for ApiError {
+    fn into_response(self) -> Response {
+        let Self { refusal, status } = self;
+        let retry_after_s = refusal.retry_after_ms.map(|ms| ms.div_ceil(1_000).max(1));
+        let mut response = (status, axum::Json(ErrorBody { error: refusal })).into_response();
+        let headers = response.headers_mut();
+        if let Some(seconds) = retry_after_s {
+            headers.insert(header::RETRY_AFTER, HeaderValue::from(seconds));
+        }
+        if status == StatusCode::UNAUTHORIZED {
+            headers.insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+        }
+        response
+    }
+}
+
+/// Adds the errors that follow from an operation's shape, and gives all errors the schema of [`ErrorBody`], so that no
+/// route has to repeat either.
+pub(crate) fn describe_error_bodies(api: &mut OpenApi) {
+    let body = Content::new(Some(Ref::from_schema_name("ErrorBody")));
+    let operations = api
+        .paths
+        .paths
+        .values_mut()
+        .flat_map(|path| [&mut path.get, &mut path.put, &mut path.post, &mut path.patch, &mut path.delete]);
+    for operation in operations.flatten() {
+        let (has_body, needs_token) = (operation.request_body.is_some(), operation.security.is_none());
+        let has_parameters = operation.parameters.as_ref().is_some_and(|all| !all.is_empty());
+        let implied = [
+            (has_body || has_parameters, "400", "`bad_request`"),
+            (needs_token, "401", "`unauthorized`"),
+            (needs_token, "403", "`forbidden`"),
+            (has_parameters, "404", "`not_found`"),
+            (has_body, "413", "`too_large`"),
+            (true, "429", "`rate_limited`"),
+            (true, "503", "`busy`, `moving`, `unavailable`"),
+        ];
+        let responses = &mut operation.responses.responses;
+        for (_, status, codes) in implied.into_iter().filter(|(applies, ..)| *applies) {
+            responses.entry(status.to_owned()).or_insert_with(|| utoipa::openapi::Response::new(codes).into());
+        }
+        for (status, response) in responses {
+            if let RefOr::T(response) = response
+                && status.starts_with(['4', '5'])
+            {
+                response.content.insert("application/json".to_owned(), body.clone().into());
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hubbub_protocol::error::ErrorCode;
+
+    use super::*;
+
+    #[test]
+    fn every_code_has_a_status_of_its_kind() {
+        for code in ErrorCode::ALL {
+            let error = ApiError::from(Refusal::new(*code, "no"));
+            let response = error.into_response();
+            assert_eq!(response.status().as_u16(), code.status(), "{code}");
+            assert!(response.status().is_client_error() || response.status().is_server_error());
+        }
+    }
+
+    #[test]
+    fn a_wait_is_told_in_whole_seconds() {
+        let refusal = Refusal::new(ErrorCode::SlowMode, "wait").after_ms(1_001);
+        let response = ApiError::from(refusal).into_response();
+        assert_eq!(response.headers()[header::RETRY_AFTER], "2");
+    }
+
+    #[test]
+    fn a_taken_name_is_a_conflict_and_a_lost_store_is_temporary() {
+        let taken = ApiError::from(StoreError::Taken { what: "the name" });
+        assert_eq!(taken.refusal().code, ErrorCode::Conflict);
+        let lost = StoreError::Read { what: "a user", source: "secret detail".into() };
+        let lost = ApiError::from(lost);
+        assert_eq!(lost.refusal().code, ErrorCode::Unavailable);
+        assert!(lost.refusal().retryable);
+        assert!(!lost.refusal().message.contains("secret"));
+    }
+}

@@ -1,0 +1,97 @@
+//! Parts of the path: what cannot be an id or a number names nothing, so it is `not_found`.
+//!
+//! A client may escape any character, so routes are looked for by the [`plain`] form of a path.
+
+use std::borrow::Cow;
+
+use axum::{
+    Router,
+    extract::{FromRequestParts, Path, Request},
+    http::{Uri, request::Parts, uri::PathAndQuery},
+};
+use hubbub_protocol::error::Refusal;
+use serde::de::DeserializeOwned;
+use tower::{Layer, util::MapRequestLayer};
+
+use crate::error::ApiError;
+
+/// The parts of the path as `T`: one value, or a tuple of them.
+#[derive(Debug)]
+pub struct ApiPath<T>(pub T);
+
+impl<S: Send + Sync, T: DeserializeOwned + Send> FromRequestParts<S> for ApiPath<T> {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let path = Path::<T>::from_request_parts(parts, state).await;
+        let Path(path) = path.map_err(|_| Refusal::not_found("resource"))?;
+        Ok(Self(path))
+    }
+}
+
+/// `routes`, found by the plain form of the path that is asked for.
+pub fn by_plain_paths(routes: Router) -> Router {
+    let plain = |mut request: Request| {
+        if let Some(uri) = plain_uri(request.uri()) {
+            *request.uri_mut() = uri;
+        }
+        request
+    };
+    Router::new().fallback_service(MapRequestLayer::new(plain).layer(routes))
+}
+
+/// `uri` with a plain path; `None` when that is what it has.
+fn plain_uri(uri: &Uri) -> Option<Uri> {
+    let Cow::Owned(path) = plain(uri.path()) else { return None };
+    let path = uri.query().map_or_else(|| path.clone(), |query| format!("{path}?{query}"));
+    let mut parts = uri.clone().into_parts();
+    parts.path_and_query = Some(PathAndQuery::try_from(path).ok()?);
+    Uri::from_parts(parts).ok()
+}
+
+/// A path in which nothing is escaped that may stand for itself: `/v1/users/%40me` is `/v1/users/@me` (RFC 3986, 6.2.2).
+/// What would end or divide a part of the path stays escaped.
+fn plain(path: &str) -> Cow<'_, str> {
+    let mut pieces = path.split('%');
+    let mut out = String::from(pieces.next().unwrap_or_default());
+    let mut changed = false;
+    for piece in pieces {
+        let byte = piece.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok());
+        match byte.filter(|byte| byte.is_ascii_alphanumeric() || b"-._~!$&'()*+,;=:@".contains(byte)) {
+            Some(byte) => {
+                changed = true;
+                out.push(char::from(byte));
+                out.push_str(&piece[2..]);
+            }
+            None => {
+                out.push('%');
+                out.push_str(piece);
+            }
+        }
+    }
+    if changed { Cow::Owned(out) } else { Cow::Borrowed(path) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_may_stand_for_itself_is_taken_out_of_its_escape() {
+        let cases = [
+            ("/v1/users/%40me", "/v1/users/@me"),
+            ("/v1/%75sers/@m%65", "/v1/users/@me"),
+            ("/a/%3Awave%3a/b", "/a/:wave:/b"),
+            ("/a%2Fb%2fc%25%3F%23%20%00", "/a%2Fb%2fc%25%3F%23%20%00"),
+            ("/%F0%9F%91%8D", "/%F0%9F%91%8D"),
+            ("/%2540me/%4/%+4/%", "/%2540me/%4/%+4/%"),
+            ("/plain", "/plain"),
+        ];
+        for (escaped, expected) in cases {
+            assert_eq!(plain(escaped), expected);
+        }
+        let uri = Uri::from_static("/v1/users/%40me?q=%40me");
+        assert_eq!(plain_uri(&uri), Some(Uri::from_static("/v1/users/@me?q=%40me")));
+        assert_eq!(plain_uri(&Uri::from_static("/v1/users/@me")), None);
+    }
+}

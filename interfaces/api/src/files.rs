@@ -1,0 +1,228 @@
+//! Uploading files, and what is known about them.
+
+pub mod downloads;
+pub mod rules;
+
+use axum::{
+    Json,
+    body::Body,
+    extract::State,
+    http::{HeaderMap, StatusCode, header},
+};
+use futures_util::{StreamExt, TryStreamExt};
+use hubbub_app::state::App;
+use hubbub_media::files::shown;
+use hubbub_protocol::{
+    attachment::FileState,
+    ids::FileId,
+    rest::{self, Page},
+};
+use hubbub_storage::files::FileFilter;
+use serde::Deserialize;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, page},
+        signed_in::SignedIn,
+    },
+};
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(create_file))
+        .routes(routes!(upload_part))
+        .routes(routes!(resume_upload))
+        .routes(routes!(complete_upload))
+        .routes(routes!(describe_file, delete_file))
+        .routes(routes!(file_info))
+        .routes(routes!(own_files))
+        .routes(routes!(own_file_usage))
+        .merge(downloads::routes())
+        .merge(rules::routes())
+}
+
+/// Begins an upload, and says where to send the bytes.
+#[utoipa::path(
+    post, path = "/v1/files", tag = "files", request_body = rest::CreateFile,
+    responses(
+        (status = 201, description = "The slot", body = rest::UploadSlot),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`, `not_member`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: the cluster has no place for files"),
+        (status = 413, description = "`too_large`, `quota_exceeded`"),
+        (status = 503, description = "`unavailable`, `file_storage_failed`: the file storage is full or cannot be used"),
+    )
+)]
+async fn create_file(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiJson(wanted): ApiJson<rest::CreateFile>,
+) -> ApiResult<(StatusCode, Json<rest::UploadSlot>)> {
+    Ok((StatusCode::CREATED, Json(app.files.create(caller.user, wanted).await?)))
+}
+
+/// The signature of an upload.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+struct UploadQuery {
+    /// As the slot gave it.
+    #[serde(default)]
+    signature: String,
+}
+
+/// Takes the bytes of a file or of a part, where the node and not a bucket does. The slot gives the whole address.
+#[utoipa::path(
+    put, path = "/v1/files/{id}/parts/{number}", tag = "files", security(()),
+    params(("id" = FileId, Path), ("number" = u64, Path), UploadQuery),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream"),
+    responses(
+        (status = 200, description = "They are on disk"),
+        (status = 400, description = "`bad_request`: fewer bytes than announced"),
+        (status = 403, description = "`forbidden`: the signature is wrong or has expired"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: the upload is over"),
+        (status = 413, description = "`too_large`: more bytes than announced"),
+        (status = 503, description = "`busy`, `unavailable`, `file_storage_failed`"),
+    )
+)]
+async fn upload_part(
+    State(app): State<App>,
+    ApiPath(part): ApiPath<(FileId, u64)>,
+    ApiQuery(query): ApiQuery<UploadQuery>,
+    headers: HeaderMap,
+    body: Body,
+) -> ApiResult<StatusCode> {
+    let content_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let bytes = body.into_data_stream().map_err(std::io::Error::other).boxed();
+    app.files.receive(part, content_type, &query.signature, bytes).await?;
+    // As a bucket answers.
+    Ok(StatusCode::OK)
+}
+
+/// New addresses for an unfinished upload, with the parts that have not arrived.
+#[utoipa::path(
+    get, path = "/v1/files/{id}/upload", tag = "files", params(("id" = FileId, Path)),
+    responses(
+        (status = 200, description = "The slot", body = rest::UploadSlot),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: the upload is over"),
+        (status = 503, description = "`unavailable`, `file_storage_failed`: why the file storage takes no uploads"),
+    )
+)]
+async fn resume_upload(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<FileId>,
+) -> ApiResult<Json<rest::UploadSlot>> {
+    Ok(Json(app.files.resume(caller.user, id).await?))
+}
+
+/// Ends an upload, and waits up to 20 s for the file to be ready. It may be repeated.
+#[utoipa::path(
+    post, path = "/v1/files/{id}/complete", tag = "files", params(("id" = FileId, Path)),
+    responses(
+        (status = 200, description = "It is ready", body = rest::File),
+        (status = 202, description = "The node goes on with it; unless it is `checking`, it can be sent", body = rest::File),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: bytes are missing"),
+        (status = 422, description = "`file_rejected`"),
+        (status = 503, description = "`unavailable`, `file_storage_failed`"),
+    )
+)]
+async fn complete_upload(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<FileId>,
+) -> ApiResult<(StatusCode, Json<rest::File>)> {
+    let file = app.files.complete(caller.user, id).await?;
+    Ok((if file.state().is_ready() { StatusCode::OK } else { StatusCode::ACCEPTED }, Json(shown(&file))))
+}
+
+/// A file's name, type and state.
+#[utoipa::path(
+    get, path = "/v1/files/{id}/info", tag = "files", params(("id" = FileId, Path)),
+    responses(
+        (status = 200, description = "The file", body = rest::File),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn file_info(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<FileId>,
+) -> ApiResult<Json<rest::File>> {
+    Ok(Json(shown(&app.files.known_to(caller.user, id).await?)))
+}
+
+/// Describes one of the caller's files. Messages that have been sent keep the description that they were sent with.
+#[utoipa::path(
+    patch, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)), request_body = rest::UpdateFile,
+    responses(
+        (status = 200, description = "The file", body = rest::File),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn describe_file(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<FileId>,
+    ApiJson(wanted): ApiJson<rest::UpdateFile>,
+) -> ApiResult<Json<rest::File>> {
+    Ok(Json(shown(&app.files.describe(caller.user, id, wanted.description).await?)))
+}
+
+/// Cancels an upload, or deletes one of the caller's files, which then leaves all its messages.
+#[utoipa::path(
+    delete, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)),
+    responses((status = 204, description = "It is deleted"), (status = 404, description = "`not_found`"))
+)]
+async fn delete_file(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<FileId>,
+) -> ApiResult<StatusCode> {
+    app.files.remove(Some(caller.user), id).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// The caller's ready files, oldest first.
+#[utoipa::path(
+    get, path = "/v1/users/@me/files", tag = "files", params(PageQuery),
+    responses(
+        (status = 200, description = "A page of files", body = Page<rest::File>),
+        (status = 400, description = "`bad_request`"),
+    )
+)]
+async fn own_files(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::File>>> {
+    let own = FileFilter { owner: Some(caller.user), state: Some(FileState::Ready), ..FileFilter::default() };
+    Ok(Json(page_of_files(&app, &own, &query).await?))
+}
+
+pub(crate) async fn page_of_files(
+    app: &App,
+    filter: &FileFilter,
+    query: &PageQuery,
+) -> ApiResult<Page<rest::File>> {
+    let limit = query.limit()?;
+    let found = app.store().list_files(filter, query.after()?, limit + 1).await?;
+    Ok(page(found.iter().map(shown).collect(), limit, |file| file.id))
+}
+
+/// How much room the caller's files take.
+#[utoipa::path(
+    get, path = "/v1/users/@me/file-usage", tag = "files",
+    responses((status = 200, description = "The usage and the limits", body = rest::FileUsage))
+)]
+async fn own_file_usage(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::FileUsage>> {
+    Ok(Json(app.files.usage_of_user(caller.user).await?))
+}

@@ -1,0 +1,82 @@
+//! The types of files that a community accepts, and the room that its files take.
+
+use axum::{Json, extract::State};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    error::Refusal,
+    ids::CommunityId,
+    permissions::Permissions,
+    rest::{FileRules, FileUsage},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    communities::ReasonQuery,
+    error::ApiResult,
+    extract::{body::ApiJson, path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(file_rules, set_file_rules)).routes(routes!(community_file_usage))
+}
+
+/// The types of files that the community accepts.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/file-rules", tag = "files", params(("c" = CommunityId, Path)),
+    responses(
+        (status = 200, description = "The rules", body = FileRules),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn file_rules(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<Json<FileRules>> {
+    Ok(Json(app.hub.communities().file_rules(caller, id).await?))
+}
+
+/// Replaces those rules, for the messages that are sent from now on.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/file-rules", tag = "files", params(("c" = CommunityId, Path), ReasonQuery),
+    request_body = FileRules,
+    responses(
+        (status = 200, description = "The rules", body = FileRules),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn set_file_rules(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<FileRules>,
+) -> ApiResult<Json<FileRules>> {
+    Ok(Json(app.hub.communities().set_file_rules(&query.action(caller, id)?, &wanted).await?))
+}
+
+/// How much room the files in the community's messages take.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/file-usage", tag = "files", params(("c" = CommunityId, Path)),
+    responses(
+        (status = 200, description = "The usage and the limits", body = FileUsage),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn community_file_usage(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<Json<FileUsage>> {
+    // Refuses outsiders as every other route of the community does.
+    app.hub.communities().file_rules(caller, id).await?;
+    if !app.hub.directory().rights(caller.user, id).await?.has(Permissions::MANAGE_COMMUNITY) {
+        return Err(Refusal::forbidden("change the community").into());
+    }
+    Ok(Json(app.files.usage_of_community(id).await?))
+}

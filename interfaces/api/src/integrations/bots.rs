@@ -1,0 +1,214 @@
+//! A community's bots, and their slash commands.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_identity::auth::{LASTING_TTL_MAX, sessions::Device};
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{CommunityId, RoomId, UserId},
+    rest::{self, Page},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    communities::ReasonQuery,
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, paginate},
+        signed_in::SignedIn,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(list_bots, create_bot))
+        .routes(routes!(delete_bot))
+        .routes(routes!(reset_bot))
+        .routes(routes!(list_commands))
+        .routes(routes!(put_command, delete_command))
+        .routes(routes!(run_command))
+}
+
+/// Ends a bot's tokens, and gives it a new one for a year.
+async fn with_token(app: &App, (bot, secret): (rest::Bot, String)) -> ApiResult<Json<rest::MadeBot>> {
+    let user = app.store().user(bot.user.id).await?.ok_or_else(|| Refusal::not_found("bot"))?;
+    app.auth.end_all(user.id, None, true).await?;
+    let (session, signed) = app.auth.make_token(&user, "bot", LASTING_TTL_MAX, Device::default()).await?;
+    Ok(Json(rest::MadeBot { bot, access_token: signed.access_token, expires_at: session.expires_at, secret }))
+}
+
+/// The bots, oldest first.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/bots", tag = "bots",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of bots", body = Page<rest::Bot>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_bots(
+    State(app): State<App>,
+    who: SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::Bot>>> {
+    Ok(Json(paginate(app.hub.communities().bots(&who.in_community(id)).await?, &query, |bot| bot.user.id)?))
+}
+
+/// Creates a bot, which is a member from then on.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/bots", tag = "bots",
+    params(("c" = CommunityId, Path), ReasonQuery),
+    request_body = rest::CreateBot,
+    responses(
+        (status = 201, description = "The bot, with its token", body = rest::MadeBot),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn create_bot(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::CreateBot>,
+) -> ApiResult<(StatusCode, Json<rest::MadeBot>)> {
+    let made = app.hub.communities().create_bot(&query.action(caller, id)?, wanted).await?;
+    Ok((StatusCode::CREATED, with_token(&app, made).await?))
+}
+
+/// Gives a bot a new token and a new key, and ends the old ones.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/bots/{u}/token", tag = "bots",
+    params(("c" = CommunityId, Path), ("u" = UserId, Path), ReasonQuery),
+    responses(
+        (status = 200, description = "The bot, with its token", body = rest::MadeBot),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn reset_bot(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<Json<rest::MadeBot>> {
+    with_token(&app, app.hub.communities().reset_bot(&query.action(caller, id)?, user).await?).await
+}
+
+/// Deletes a bot, its commands and its token. Its messages stay.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/bots/{u}", tag = "bots",
+    params(("c" = CommunityId, Path), ("u" = UserId, Path), ReasonQuery),
+    responses(
+        (status = 204, description = "It is deleted"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete_bot(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_bot(&query.action(caller, id)?, user).await?;
+    app.auth.end_all(user, None, true).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// The slash commands, by name.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/commands", tag = "bots",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of commands", body = Page<rest::Command>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_commands(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::Command>>> {
+    Ok(Json(paginate(app.hub.communities().commands(caller, id).await?, &query, |command| command.name.clone())?))
+}
+
+/// A bot creates or replaces one of its commands.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/commands/{name}", tag = "bots",
+    params(("c" = CommunityId, Path), ("name" = String, Path)),
+    request_body = rest::PutCommand,
+    responses(
+        (status = 204, description = "It can be used"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn put_command(
+    State(app): State<App>,
+    who: SignedIn,
+    ApiPath((id, name)): ApiPath<(CommunityId, String)>,
+    ApiJson(wanted): ApiJson<rest::PutCommand>,
+) -> ApiResult<StatusCode> {
+    if app.hub.directory().user(who.0.user).await?.is_some_and(|user| user.bot) {
+        app.webhooks.check_url(wanted.url.as_deref()).await?;
+    }
+    app.hub.communities().set_command(&who.in_community(id), &name, Some(wanted)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// A bot deletes one of its commands.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/commands/{name}", tag = "bots",
+    params(("c" = CommunityId, Path), ("name" = String, Path)),
+    responses(
+        (status = 204, description = "It is deleted"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete_command(
+    State(app): State<App>,
+    who: SignedIn,
+    ApiPath((id, name)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_command(&who.in_community(id), &name, None).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Uses a slash command. An answer for the caller alone comes as a `command_answer` push.
+#[utoipa::path(
+    post, path = "/v1/rooms/{r}/commands", tag = "bots",
+    params(("r" = RoomId, Path)),
+    request_body = rest::RunCommand,
+    responses(
+        (status = 204, description = "It has gone to the bot"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+        (status = 422, description = "`empty`, `too_long`"),
+    )
+)]
+async fn run_command(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiJson(wanted): ApiJson<rest::RunCommand>,
+) -> ApiResult<StatusCode> {
+    Box::pin(app.webhooks.run_command(caller.user, room, wanted)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

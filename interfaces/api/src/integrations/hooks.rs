@@ -1,0 +1,137 @@
+//! The addresses that programs post to without signing in: incoming webhooks, and answers to slash commands.
+
+use axum::{
+    Json,
+    extract::State,
+    http::{StatusCode, request::Parts},
+    response::{IntoResponse as _, Response},
+};
+use hubbub_app::state::App;
+use hubbub_archive::names;
+use hubbub_integrations::webhooks::incoming::Posted;
+use hubbub_protocol::ids::{EntryId, MessageKey, RoomId};
+use serde::Deserialize;
+use utoipa_axum::{router::OpenApiRouter, routes};
+use uuid::Uuid;
+
+use crate::{
+    error::ApiResult,
+    extract::{body::RawBody, path::ApiPath, query::ApiQuery},
+    guard::record_limit,
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(post_to_webhook))
+        .routes(routes!(post_to_webhook_as_slack))
+        .routes(routes!(answer_command))
+}
+
+/// Where a message goes, and what the response has.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+struct HookQuery {
+    /// Whether to respond with the message. It is stored before the response either way.
+    wait: Option<String>,
+    /// A thread of the webhook's room.
+    thread_id: Option<RoomId>,
+}
+
+async fn receive(
+    app: &App,
+    (id, secret): (EntryId, String),
+    query: HookQuery,
+    parts: &Parts,
+    body: &[u8],
+) -> ApiResult<Response> {
+    let webhook = app.webhooks.incoming(id, &secret).await?;
+    record_limit(parts, app.limits.user(webhook.0.user(), app.now()))?;
+    // Any text will do as a key, since scripts use the ids of their own systems.
+    let key = parts
+        .headers
+        .get("idempotency-key")
+        .map(|key| names::key(webhook.0.community, &String::from_utf8_lossy(key.as_bytes())));
+    let posted = Posted::read(body)?;
+    let message = app
+        .webhooks
+        .receive(webhook, query.thread_id, key.unwrap_or_else(|| MessageKey(Uuid::now_v7())), &posted)
+        .await?;
+    Ok(match query.wait {
+        Some(wait) if wait == "1" || wait.eq_ignore_ascii_case("true") => Json(message).into_response(),
+        _ if posted.is_discord() => StatusCode::NO_CONTENT.into_response(),
+        _ => "ok".into_response(),
+    })
+}
+
+/// Writes a message through an incoming webhook. With an `Idempotency-Key`, a repeated request writes nothing.
+#[utoipa::path(
+    post, path = "/v1/hooks/{id}/{secret}", tag = "webhooks", security(()),
+    params(("id" = EntryId, Path), ("secret" = String, Path), HookQuery),
+    request_body(content = Object, description = "As Slack or Discord take it, or `{\"markdown\"}`"),
+    responses(
+        (status = 200, description = "`ok`; with `wait`, the message"),
+        (status = 204, description = "For a body in Discord's shape"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 429, description = "`rate_limited`"),
+    )
+)]
+async fn post_to_webhook(
+    State(app): State<App>,
+    ApiPath(address): ApiPath<(EntryId, String)>,
+    ApiQuery(query): ApiQuery<HookQuery>,
+    parts: Parts,
+    RawBody(body): RawBody,
+) -> ApiResult<Response> {
+    receive(&app, address, query, &parts, &body).await
+}
+
+/// The same, for scripts that send Slack's bodies to Discord.
+#[utoipa::path(
+    post, path = "/v1/hooks/{id}/{secret}/slack", tag = "webhooks", security(()),
+    params(("id" = EntryId, Path), ("secret" = String, Path), HookQuery),
+    request_body(content = Object, description = "As Slack or Discord take it, or `{\"markdown\"}`"),
+    responses(
+        (status = 200, description = "`ok`; with `wait`, the message"),
+        (status = 204, description = "For a body in Discord's shape"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 429, description = "`rate_limited`"),
+    )
+)]
+async fn post_to_webhook_as_slack(
+    State(app): State<App>,
+    ApiPath(address): ApiPath<(EntryId, String)>,
+    ApiQuery(query): ApiQuery<HookQuery>,
+    parts: Parts,
+    RawBody(body): RawBody,
+) -> ApiResult<Response> {
+    receive(&app, address, query, &parts, &body).await
+}
+
+/// Answers a slash command. Only its user sees the answer, unless `response_type` is `in_channel`.
+#[utoipa::path(
+    post, path = "/v1/commands/{token}", tag = "bots", security(()),
+    params(("token" = String, Path)),
+    request_body(content = Object, description = "As Slack or Discord take it, or `{\"markdown\"}`"),
+    responses(
+        (status = 204, description = "The answer is on its way"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 429, description = "`rate_limited`"),
+    )
+)]
+async fn answer_command(
+    State(app): State<App>,
+    ApiPath(token): ApiPath<String>,
+    parts: Parts,
+    RawBody(body): RawBody,
+) -> ApiResult<StatusCode> {
+    let asked = app.webhooks.asked(&token).await?;
+    record_limit(&parts, app.limits.user(asked.bot, app.now()))?;
+    app.webhooks.answer(asked, &Posted::read(&body)?).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,160 @@
+//! A community's webhooks, and the deliveries of outgoing ones.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::{CommunityId, EntryId},
+    rest::{self, Page},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    communities::ReasonQuery,
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, page, paginate},
+        signed_in::SignedIn,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(list_webhooks, create_webhook))
+        .routes(routes!(update_webhook, delete_webhook))
+        .routes(routes!(list_deliveries))
+        .routes(routes!(resend_delivery))
+}
+
+/// The webhooks, oldest first.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/webhooks", tag = "webhooks",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of webhooks", body = Page<rest::Webhook>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_webhooks(
+    State(app): State<App>,
+    who: SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::Webhook>>> {
+    Ok(Json(paginate(app.hub.communities().webhooks(&who.in_community(id)).await?, &query, |webhook| webhook.id)?))
+}
+
+/// Creates an incoming webhook for a `room`, or an outgoing one to a `url`.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/webhooks", tag = "webhooks",
+    params(("c" = CommunityId, Path), ReasonQuery),
+    request_body = rest::CreateWebhook,
+    responses(
+        (status = 201, description = "The webhook, with its secret", body = rest::MadeWebhook),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn create_webhook(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(wanted): ApiJson<rest::CreateWebhook>,
+) -> ApiResult<(StatusCode, Json<rest::MadeWebhook>)> {
+    let (communities, action) = (app.hub.communities(), query.action(caller, id)?);
+    // Only those who manage webhooks can make the node look up a name.
+    communities.webhooks(&action).await?;
+    app.webhooks.check_url(wanted.url.as_deref()).await?;
+    Ok((StatusCode::CREATED, Json(communities.create_webhook(&action, wanted).await?)))
+}
+
+/// Pauses or resumes an outgoing webhook.
+#[utoipa::path(
+    patch, path = "/v1/communities/{c}/webhooks/{id}", tag = "webhooks",
+    params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
+    request_body = rest::UpdateWebhook,
+    responses(
+        (status = 200, description = "The webhook", body = rest::Webhook),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn update_webhook(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, webhook)): ApiPath<(CommunityId, EntryId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+    ApiJson(change): ApiJson<rest::UpdateWebhook>,
+) -> ApiResult<Json<rest::Webhook>> {
+    let (communities, action) = (app.hub.communities(), query.action(caller, id)?);
+    communities.webhook(&action, webhook).await?;
+    Ok(Json(communities.pause_webhook(&action, webhook, change.paused.then_some("a member has paused it")).await?))
+}
+
+/// Deletes a webhook. The messages of an incoming one stay.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/webhooks/{id}", tag = "webhooks",
+    params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
+    responses(
+        (status = 204, description = "It is deleted"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete_webhook(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, webhook)): ApiPath<(CommunityId, EntryId)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_webhook(&query.action(caller, id)?, webhook).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// The deliveries of the last seven days, newest first.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/webhooks/{id}/deliveries", tag = "webhooks",
+    params(("c" = CommunityId, Path), ("id" = EntryId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of deliveries", body = Page<rest::WebhookDelivery>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_deliveries(
+    State(app): State<App>,
+    who: SignedIn,
+    ApiPath((id, webhook)): ApiPath<(CommunityId, EntryId)>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::WebhookDelivery>>> {
+    let deliveries =
+        app.webhooks.deliveries(&who.in_community(id), webhook, query.after()?, query.limit()? + 1).await?;
+    Ok(Json(page(deliveries, query.limit()?, |delivery| delivery.id)))
+}
+
+/// Sends a delivery again, with the same `webhook-id`.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/webhooks/{id}/deliveries/{delivery}/resend", tag = "webhooks",
+    params(("c" = CommunityId, Path), ("id" = EntryId, Path), ("delivery" = EntryId, Path)),
+    responses(
+        (status = 200, description = "The delivery, which is due", body = rest::WebhookDelivery),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn resend_delivery(
+    State(app): State<App>,
+    who: SignedIn,
+    ApiPath((id, webhook, delivery)): ApiPath<(CommunityId, EntryId, EntryId)>,
+) -> ApiResult<Json<rest::WebhookDelivery>> {
+    Ok(Json(app.webhooks.resend(&who.in_community(id), webhook, delivery).await?))
+}

@@ -1,0 +1,392 @@
+//! Messages: history, sending, changing, reactions, pins, threads.
+
+pub mod events;
+pub mod forwards;
+pub mod link_previews;
+pub mod polls;
+pub mod search;
+
+use axum::{
+    Json,
+    extract::State,
+    http::{HeaderMap, StatusCode},
+};
+use hubbub_actors::room::{NewPost, request::PostExtras};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    emoji::Emoji,
+    error::Refusal,
+    ids::{MessageKey, RoomId, Seq},
+    message::Message,
+    op::Page,
+    rest::{self, limit_of},
+    time::Timestamp,
+};
+use serde::Deserialize;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    communities::ReasonQuery,
+    error::ApiResult,
+    extract::{
+        body::{ApiJson, MaybeJson},
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, paginate, paginate_by_arrival},
+        signed_in::SignedIn,
+    },
+};
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(history, post))
+        .routes(routes!(message, edit, delete))
+        .routes(routes!(edits))
+        .routes(routes!(react, unreact, reactors))
+        .routes(routes!(pins))
+        .routes(routes!(pin, unpin))
+        .routes(routes!(thread))
+        .merge(events::routes())
+        .merge(forwards::routes())
+        .merge(link_previews::routes())
+        .merge(polls::routes())
+        .merge(search::routes())
+}
+
+/// The query of history; at most one of `before`, `after` and `around`.
+#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct HistoryQuery {
+    /// Messages before this seq.
+    pub before: Option<u64>,
+    /// Messages after this seq.
+    pub after: Option<u64>,
+    /// Messages around this seq.
+    pub around: Option<u64>,
+    /// How many, 1 to 100; 50 when absent.
+    pub limit: Option<i64>,
+}
+
+fn page_of(query: &HistoryQuery) -> Result<Page, Refusal> {
+    match (query.before, query.after, query.around) {
+        (None, None, None) => Ok(Page::Newest),
+        (Some(seq), None, None) => Ok(Page::Before(Seq(seq))),
+        (None, Some(seq), None) => Ok(Page::After(Seq(seq))),
+        (None, None, Some(seq)) => Ok(Page::Around(Seq(seq))),
+        (Some(_), ..) => Err(Refusal::field("before", "only one of `before`, `after` and `around` may be given")),
+        (None, ..) => Err(Refusal::field("around", "only one of `before`, `after` and `around` may be given")),
+    }
+}
+
+/// A page of messages.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/messages", tag = "messages", params(("r" = RoomId, Path), HistoryQuery),
+    responses(
+        (status = 200, description = "Messages in seq order", body = rest::History),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn history(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiQuery(query): ApiQuery<HistoryQuery>,
+) -> ApiResult<Json<rest::History>> {
+    let (page, limit) = (page_of(&query)?, limit_of(query.limit)?);
+    Ok(Json(app.hub.rooms().history(caller, room, page, limit).await?))
+}
+
+/// The key from the header, or a fresh one. A fresh key carries the current time, which saves the room from
+/// searching for it.
+pub(crate) fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey, bool), Refusal> {
+    let Some(value) = headers.get("idempotency-key") else {
+        let ms = u64::try_from(now.0).unwrap_or_default();
+        let fresh = uuid::Builder::from_unix_timestamp_millis(ms, &rand::random()).into_uuid();
+        return Ok((MessageKey(fresh), false));
+    };
+    let key = value.to_str().ok().and_then(|text| text.trim_matches('"').parse().ok());
+    let wrong = || Refusal::field("Idempotency-Key", "`Idempotency-Key` must be a UUID");
+    key.map(|key| (MessageKey(key), true)).ok_or_else(wrong)
+}
+
+/// Sends a message. A retry with the same `Idempotency-Key` returns the original message with 200.
+#[utoipa::path(
+    post, path = "/v1/rooms/{r}/messages", tag = "messages",
+    params(("r" = RoomId, Path), ("Idempotency-Key" = Option<String>, Header, description = "The message's key, a UUID")),
+    request_body = rest::PostMessage,
+    responses(
+        (status = 201, description = "Stored", body = Message),
+        (status = 200, description = "It was stored before", body = Message),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`archived`, `file_not_ready`"),
+        (status = 413, description = "`quota_exceeded`"),
+        (status = 422, description = "`empty`, `too_long`, `file_rejected`"),
+        (status = 429, description = "`slow_mode`, `rate_limited`"),
+    )
+)]
+async fn post(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    headers: HeaderMap,
+    ApiJson(wanted): ApiJson<rest::PostMessage>,
+) -> ApiResult<(StatusCode, Json<Message>)> {
+    let (key, retry) = key_of(&headers, app.clock.now())?;
+    let rest::PostMessage { text, reply_to, files, poll, also_to_room } = wanted;
+    let extras = PostExtras { poll, also_to_room, ..PostExtras::default() }.if_any();
+    let post = NewPost { key, text, reply_to, files, retry, extras };
+    let (message, was_there) = app.hub.rooms().post_and_show(caller, room, post).await?;
+    let status = if was_there { StatusCode::OK } else { StatusCode::CREATED };
+    Ok((status, Json(message)))
+}
+
+/// One message.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
+    responses(
+        (status = 200, description = "The message as it stands", body = Message),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn message(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+) -> ApiResult<Json<Message>> {
+    Ok(Json(app.hub.rooms().message(caller, room, Seq(seq)).await?))
+}
+
+/// Edits the text of the caller's message.
+#[utoipa::path(
+    patch, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path)), request_body = rest::EditMessage,
+    responses(
+        (status = 200, description = "The message as it stands", body = Message),
+        (status = 403, description = "`not_author`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 422, description = "`empty`, `too_long`"),
+    )
+)]
+async fn edit(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+    ApiJson(wanted): ApiJson<rest::EditMessage>,
+) -> ApiResult<Json<Message>> {
+    Ok(Json(app.hub.rooms().edit_and_show(caller, room, Seq(seq), wanted.text).await?))
+}
+
+/// Deletes a message: the caller's own, or anyone's if the caller has permission.
+#[utoipa::path(
+    delete, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
+    operation_id = "delete_message",
+    params(("r" = RoomId, Path), ("seq" = u64, Path), ReasonQuery),
+    responses(
+        (status = 204, description = "Deleted; its place stays"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.rooms().delete(caller, room, Seq(seq), query.checked()?).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// A message's edit history, oldest first.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/messages/{seq}/edits", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of texts; 100 are told", body = rest::Page<rest::Edit>),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn edits(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<rest::Edit>>> {
+    Ok(Json(paginate(app.hub.rooms().edits(caller, room, Seq(seq)).await?, &query, |edit| edit.seq.0)?))
+}
+
+/// Reacts with an emoji.
+#[utoipa::path(
+    put, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
+    responses(
+        (status = 204, description = "Reacted"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`too_many_reactions`"),
+    )
+)]
+async fn react(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq, emoji)): ApiPath<(RoomId, u64, String)>,
+) -> ApiResult<StatusCode> {
+    app.hub.rooms().react(caller, room, Seq(seq), Emoji::parse(&emoji)?).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Removes a reaction.
+#[utoipa::path(
+    delete, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
+    responses(
+        (status = 204, description = "Taken back"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn unreact(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq, emoji)): ApiPath<(RoomId, u64, String)>,
+) -> ApiResult<StatusCode> {
+    app.hub.rooms().unreact(caller, room, Seq(seq), Emoji::parse(&emoji)?).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Who reacted with an emoji, first to last.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
+    params(
+        ("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`"), PageQuery
+    ),
+    responses(
+        (status = 200, description = "A page of users", body = rest::Page<rest::User>),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn reactors(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq, emoji)): ApiPath<(RoomId, u64, String)>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<rest::User>>> {
+    let users = app.hub.rooms().reactors(caller, room, Seq(seq), &Emoji::parse(&emoji)?).await?;
+    let rest::Page { items: users, next } = paginate_by_arrival(users, &query, |user| *user)?;
+    let mut items = Vec::with_capacity(users.len());
+    for user in users {
+        items.extend(app.hub.directory().user(user).await?.map(|user| hubbub_actors::briefs::user_brief(&user)));
+    }
+    Ok(Json(rest::Page { items, next }))
+}
+
+/// The pinned messages of a room, oldest pin first.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/pins", tag = "messages", params(("r" = RoomId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of pinned messages", body = rest::Page<Message>),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn pins(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<Message>>> {
+    Ok(Json(paginate_by_arrival(app.hub.rooms().pins(caller, room).await?, &query, |message| message.seq.0)?))
+}
+
+/// Pins a message.
+#[utoipa::path(
+    put, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
+    responses(
+        (status = 204, description = "Pinned"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`too_many_pins`"),
+    )
+)]
+async fn pin(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+) -> ApiResult<StatusCode> {
+    app.hub.rooms().pin(caller, room, Seq(seq)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Unpins a message.
+#[utoipa::path(
+    delete, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
+    responses(
+        (status = 204, description = "Unpinned"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn unpin(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+) -> ApiResult<StatusCode> {
+    app.hub.rooms().unpin(caller, room, Seq(seq)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Creates a message's thread, or returns the existing one.
+#[utoipa::path(
+    post, path = "/v1/rooms/{r}/messages/{seq}/thread", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path)), request_body = rest::CreateThread,
+    responses(
+        (status = 201, description = "Begun", body = rest::Thread),
+        (status = 200, description = "It was there", body = rest::Thread),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 422, description = "`blocked_by_automod`"),
+    )
+)]
+async fn thread(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+    MaybeJson(wanted): MaybeJson<rest::CreateThread>,
+) -> ApiResult<(StatusCode, Json<rest::Thread>)> {
+    let title = wanted.title.map(|text| hubbub_protocol::names::checked("title", text)).transpose()?;
+    let thread = app.hub.rooms().thread(caller, room, Seq(seq), title).await?;
+    let status = if thread.created { StatusCode::CREATED } else { StatusCode::OK };
+    Ok((status, Json(thread)))
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::StatusCode;
+    use serde_json::json;
+
+    use crate::testing::World;
+
+    /// Regression test: the message used to be read back for the response. If that read failed, the sender was told
+    /// to retry, which duplicated the message.
+    #[tokio::test]
+    async fn a_message_that_was_stored_is_answered_though_the_store_cannot_be_read() {
+        let world = World::new().await;
+        let ada = world.register("ada").await;
+        let community = world.request("POST", "/v1/communities").by(&ada).json(&json!({"name": "Sea"})).await;
+        let path = format!("/v1/communities/{}/rooms", community.text("id"));
+        let rooms = world.request("GET", &path).by(&ada).send().await.body;
+        let path = format!("/v1/rooms/{}/messages", rooms["items"][0]["id"].as_str().expect("a room"));
+        let say = async |text: &str| world.request("POST", &path).by(&ada).json(&json!({"text": text})).await;
+        assert_eq!(say("before").await.status, StatusCode::CREATED);
+        world.store.faults().fail_reads(true);
+        let answer = say("hi @everyone").await;
+        world.store.faults().fail_reads(false);
+        assert_eq!(answer.status, StatusCode::CREATED, "{:?}", answer.body);
+        let history = world.request("GET", &path).by(&ada).send().await.body;
+        assert_eq!(history["messages"].as_array().expect("a list").len(), 2);
+        assert_eq!(history["messages"][1], answer.body, "it is answered as it stands");
+    }
+}

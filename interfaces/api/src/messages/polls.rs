@@ -1,0 +1,61 @@
+//! Voting in polls. A poll is created like any other message.
+
+use axum::{extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::{RoomId, Seq},
+    rest,
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{body::ApiJson, path::ApiPath, signed_in::SignedIn},
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(vote)).routes(routes!(close_poll))
+}
+
+/// Chooses answers of a poll, in place of the caller's earlier vote.
+#[utoipa::path(
+    put, path = "/v1/rooms/{r}/messages/{seq}/vote", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path)),
+    request_body = rest::Vote,
+    responses(
+        (status = 204, description = "The vote is counted"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`, `archived`"),
+    )
+)]
+async fn vote(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+    ApiJson(wanted): ApiJson<rest::Vote>,
+) -> ApiResult<StatusCode> {
+    app.hub.rooms().vote(caller, room, Seq(seq), wanted.answers).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Closes a poll before its time; for its author, and for those who manage messages.
+#[utoipa::path(
+    post, path = "/v1/rooms/{r}/messages/{seq}/close-poll", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path)),
+    responses(
+        (status = 204, description = "The poll is closed"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`archived`"),
+    )
+)]
+async fn close_poll(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
+) -> ApiResult<StatusCode> {
+    app.hub.rooms().close_poll(caller, room, Seq(seq)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,53 @@
+//! Searching: `GET /v1/search`, and what may follow while somebody types.
+
+use axum::{Json, extract::State};
+use hubbub_app::state::App;
+use hubbub_protocol::rest::{SearchAnswer, SearchQuestion, SuggestQuestion, Suggestions};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{query::ApiQuery, signed_in::SignedIn},
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(search)).routes(routes!(suggest))
+}
+
+/// Messages that match, among all that the caller may read.
+#[utoipa::path(
+    get, path = "/v1/search", tag = "search", params(SearchQuestion),
+    responses(
+        (status = 200, description = "A page of messages", body = SearchAnswer),
+        (status = 400, description = "`bad_request`, with the place in `q`"),
+        (status = 403, description = "`not_member`"),
+        (status = 404, description = "`not_found`: the room or community"),
+        (status = 429, description = "`rate_limited`"),
+        (status = 503, description = "`busy`, `unavailable`"),
+    )
+)]
+async fn search(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(asked): ApiQuery<SearchQuestion>,
+) -> ApiResult<Json<SearchAnswer>> {
+    Ok(Json(app.search.answer(caller, &asked).await?))
+}
+
+/// What may stand where somebody types a search.
+#[utoipa::path(
+    get, path = "/v1/search/suggest", tag = "search", params(SuggestQuestion),
+    responses(
+        (status = 200, description = "Words, filters, people and rooms", body = Suggestions),
+        (status = 400, description = "`bad_request`"),
+        (status = 429, description = "`rate_limited`"),
+        (status = 503, description = "`busy`, `unavailable`"),
+    )
+)]
+async fn suggest(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(asked): ApiQuery<SuggestQuestion>,
+) -> ApiResult<Json<Suggestions>> {
+    Ok(Json(app.search.suggest(caller, &asked).await?))
+}

@@ -1,0 +1,261 @@
+//! Bans, timeouts and raid mode.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::CommunityId,
+    rest::{self, Page},
+};
+use hubbub_storage::facts::SanctionKind;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    communities::{ReasonQuery, user_of},
+    error::ApiResult,
+    extract::{
+        body::{ApiJson, MaybeJson},
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, page},
+        signed_in::SignedIn,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(list_bans))
+        .routes(routes!(get_ban, ban, lift_ban))
+        .routes(routes!(list_timeouts))
+        .routes(routes!(get_timeout, time_out, lift_timeout))
+        .routes(routes!(get_raid_mode, start_raid_mode, end_raid_mode))
+}
+
+/// Bans a user and revokes their invites; with `purge_s`, also deletes their recent messages.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    request_body = rest::CreateBan,
+    responses(
+        (status = 204, description = "Banned"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn ban(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    MaybeJson(wanted): MaybeJson<rest::CreateBan>,
+) -> ApiResult<StatusCode> {
+    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
+    app.hub.communities().ban(&action, user_of(&user, caller.user)?, &wanted).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// The current bans, by user id.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/bans", tag = "moderation",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of bans", body = Page<rest::Sanction>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_bans(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::Sanction>>> {
+    let limit = query.limit()?;
+    let found = app.hub.communities().sanctions(caller, id, SanctionKind::Ban, query.after()?, limit + 1).await?;
+    Ok(Json(page(found, limit, |sanction| sanction.user.id)))
+}
+
+/// A user's current ban.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    responses(
+        (status = 200, description = "The ban", body = rest::Sanction),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn get_ban(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Sanction>> {
+    Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Ban, user_of(&user, caller.user)?).await?))
+}
+
+/// Lifts a ban.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
+    responses(
+        (status = 204, description = "The user has no ban"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn lift_ban(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().lift(&query.action(caller, id)?, SanctionKind::Ban, user_of(&user, caller.user)?).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Lets a member only read, for a time.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    request_body = rest::CreateTimeout,
+    responses(
+        (status = 204, description = "Timed out"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn time_out(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiJson(wanted): ApiJson<rest::CreateTimeout>,
+) -> ApiResult<StatusCode> {
+    let action = ReasonQuery { reason: wanted.reason }.action(caller, id)?;
+    app.hub.communities().time_out(&action, user_of(&user, caller.user)?, wanted.for_s).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// The current timeouts, by user id.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/timeouts", tag = "moderation",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of timeouts", body = Page<rest::Sanction>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list_timeouts(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::Sanction>>> {
+    let limit = query.limit()?;
+    let found =
+        app.hub.communities().sanctions(caller, id, SanctionKind::Timeout, query.after()?, limit + 1).await?;
+    Ok(Json(page(found, limit, |sanction| sanction.user.id)))
+}
+
+/// A user's current timeout.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    responses(
+        (status = 200, description = "The timeout", body = rest::Sanction),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn get_timeout(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+) -> ApiResult<Json<rest::Sanction>> {
+    Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Timeout, user_of(&user, caller.user)?).await?))
+}
+
+/// Lifts a timeout.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
+    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
+    responses(
+        (status = 204, description = "The user has no timeout"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn lift_timeout(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub
+        .communities()
+        .lift(&query.action(caller, id)?, SanctionKind::Timeout, user_of(&user, caller.user)?)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Whether raid mode is on.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
+    params(("c" = CommunityId, Path)),
+    responses(
+        (status = 200, description = "Raid mode", body = rest::RaidMode),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn get_raid_mode(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+) -> ApiResult<Json<rest::RaidMode>> {
+    Ok(Json(app.hub.communities().raid_mode(caller, id).await?))
+}
+
+/// Starts or prolongs raid mode.
+#[utoipa::path(
+    put, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
+    params(("c" = CommunityId, Path)),
+    request_body = rest::StartRaidMode,
+    responses(
+        (status = 200, description = "Raid mode", body = rest::RaidMode),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn start_raid_mode(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    MaybeJson(wanted): MaybeJson<rest::StartRaidMode>,
+) -> ApiResult<Json<rest::RaidMode>> {
+    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
+    Ok(Json(app.hub.communities().set_raid_mode(&action, Some(&wanted)).await?))
+}
+
+/// Ends raid mode.
+#[utoipa::path(
+    delete, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
+    params(("c" = CommunityId, Path), ReasonQuery),
+    responses(
+        (status = 204, description = "Raid mode is off"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn end_raid_mode(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<ReasonQuery>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().set_raid_mode(&query.action(caller, id)?, None).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,84 @@
+//! The caller's scheduled messages.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::MessageKey,
+    rest::{self, Page},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+use uuid::Uuid;
+
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, paginate},
+        signed_in::SignedIn,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(scheduled_messages)).routes(routes!(schedule_message, unschedule_message))
+}
+
+/// The messages that wait for their time or could not be sent, earliest first.
+#[utoipa::path(
+    get, path = "/v1/users/@me/scheduled", tag = "users",
+    params(PageQuery),
+    responses(
+        (status = 200, description = "A page of messages", body = Page<rest::ScheduledMessage>),
+        (status = 400, description = "`bad_request`"),
+    )
+)]
+async fn scheduled_messages(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::ScheduledMessage>>> {
+    let all = app.hub.personal().scheduled(caller.user).await?;
+    Ok(Json(paginate(all, &query, |message| format!("{}.{}", message.send_at, message.key.0))?))
+}
+
+/// Schedules a message under its key, a UUID, or replaces the one that is scheduled under it.
+#[utoipa::path(
+    put, path = "/v1/users/@me/scheduled/{key}", tag = "users",
+    params(("key" = String, Path)),
+    request_body = rest::ScheduleMessage,
+    responses(
+        (status = 200, description = "It is scheduled", body = rest::ScheduledMessage),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+        (status = 422, description = "`empty`, `too_long`"),
+    )
+)]
+async fn schedule_message(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(key): ApiPath<Uuid>,
+    ApiJson(wanted): ApiJson<rest::ScheduleMessage>,
+) -> ApiResult<Json<rest::ScheduledMessage>> {
+    Ok(Json(app.hub.personal().schedule(caller.user, MessageKey(key), wanted).await?))
+}
+
+/// Deletes a scheduled message.
+#[utoipa::path(
+    delete, path = "/v1/users/@me/scheduled/{key}", tag = "users",
+    params(("key" = String, Path)),
+    responses(
+        (status = 204, description = "It will not be sent"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn unschedule_message(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(key): ApiPath<Uuid>,
+) -> ApiResult<StatusCode> {
+    app.hub.personal().unschedule(caller.user, MessageKey(key)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

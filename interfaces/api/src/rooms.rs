@@ -1,0 +1,280 @@
+//! Rooms, and the members of rooms that have their own member list.
+
+pub mod overwrites;
+pub mod threads;
+
+use std::{fmt, str::FromStr};
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{
+    ids::{CommunityId, RoomId, UserId},
+    rest::{self, limit_of},
+    room::Room,
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    communities::{MemberQuery, user_of},
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, page, paginate},
+        signed_in::SignedIn,
+    },
+};
+
+pub(crate) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(list))
+        .routes(routes!(get))
+        .routes(routes!(members))
+        .routes(routes!(dms))
+        .routes(routes!(create))
+        .routes(routes!(update, delete))
+        .routes(routes!(add_member, remove_member))
+        .routes(routes!(explain))
+        .routes(routes!(create_dm))
+        .merge(overwrites::routes())
+        .merge(threads::routes())
+}
+
+/// Creates a room.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path)),
+    operation_id = "create_room",
+    request_body = rest::CreateRoom,
+    responses(
+        (status = 201, description = "The room", body = Room),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn create(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiJson(wanted): ApiJson<rest::CreateRoom>,
+) -> ApiResult<(StatusCode, Json<Room>)> {
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create_room(caller, id, wanted).await?)))
+}
+
+/// The rooms of a community that the caller may see, excluding threads.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path), PageQuery),
+    operation_id = "list_rooms",
+    responses(
+        (status = 200, description = "A page of rooms, by position", body = rest::Page<Room>),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn list(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<Room>>> {
+    let rooms = app.hub.communities().rooms(caller, id).await?;
+    Ok(Json(paginate(rooms, &query, |room| Cursor(room.position, room.id))?))
+}
+
+/// A room's position in its community's list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Cursor(i64, RoomId);
+
+impl fmt::Display for Cursor {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.0, self.1)
+    }
+}
+
+impl FromStr for Cursor {
+    type Err = ();
+
+    fn from_str(text: &str) -> Result<Self, ()> {
+        let (position, room) = text.split_once('.').ok_or(())?;
+        Ok(Self(position.parse().map_err(|_| ())?, room.parse().map_err(|_| ())?))
+    }
+}
+
+/// A room.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)),
+    operation_id = "get_room",
+    responses(
+        (status = 200, description = "The room", body = Room),
+        (status = 403, description = "`not_member`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn get(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+) -> ApiResult<Json<Room>> {
+    Ok(Json(app.hub.communities().room(caller, room).await?))
+}
+
+/// Changes a room's settings.
+#[utoipa::path(
+    patch, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)), request_body = rest::UpdateRoom,
+    operation_id = "update_room",
+    responses(
+        (status = 200, description = "The room", body = Room),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn update(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiJson(change): ApiJson<rest::UpdateRoom>,
+) -> ApiResult<Json<Room>> {
+    Ok(Json(app.hub.communities().update_room(caller, room, change).await?))
+}
+
+/// Deletes a room and its threads.
+#[utoipa::path(
+    delete, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)),
+    operation_id = "delete_room",
+    responses(
+        (status = 204, description = "Deleted"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+) -> ApiResult<StatusCode> {
+    app.hub.communities().delete_room(caller, room).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Members of a room, by id; with `q`, those to suggest for a mention.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/members", tag = "rooms", params(("r" = RoomId, Path), MemberQuery),
+    operation_id = "list_room_members",
+    responses(
+        (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn members(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiQuery(query): ApiQuery<MemberQuery>,
+) -> ApiResult<Json<rest::Page<rest::Member>>> {
+    let limit = limit_of(query.limit)?;
+    let after = query.after()?;
+    let members = app.hub.communities().room_members(caller, room, after, limit + 1, query.q.as_deref()).await?;
+    Ok(Json(page(members, limit, |member| member.user.id)))
+}
+
+/// Adds a member to a room that has its own member list.
+#[utoipa::path(
+    put, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
+    params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    responses(
+        (status = 204, description = "A member now"),
+        (status = 400, description = "`bad_request`: the room has no members of its own"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+    )
+)]
+async fn add_member(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, user)): ApiPath<(RoomId, String)>,
+) -> ApiResult<StatusCode> {
+    let user = user_of(&user, caller.user)?;
+    app.hub.communities().add_room_member(caller, room, user).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Removes a member from a room that has its own member list; `@me` leaves the room.
+#[utoipa::path(
+    delete, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
+    operation_id = "remove_room_member",
+    params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    responses(
+        (status = 204, description = "No member any more"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn remove_member(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, user)): ApiPath<(RoomId, String)>,
+) -> ApiResult<StatusCode> {
+    let user = user_of(&user, caller.user)?;
+    app.hub.communities().remove_room_member(caller, room, user).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// What a user may do in a room, and why.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/permissions/{user}/explain", tag = "rooms",
+    params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
+    responses(
+        (status = 200, description = "The rights and where they come from", body = rest::Explained),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn explain(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, user)): ApiPath<(RoomId, String)>,
+) -> ApiResult<Json<rest::Explained>> {
+    let user: UserId = user_of(&user, caller.user)?;
+    Ok(Json(app.hub.communities().explain(caller, room, user).await?))
+}
+
+/// Starts a conversation, or returns the existing one between two people.
+#[utoipa::path(
+    post, path = "/v1/dms", tag = "rooms", request_body = rest::CreateDm,
+    responses(
+        (status = 201, description = "The conversation", body = Room),
+        (status = 400, description = "`bad_request`"),
+        (status = 404, description = "`not_found`: one shares nothing with one of them"),
+    )
+)]
+async fn create_dm(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiJson(wanted): ApiJson<rest::CreateDm>,
+) -> ApiResult<(StatusCode, Json<Room>)> {
+    Ok((
+        StatusCode::CREATED,
+        Json(app.hub.communities().create_conversation(caller, wanted.users, wanted.name).await?),
+    ))
+}
+
+/// The caller's conversations.
+#[utoipa::path(
+    get, path = "/v1/dms", tag = "rooms",
+    params(PageQuery),
+    responses(
+        (status = 200, description = "A page of conversations", body = rest::Page<Room>),
+        (status = 400, description = "`bad_request`"),
+    )
+)]
+async fn dms(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<Room>>> {
+    Ok(Json(paginate(app.hub.communities().dms(caller).await?, &query, |room| room.id)?))
+}

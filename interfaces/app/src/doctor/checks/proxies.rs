@@ -1,0 +1,48 @@
+//! Whether clients can be told apart, or hide behind a proxy that is not believed or says nothing.
+
+use hubbub_base::net::proxies::SharedAddress;
+
+use super::Finding;
+
+pub(super) fn check(shared_address: Option<SharedAddress>) -> Finding {
+    let Some(SharedAddress { address, trusted }) = shared_address else {
+        return Finding::ok("proxies", "no proxy hides who the clients are");
+    };
+    if trusted {
+        let found =
+            format!("nearly all requests come from {address}, which is trusted and does not say whose they are");
+        let remedy = "let that proxy send `X-Forwarded-For` or a PROXY header, as the files in deploy/ do: until then all \
+                      clients share one limit, and each can claim to be somebody else";
+        return Finding::warning("proxies", found, remedy);
+    }
+    let found = format!(
+        "nearly all requests come from {address}, which names other clients and is not believed: all of them share one \
+         limit, and a stranger's wrong passwords lock everybody out"
+    );
+    let remedy =
+        format!("if {address} is a proxy of yours, name it in `edge.trusted_proxies` and restart the node");
+    Finding::warning("proxies", found, remedy)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{
+        super::{
+            check,
+            samples::{alone, only},
+        },
+        *,
+    };
+    use crate::doctor::{Facts, State};
+
+    #[test]
+    fn a_proxy_that_hides_everybody_is_told_with_the_setting() {
+        let shared_address = |trusted| Some(SharedAddress { address: [10, 0, 0, 5].into(), trusted });
+        let judged = |shared_address| check(&Facts { shared_address, ..alone() });
+        let said = only(&judged(shared_address(false)), "proxies", State::Warning);
+        assert!(said.contains("10.0.0.5") && said.contains("edge.trusted_proxies"), "{said}");
+        let said = only(&judged(shared_address(true)), "proxies", State::Warning);
+        assert!(said.contains("10.0.0.5") && said.contains("X-Forwarded-For"), "{said}");
+        only(&judged(None), "proxies", State::Ok);
+    }
+}

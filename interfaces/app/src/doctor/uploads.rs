@@ -1,0 +1,19 @@
+//! Tries the file storage and the virus scanner.
+
+use hubbub_media::files::Files;
+
+use super::facts::UploadFacts;
+
+pub(super) async fn probe(files: &Files) -> UploadFacts {
+    let scanner = async {
+        let failure = files.scanner()?.ping().await.err();
+        Some((files.settings().scanner.clone(), failure.map(|error| error.to_string())))
+    };
+    let (written, scanner) = tokio::join!(files.probe(), scanner);
+    UploadFacts {
+        url: files.settings().url.clone(),
+        is_unshared: files.is_unshared(),
+        failure: written.err().map(|error| error.for_operators()),
+        scanner,
+    }
+}

@@ -1,0 +1,8 @@
+#![doc = include_str!("../README.md")]
+
+pub mod avatars;
+pub mod backup_runs;
+pub mod doctor;
+pub mod meters;
+pub mod node_status;
+pub mod state;

@@ -1,0 +1,68 @@
+//! Timeouts for a node's responses, and the notice shown while a command waits.
+
+use std::{fmt, pin::pin, time::Duration};
+
+use hubbub_base::{failure::Failure, output};
+use ratatui::crossterm::terminal::is_raw_mode_enabled;
+use tokio::time::timeout;
+
+/// Delay before telling the user what the command is waiting for.
+const NOTICE_AFTER: Duration = Duration::from_secs(5);
+/// Response timeout: `doctor` takes 20 s when a store hangs, and 7 s while shards move.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
+
+/// Waits up to [`ANSWERS_WITHIN`] for a response from `node`.
+///
+/// # Errors
+/// [`Failure::NotRunning`] on timeout, or the response's own error.
+pub(super) async fn answer<T>(
+    node: impl fmt::Display,
+    answer: impl Future<Output = Result<T, Failure>>,
+) -> Result<T, Failure> {
+    let answered = timeout(ANSWERS_WITHIN, with_notice(&node, answer)).await;
+    answered.unwrap_or_else(|_| {
+        Err(Failure::NotRunning(format!(
+            "{node} takes connections and has not answered for {} s: see whether its process is stopped or its machine \
+             overloaded, and what its log says",
+            ANSWERS_WITHIN.as_secs()
+        )))
+    })
+}
+
+/// Waits without a limit, and says so after [`NOTICE_AFTER`].
+pub(crate) async fn with_notice<T>(node: impl fmt::Display, answer: impl Future<Output = T>) -> T {
+    let mut answer = pin!(answer);
+    if let Ok(answered) = timeout(NOTICE_AFTER, &mut answer).await {
+        return answered;
+    }
+    // `top` uses the whole screen and shows its own notice.
+    if !is_raw_mode_enabled().unwrap_or(false) {
+        output::to_stderr(&format!("({node} has not answered yet: still waiting)"));
+    }
+    answer.await
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::{Instant, sleep};
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_node_that_never_answers_is_given_up() {
+        let begun = Instant::now();
+        let failure = answer("the node of ./data", std::future::pending::<Result<(), Failure>>()).await;
+        let failure = failure.expect_err("it never answers");
+        assert_eq!((failure.exit_code(), begun.elapsed()), (3, ANSWERS_WITHIN));
+        assert!(failure.to_string().starts_with("the node of ./data takes connections"), "{failure}");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn one_that_takes_its_time_is_waited_for() {
+        let late = async {
+            sleep(ANSWERS_WITHIN - Duration::from_secs(1)).await;
+            Ok("well")
+        };
+        assert!(matches!(answer("it", late).await, Ok("well")));
+    }
+}

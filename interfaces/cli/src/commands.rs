@@ -1,0 +1,220 @@
+//! The command line.
+
+pub mod at;
+pub mod backup;
+pub mod bar;
+pub mod chat;
+pub mod cluster;
+pub mod community;
+pub mod config;
+pub mod doctor;
+mod examples;
+pub mod export;
+pub mod file;
+pub mod form;
+pub mod health;
+pub mod import;
+mod interrupted;
+pub mod job;
+pub mod join;
+pub mod log_level;
+pub mod metrics;
+pub mod node_link;
+mod paging;
+pub mod people;
+pub mod room;
+pub mod search;
+pub mod security;
+pub mod serve;
+pub mod store;
+pub mod target;
+pub mod token;
+pub mod top;
+pub mod user;
+
+use std::{fs, path::PathBuf};
+
+use clap::{Parser, Subcommand};
+use hubbub_base::{config::PartialConfig, failure::Failure, output};
+use hubbub_client::trust;
+use hubbub_storage::ErrorChain;
+use hubbub_textfile as textfile;
+
+use self::target::DATA_DIR;
+
+/// A chat cluster for large communities.
+#[derive(Debug, Parser)]
+#[command(name = "hubbub", version, about, after_help = format!("{}\n\n{EXIT_CODES}", examples::ALL))]
+pub struct Cli {
+    /// Where the node keeps its files.
+    #[arg(long, global = true, value_name = "DIR", default_value = DATA_DIR, env = "HUBBUB_DATA_DIR")]
+    pub data_dir: PathBuf,
+    /// A configuration file (`hubbub.toml`).
+    #[arg(long, global = true, value_name = "FILE", env = "HUBBUB_CONFIG")]
+    pub config: Option<PathBuf>,
+    /// A file of certificates in PEM: trust nodes that show one signed by them, and no others.
+    #[arg(long, global = true, value_name = "FILE", env = "HUBBUB_CA")]
+    pub ca: Option<PathBuf>,
+    /// What to do.
+    #[command(subcommand)]
+    pub command: Command,
+}
+
+const EXIT_CODES: &str = "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 no node runs there, 4 refused, 5 not found, \
+                          6 conflict or in use, 7 damaged or from a newer version, 8 doctor found a fault";
+
+/// What to do.
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Run a node.
+    #[command(after_help = examples::SERVE)]
+    Serve(serve::Serve),
+    /// Found a cluster with this node, which is stopped, as its first member.
+    #[command(after_help = examples::INIT)]
+    Init(join::Init),
+    /// Make this node, which is stopped, a member of a cluster.
+    #[command(after_help = examples::JOIN)]
+    Join(join::Join),
+    /// Show the state of a running node, and of its cluster.
+    #[command(after_help = examples::STATUS)]
+    Status(cluster::Status),
+    /// Watch the cluster at work: nodes, shards, rates, queues, and the rooms that cost most.
+    #[command(after_help = examples::TOP)]
+    Top(top::Top),
+    /// Look at this node, running or not, and at its cluster, and say what is wrong and what to do.
+    #[command(after_help = examples::DOCTOR)]
+    Doctor(form::Form),
+    /// Say whether the node serves, and why not: exit code 0 when it does.
+    Health(form::Form),
+    /// List, drain and remove members.
+    Node(at::At<cluster::NodeCommand>),
+    /// List shards, and move one.
+    Shard(at::At<cluster::ShardCommand>),
+    /// Find a room, or those that cost most.
+    Room(at::At<room::RoomCommand>),
+    /// See and finish an upgrade of all nodes.
+    Upgrade(at::At<cluster::UpgradeCommand>),
+    /// Make, list and change accounts, on a running or a stopped node.
+    #[command(after_help = examples::USER)]
+    User(user::User),
+    /// List communities, and give one another owner, on a running or a stopped node.
+    #[command(after_help = examples::COMMUNITY)]
+    Community(community::Community),
+    /// Make, list and revoke tokens: those that let nodes join the cluster, and those of accounts, for programs.
+    #[command(after_help = examples::TOKEN)]
+    Token(token::TokenCommand),
+    /// List, scan and remove uploaded files, on a running or a stopped node.
+    #[command(after_help = file::EXAMPLES)]
+    File(file::Files),
+    /// Show, retry and cancel background jobs, on a running or a stopped node.
+    #[command(after_help = job::EXAMPLES)]
+    Job(job::Jobs),
+    /// Import an export of Slack, Discord, Mattermost and others, or an archive, on a running or a stopped node.
+    #[command(after_help = examples::IMPORT)]
+    Import(import::Import),
+    /// List imported people, and let members claim them, on a running or a stopped node.
+    #[command(after_help = people::EXAMPLES)]
+    People(people::People),
+    /// Read the security log and check that it was not changed, on a running or a stopped node.
+    #[command(after_help = security::AUDIT_EXAMPLES)]
+    Audit(security::Audit),
+    /// Replace the keys that sign access tokens, on a running or a stopped node.
+    #[command(after_help = security::KEYS_EXAMPLES)]
+    Keys(security::Keys),
+    /// Back up a node's whole store, running or stopped, and restore it.
+    #[command(subcommand, after_help = backup::EXAMPLES)]
+    Backup(backup::BackupCommand),
+    /// Move the data of a stopped node to another store, or upgrade the store's format.
+    #[command(subcommand, after_help = examples::STORE)]
+    Store(store::StoreCommand),
+    /// Export a community with its files and pages, or as an archive, of a running or a stopped node.
+    #[command(after_help = examples::EXPORT)]
+    Export(export::Export),
+    /// Show what can be set, what is set, and whether it can be used.
+    #[command(subcommand, after_help = examples::CONFIG)]
+    Config(config::ConfigCommand),
+    /// See how far the search index of a running node is, or make it again.
+    #[command(after_help = examples::SEARCH)]
+    Search(search::Search),
+    /// Show or change which lines a running node writes to its log.
+    #[command(after_help = examples::LOG_LEVEL)]
+    LogLevel(log_level::LogLevel),
+    /// Print what the metrics of a node mean.
+    #[command(subcommand)]
+    Metrics(metrics::MetricsCommand),
+    /// Talk from a terminal.
+    #[command(after_help = examples::CHAT)]
+    Chat(chat::Chat),
+    /// Print a script that completes these commands in a shell.
+    Completions {
+        /// Which shell.
+        shell: clap_complete::Shell,
+    },
+}
+
+impl Cli {
+    /// Runs the command.
+    ///
+    /// # Errors
+    /// One sentence and an exit code.
+    pub async fn run(self) -> Result<(), Failure> {
+        Box::pin(self.execute()).await
+    }
+
+    async fn execute(self) -> Result<(), Failure> {
+        if let Some(file) = &self.ca {
+            let pem = fs::read(file).map_err(|error| Failure::unread(file, &error))?;
+            let wrong = |error| Failure::Failed(ErrorChain(&error).to_string());
+            trust::only_pem(&textfile::plain(pem), file).map_err(wrong)?;
+        }
+        let loaded = || PartialConfig::read(self.config.as_deref());
+        let paths = join::NodePaths { data_dir: &self.data_dir, file: self.config.as_deref() };
+        match self.command {
+            Command::Chat(chat) => chat.run(&self.data_dir, loaded).await,
+            Command::Completions { shell } => {
+                let mut script = Vec::new();
+                clap_complete::generate(
+                    shell,
+                    &mut <Self as clap::CommandFactory>::command(),
+                    "hubbub",
+                    &mut script,
+                );
+                output::line(&String::from_utf8_lossy(&script));
+                Ok(())
+            }
+            Command::Config(command) => command.run(self.config.as_deref()).await,
+            Command::LogLevel(options) => options.run(&self.data_dir).await,
+            Command::Metrics(command) => {
+                command.run();
+                Ok(())
+            }
+            Command::Search(command) => command.run(&self.data_dir).await,
+            Command::Serve(options) => options.run(&self.data_dir, loaded()).await,
+            Command::Init(options) => options.run(paths, &loaded().finish()?).await,
+            Command::Join(options) => options.run(paths, &loaded().finish()?).await,
+            Command::Status(options) => options.run(&self.data_dir).await,
+            Command::Top(top) => Box::pin(top.run(&self.data_dir)).await,
+            Command::Health(form) => health::run(&self.data_dir, form).await,
+            Command::Doctor(form) => doctor::run(&self.data_dir, loaded, form).await,
+            Command::Node(command) => command.run(&self.data_dir).await,
+            Command::Shard(command) => command.run(&self.data_dir).await,
+            Command::Room(command) => command.run(&self.data_dir).await,
+            Command::Upgrade(command) => command.run(&self.data_dir).await,
+            Command::User(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Community(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Job(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::File(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Token(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::People(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Audit(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Keys(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Import(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Backup(command) => Box::pin(command.run(&self.data_dir, &loaded().finish()?)).await,
+            Command::Store(command) => command.run(&self.data_dir, loaded).await,
+            Command::Export(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,214 @@
+//! `hubbub status`, `node`, `shard` and `upgrade`: manage the cluster through any running member.
+
+mod named;
+mod status;
+mod view;
+
+use std::{path::Path, time::Duration};
+
+use clap::{Args, Subcommand};
+use hubbub_api::admin::{
+    Shard,
+    nodes::{Finalize, MemberView, MoveShard, WishView},
+};
+use hubbub_base::{config::units, failure::Failure, output};
+use serde::Serialize;
+pub use status::Status;
+use tokio::time::Instant;
+
+use self::view::{table, view};
+use super::{at::At, form::Form, paging::all};
+use crate::admin_link::AdminLink;
+
+/// How long to wait for something that takes time.
+#[derive(Debug, Clone, Args)]
+pub struct Wait {
+    /// Return when it is over, and not when it has begun.
+    #[arg(long)]
+    pub wait: bool,
+    /// How long to wait: exit code 1 after that, and it goes on.
+    #[arg(long, default_value = "10min", value_name = "TIME")]
+    pub timeout: String,
+    /// Print JSON.
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// What to do with members.
+#[derive(Debug, Subcommand)]
+pub enum NodeCommand {
+    /// List the members.
+    List(Form),
+    /// Let a node hand over everything it orders; it stays a member.
+    Drain(OfNode),
+    /// Take a drain back.
+    Undrain(OfNode),
+    /// Drain a node and end its membership for ever; its certificate is refused from then on.
+    Remove(OfNode),
+}
+
+/// A member, and how long to wait.
+#[derive(Debug, Args)]
+pub struct OfNode {
+    /// Its name or its number, as `node list` shows them.
+    pub node: String,
+    /// Waiting.
+    #[command(flatten)]
+    pub wait: Wait,
+}
+
+/// What to do with shards.
+#[derive(Debug, Subcommand)]
+pub enum ShardCommand {
+    /// List the shards, and who orders each.
+    List(Form),
+    /// Move a shard to another node.
+    Move(Move),
+}
+
+/// Options of `shard move`.
+#[derive(Debug, Args)]
+pub struct Move {
+    /// Its number.
+    pub shard: u32,
+    /// The node that shall order it: its name or its number.
+    #[arg(long, value_name = "NODE")]
+    pub to: String,
+    /// Waiting.
+    #[command(flatten)]
+    pub wait: Wait,
+}
+
+/// What to do with versions.
+#[derive(Debug, Subcommand)]
+pub enum UpgradeCommand {
+    /// Show which formats the members speak, and which one is used.
+    Status(Form),
+    /// Let every node use the newest format that all speak; the release before cannot come back after that.
+    Finalize(Form),
+}
+
+/// Requests a change; with `--wait`, repeats the request until the change is complete.
+async fn request_change(
+    link: &AdminLink,
+    path: &str,
+    body: &(impl Serialize + Sync),
+    wait: &Wait,
+    what: &str,
+) -> Result<(), Failure> {
+    let wrong = || Failure::Usage(format!("--timeout `{}` is no time such as `30s` or `10min`", wait.timeout));
+    let patience: Duration = units::time(&wait.timeout).ok_or_else(wrong)?;
+    let deadline = Instant::now() + patience;
+    let mut wished: WishView = link.post(path, body).await?;
+    while wait.wait && !wished.done {
+        if Instant::now() >= deadline {
+            return Err(Failure::Failed(format!(
+                "{what} is not over after {}; it goes on: `hubbub status` shows how far it is",
+                wait.timeout
+            )));
+        }
+        wished = link.post(path, body).await?;
+    }
+    if wait.json {
+        return output::json(&wished);
+    }
+    output::line(&format!("{what} {}", if wished.done { "is done" } else { "goes on: `hubbub status` shows it" }));
+    Ok(())
+}
+
+impl At<NodeCommand> {
+    /// Runs the command.
+    ///
+    /// # Errors
+    /// The documented failures.
+    pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
+        let (command, link) = self.connect(data_dir).await?;
+        let (options, verb, what) = match command {
+            NodeCommand::List(form) => {
+                let view = view(&link).await?;
+                return if form.json {
+                    output::json(&view.members)
+                } else {
+                    output::line(&table(&view));
+                    if let Some(waits_for) = &view.waits_for {
+                        output::to_stderr(&format!("nothing is decided at the moment: {waits_for}"));
+                    }
+                    Ok(())
+                };
+            }
+            NodeCommand::Drain(options) => (options, "drain", "the drain"),
+            NodeCommand::Undrain(options) => (options, "undrain", "taking back the drain"),
+            NodeCommand::Remove(options) => (options, "remove", "the removal"),
+        };
+        let named = named::member(&view(&link).await?, &options.node)?;
+        let path = format!("/v1/admin/cluster/nodes/{}/{verb}", named.node);
+        request_change(&link, &path, &serde_json::json!({}), &options.wait, &format!("{what} of {named}")).await
+    }
+}
+
+impl At<ShardCommand> {
+    /// Runs the command.
+    ///
+    /// # Errors
+    /// The documented failures.
+    pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
+        let (command, link) = self.connect(data_dir).await?;
+        match command {
+            ShardCommand::List(form) => {
+                let shards: Vec<Shard> = all(&link, "/v1/admin/shards").await?;
+                if form.json {
+                    return output::json(&shards);
+                }
+                let row = |shard: &Shard| {
+                    let Shard { shard, owner, epoch, head } = shard;
+                    vec![shard.0.to_string(), owner.to_string(), epoch.0.to_string(), head.0.to_string()]
+                };
+                let rows: Vec<_> = shards.iter().map(row).collect();
+                output::line(&output::table(&["SHARD", "NODE", "EPOCH", "EVENTS"], &rows));
+                Ok(())
+            }
+            ShardCommand::Move(options) => {
+                let path = format!("/v1/admin/cluster/shards/{}/move", options.shard);
+                let to = named::member(&view(&link).await?, &options.to)?;
+                let body = MoveShard { to: to.node };
+                let what = format!("the move of shard {} to {to}", options.shard);
+                request_change(&link, &path, &body, &options.wait, &what).await
+            }
+        }
+    }
+}
+
+impl At<UpgradeCommand> {
+    /// Runs the command.
+    ///
+    /// # Errors
+    /// The documented failures.
+    pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
+        let (command, link) = self.connect(data_dir).await?;
+        let view = view(&link).await?;
+        match command {
+            UpgradeCommand::Status(form) if form.json => output::json(&serde_json::json!({
+                "version": view.version, "version_possible": view.version_possible, "members": view.members,
+            })),
+            UpgradeCommand::Status(_) => {
+                let row = |member: &MemberView| {
+                    let spoken = format!("{} to {}", member.version_min, member.version_max);
+                    vec![member.node.to_string(), member.name.clone(), member.state.clone(), spoken]
+                };
+                output::line(&format!("format {} is used; all speak {}", view.version, view.version_possible));
+                let rows: Vec<_> = view.members.iter().map(row).collect();
+                output::line(&output::table(&["NODE", "NAME", "STATE", "FORMATS"], &rows));
+                Ok(())
+            }
+            UpgradeCommand::Finalize(form) => {
+                let body = Finalize { version: view.version_possible };
+                let done: WishView = link.post("/v1/admin/cluster/finalize", &body).await?;
+                if form.json {
+                    return output::json(&done);
+                }
+                output::line(&format!("format {} is used from now on", body.version));
+                Ok(())
+            }
+        }
+    }
+}

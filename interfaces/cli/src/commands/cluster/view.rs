@@ -1,0 +1,44 @@
+//! Reads the cluster's members and prints them as a table.
+
+use hubbub_api::admin::nodes::{ClusterView, MemberView};
+use hubbub_base::{failure::Failure, output};
+use hubbub_protocol::ids::NodeId;
+
+use crate::admin_link::AdminLink;
+
+pub(super) async fn view(link: &AdminLink) -> Result<ClusterView, Failure> {
+    link.get("/v1/admin/cluster").await
+}
+
+pub(super) fn row(member: &MemberView, leader: Option<NodeId>) -> Vec<String> {
+    let part = match (leader == Some(member.node), member.votes) {
+        (true, _) => "leads",
+        (_, true) => "votes",
+        _ if member.stands_by => "stands by",
+        _ => "",
+    };
+    let trouble = match (&member.fault, member.storage_ok) {
+        (Some(fault), _) => fault.clone(),
+        (None, Some(false)) => "its store takes no writes".to_owned(),
+        _ => String::new(),
+    };
+    let shards = member.shards.to_string();
+    let text = |text: &str| text.to_owned();
+    vec![
+        member.node.to_string(),
+        text(&member.name),
+        text(&member.state),
+        text(part),
+        shards,
+        text(&member.zone),
+        member.addresses.join(" "),
+        trouble,
+    ]
+}
+
+const HEADS: [&str; 8] = ["NODE", "NAME", "STATE", "PART", "SHARDS", "ZONE", "ADDRESS", "TROUBLE"];
+
+pub(super) fn table(view: &ClusterView) -> String {
+    let rows: Vec<_> = view.members.iter().map(|member| row(member, view.leader)).collect();
+    output::table(&HEADS, &rows)
+}

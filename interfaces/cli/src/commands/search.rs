@@ -1,0 +1,57 @@
+//! `hubbub search`: shows the status of a running node's search index, or rebuilds it.
+
+use std::path::Path;
+
+use clap::{Args, Subcommand};
+use hubbub_base::{failure::Failure, output};
+use hubbub_search_service::SearchStatus;
+
+use super::{form::Form, target::NodeTarget};
+
+const PATH: &str = "/v1/admin/search";
+
+/// The search index of a node.
+#[derive(Debug, Args)]
+pub struct Search {
+    /// Which node.
+    #[command(flatten)]
+    pub reach: NodeTarget,
+    /// What to do.
+    #[command(subcommand)]
+    pub command: SearchCommand,
+}
+
+/// What to do with the index.
+#[derive(Debug, Subcommand)]
+pub enum SearchCommand {
+    /// Say how many messages can be found, and how much is still to be indexed.
+    Status(Form),
+    /// Forget the index and make it again, while the node serves.
+    Rebuild(Form),
+}
+
+impl Search {
+    /// Runs the command.
+    ///
+    /// # Errors
+    /// No node is running there, or the caller lacks permission.
+    pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
+        let (link, _) = self.reach.running(data_dir, "start it with `hubbub serve`").await?;
+        let (status, form): (SearchStatus, Form) = match self.command {
+            SearchCommand::Status(form) => (link.get(PATH).await?, form),
+            SearchCommand::Rebuild(form) => {
+                let status = link.post(&format!("{PATH}/rebuild"), &serde_json::json!({})).await?;
+                if !form.json {
+                    output::line("the index is made again; `hubbub search status` says how far it is");
+                    return Ok(());
+                }
+                (status, form)
+            }
+        };
+        if form.json {
+            return output::json(&status);
+        }
+        output::line(&status.described());
+        Ok(())
+    }
+}

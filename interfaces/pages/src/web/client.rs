@@ -1,0 +1,84 @@
+//! The web client: one page for all of its addresses, and the files that it loads.
+
+use std::{
+    collections::HashMap,
+    env, fs,
+    path::{Component, Path, PathBuf},
+    sync::Arc,
+};
+
+use bytes::Bytes;
+
+use super::asset::{Asset, CODINGS};
+
+/// What the client may do: load from here, connect to here, and nothing else. No text becomes markup or the address of a
+/// script, but where the page's own policy, `default`, lets it.
+const POLICY: &str = "default-src 'self'; img-src 'self' blob: data:; media-src 'self' blob:; object-src 'none'; \
+                      form-action 'self'; base-uri 'none'; frame-ancestors 'none'; \
+                      require-trusted-types-for 'script'; trusted-types default";
+const PAGE: &str = "index.html";
+/// First parts of paths below which there is no address of the client: what is not there, is `not_found`.
+const NO_PAGES: [&str; 6] = ["assets", "c", "first", "js", "metrics", "v1"];
+
+/// Files by name, with `/` between the parts: `EMBEDDED`, which is empty when this build has no client.
+mod embedded {
+    include!(concat!(env!("OUT_DIR"), "/client.rs"));
+}
+
+/// Where the client's files are.
+#[derive(Debug)]
+pub(super) enum Client {
+    /// In the program.
+    Embedded(HashMap<&'static str, Arc<Asset>>),
+    /// In a folder that may be built again at any time, or not be there.
+    Folder(PathBuf),
+}
+
+impl Client {
+    /// What this build shows.
+    pub(super) fn of_this_build() -> Self {
+        if embedded::EMBEDDED.is_empty() && cfg!(debug_assertions) {
+            let built = || concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/dist").into();
+            return Self::Folder(env::var_os("HUBBUB_WEB_DIST").map_or_else(built, PathBuf::from));
+        }
+        Self::embedded(embedded::EMBEDDED)
+    }
+
+    pub(super) fn embedded(files: &[(&'static str, &'static [u8])]) -> Self {
+        let files: HashMap<_, _> = files.iter().copied().collect();
+        let form = |name: &str| files.get(name).map(|bytes| Bytes::from_static(bytes));
+        let is_whole = |name: &&&'static str| CODINGS.iter().all(|(_, ending)| !name.ends_with(ending));
+        let whole = files.keys().filter(is_whole);
+        Self::Embedded(whole.filter_map(|name| Some((*name, Arc::new(asset(name, form)?)))).collect())
+    }
+
+    /// What is at `path`: a file, or the page itself for whatever may be one of its addresses.
+    pub(super) fn asset_at(&self, path: &str) -> Option<Arc<Asset>> {
+        let name = path.strip_prefix('/')?;
+        self.file(name).or_else(|| if is_address(name) { self.file(PAGE) } else { None })
+    }
+
+    fn file(&self, name: &str) -> Option<Arc<Asset>> {
+        match self {
+            Self::Embedded(assets) => assets.get(name).cloned(),
+            Self::Folder(folder) => {
+                let is_below = Path::new(name).components().all(|part| matches!(part, Component::Normal(_)));
+                let read = |name: &str| fs::read(folder.join(name)).ok().map(Bytes::from);
+                if is_below { asset(name, read).map(Arc::new) } else { None }
+            }
+        }
+    }
+}
+
+/// The file `name` with its compressed forms, which stand beside it.
+fn asset(name: &str, read: impl Fn(&str) -> Option<Bytes>) -> Option<Asset> {
+    let compressed = CODINGS.map(|(_, ending)| read(&format!("{name}{ending}")));
+    Some(Asset::new(name, POLICY, read(name)?, compressed))
+}
+
+/// Whether the client may have a view there: it has none whose name ends as those of files do.
+fn is_address(name: &str) -> bool {
+    let mut parts = name.split('/');
+    let is_file = name.rsplit('/').next().is_some_and(|last| last.contains('.'));
+    !is_file && parts.next().is_none_or(|first| !NO_PAGES.contains(&first))
+}

@@ -1,0 +1,71 @@
+//! How long a connection is kept while it is idle.
+
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
+
+use super::*;
+use crate::config::NodeConfig;
+
+async fn ask(stream: &mut DuplexStream) -> usize {
+    // A connection that has ended takes nothing and gives nothing.
+    let _ = stream.write_all(b"GET /nowhere HTTP/1.1\r\nHost: here\r\n\r\n").await;
+    stream.read(&mut [0; 1_024]).await.unwrap_or(0)
+}
+
+/// A connection that is served with the default idle timeout.
+fn served(limit: &Arc<ConnectionLimit>) -> DuplexStream {
+    let (client, stream) = tokio::io::duplex(4_096);
+    let serving = Client {
+        remote: SocketAddr::from(([127, 0, 0, 1], 1)).into(),
+        proxies: Arc::default(),
+        limit: limit.clone(),
+        permit: limit.take().expect("a free one"),
+        idle_timeout: NodeConfig::default().edge.idle_timeout,
+        routes: Router::new(),
+        stopping: CancellationToken::new(),
+    };
+    tokio::spawn(serving.serve_http(stream));
+    client
+}
+
+async fn pass(seconds: u64) {
+    tokio::time::sleep(Duration::from_secs(seconds)).await;
+}
+
+/// Google's balancer keeps a connection for 600 s, and may send a request on it just before that.
+#[tokio::test(start_paused = true)]
+async fn an_idle_connection_is_kept_for_longer_than_common_proxies_keep_it() {
+    let limit = ConnectionLimit::new(10);
+    let mut client = served(&limit);
+    assert!(ask(&mut client).await > 0);
+    for _ in 0..3 {
+        pass(601).await;
+        assert!(ask(&mut client).await > 0, "it was ended");
+    }
+    pass(621).await;
+    assert_eq!((ask(&mut client).await, limit.in_use()), (0, 0), "it is kept for ever");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_connection_without_a_whole_first_request_is_not_kept_for_that_long() {
+    let limit = ConnectionLimit::new(10);
+    for sent in ["", "PRI * HT", "GET / HTTP/1.1\r\nHo"] {
+        let mut client = served(&limit);
+        client.write_all(sent.as_bytes()).await.expect("it is listened to");
+        pass(76).await;
+        assert_eq!(limit.in_use(), 0, "{sent:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn idle_connections_give_way_when_the_listener_is_nearly_full() {
+    let limit = ConnectionLimit::new(20);
+    let (mut idle, mut stalled, mut busy) = (served(&limit), served(&limit), served(&limit));
+    assert!(ask(&mut idle).await > 0 && ask(&mut stalled).await > 0 && ask(&mut busy).await > 0);
+    stalled.write_all(b"GET / HTTP/1.1\r\nHo").await.expect("it is listened to");
+    pass(200).await;
+    assert!(ask(&mut busy).await > 0);
+    let _others: Vec<_> = std::iter::from_fn(|| limit.take()).collect();
+    pass(6).await;
+    assert_eq!(limit.in_use(), 18, "two places are free again");
+    assert!(ask(&mut busy).await > 0);
+}

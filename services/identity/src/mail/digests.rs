@@ -1,0 +1,160 @@
+//! Digests: the unread mentions, replies and direct messages of those who have been absent.
+//!
+//! Somebody is absent while none of their devices has renewed its token, which an open page does every few minutes. The
+//! time of a digest is stored together with its job, so no message is in two.
+
+use std::{ops::Range, sync::Arc, time::Duration};
+
+use hubbub_actors::{Caller, answer::unless_refused};
+use hubbub_base::clock::millis;
+use hubbub_jobs::JobError;
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{RoomId, UserId},
+    markdown::{self, Named},
+    notification::NotificationLevel,
+    rest::InboxItem,
+    time::Timestamp,
+};
+use hubbub_storage::{OrUnavailable as _, Window, jobs::Job, mail::MailAddress};
+
+use super::{
+    Mailer,
+    addresses::STOP,
+    letter::{Letter, Quote},
+    payloads::Digest,
+    smtp::Smtp,
+    texts::Language,
+};
+
+const QUOTES_MAX: usize = 20;
+/// Quotes from all conversations, and from each.
+const CONVERSATIONS_MAX: usize = 10;
+const OF_CONVERSATION_MAX: usize = 3;
+const STOP_LIFE: Duration = Duration::from_secs(5 * 365 * 24 * 3_600);
+
+/// Addresses that are read at a time.
+const PAGE: usize = 100;
+
+impl Mailer {
+    /// Adds a job for each member who has been absent for long enough, and has missed something.
+    pub(super) async fn find_digests(self: Arc<Self>) -> Result<Option<Duration>, JobError> {
+        let long_ago = self.hub.now().plus_ms(-millis(self.digest_after).cast_signed());
+        // Those who do not fit stay due.
+        while self.has_space::<Digest>(PAGE).await? {
+            let due = self.hub.store().due_digests(long_ago, PAGE).await?;
+            for address in &due {
+                Box::pin(self.find_digest(address, long_ago)).await?;
+            }
+            if due.len() < PAGE {
+                break;
+            }
+        }
+        Ok(None)
+    }
+
+    async fn find_digest(&self, address: &MailAddress, long_ago: Timestamp) -> Result<(), Refusal> {
+        let (store, user, now) = (self.hub.store(), address.user, self.hub.now());
+        let seen = self.auth.sessions(user).await?.iter().filter(|one| !one.token).map(|one| one.used_at).max();
+        if let Some(seen) = seen.filter(|seen| *seen > long_ago) {
+            // Not looked at again before they can have been absent for long enough.
+            return store.set_digested(user, seen, None).await.or_unavailable();
+        }
+        let digest = Digest { user, time: address.digested_at..now };
+        let key = format!("{user} {}", address.digested_at.0);
+        let job = unless_refused(self.write_digest(&digest).await)?.map(|_| Job {
+            key,
+            user: Some(user),
+            ..self.hub.jobs().job(&digest)
+        });
+        store.set_digested(user, now, job.as_ref()).await.or_unavailable()
+    }
+
+    pub(super) async fn send_digest(self: Arc<Self>, digest: Digest) -> Result<(), JobError> {
+        self.send(Box::pin(self.write_digest(&digest)).await).await
+    }
+
+    async fn write_digest(&self, digest: &Digest) -> Result<(String, Letter), Refusal> {
+        let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(digest.user).await?);
+        let none = || Refusal::not_found("digest");
+        let to = self.confirmed(&user).await?.filter(|to| to.digests).ok_or_else(none)?;
+        let quotes = self.missed(user.id, digest.time.clone(), origin).await?;
+        if quotes.is_empty() {
+            return Err(none());
+        }
+        let ticket = self.auth.issue(STOP, &user.id, STOP_LIFE);
+        let stop = [format!("{origin}/mail#stop.{ticket}"), format!("{origin}/v1/mail/stop/{ticket}")];
+        let letter = Language::of(&to.language).digest(site, &user.name, format!("{origin}/inbox"), stop);
+        Ok((to.address, Letter { quotes, ..letter }))
+    }
+
+    /// What the user has not read of that time, and can still read.
+    async fn missed(&self, user: UserId, time: Range<Timestamp>, origin: &str) -> Result<Vec<Quote>, Refusal> {
+        let (store, mut quotes) = (self.hub.store(), Vec::new());
+        let (markers, own) =
+            (store.markers(user).await.or_unavailable()?, self.hub.directory().own_rooms(user).await?);
+        let conversations: Vec<RoomId> =
+            own.iter().filter(|room| room.community.is_none()).map(|room| room.id).collect();
+        let levels = store.levels_of(&[user], &conversations).await.or_unavailable()?;
+        let is_muted = |room| {
+            levels
+                .iter()
+                .any(|one| one.room == room && one.level == NotificationLevel::None && one.is_active(time.end))
+        };
+        let read = |room: RoomId| markers.get(&room).copied().unwrap_or_default();
+        let heads = conversations.iter().copied().zip(store.heads(&conversations).await.or_unavailable()?);
+        for (room, _) in heads.filter(|(room, head)| *head > read(*room) && !is_muted(*room)) {
+            if quotes.len() >= CONVERSATIONS_MAX {
+                break;
+            }
+            for message in
+                store.messages(room, Window::Newest, OF_CONVERSATION_MAX).await.or_unavailable()?.messages
+            {
+                let is_missed = message.seq > read(room)
+                    && message.by != user
+                    && !message.deleted
+                    && time.contains(&message.ts);
+                if is_missed && store.blockers(&[user], message.by).await.or_unavailable()?.is_empty() {
+                    quotes.push(
+                        self.quote(
+                            message.by,
+                            None,
+                            &message.text,
+                            format!("{origin}/rooms/{room}/{}", message.seq),
+                        )
+                        .await?,
+                    );
+                }
+            }
+        }
+        let (inbox, _) = self.hub.notifications().inbox(Caller::without_device(user), None, 50).await?;
+        for InboxItem { room_name, message, .. } in
+            inbox.into_iter().filter(|item| item.unread && time.contains(&item.ts))
+        {
+            if quotes.len() < QUOTES_MAX && !conversations.contains(&message.room) {
+                let url = format!("{origin}/rooms/{}/{}", message.room, message.seq);
+                quotes.push(self.quote(message.by, Some(&room_name), &message.text, url).await?);
+            }
+        }
+        Ok(quotes)
+    }
+
+    async fn quote(&self, by: UserId, room: Option<&str>, text: &str, url: String) -> Result<Quote, Refusal> {
+        let named = markdown::named_in(text)
+            .into_iter()
+            .filter_map(|named| if let Named::User(user) = named { Some(user) } else { None });
+        let people =
+            self.hub.store().users(&named.take(20).chain([by]).collect::<Vec<_>>()).await.or_unavailable()?;
+        let display =
+            |id: UserId| people.iter().find(|person| person.id == id).map(|person| person.display.clone());
+        let plain =
+            markdown::plain_text(text, |named| if let Named::User(user) = named { display(user) } else { None });
+        let mut text: String = plain.split_whitespace().collect::<Vec<_>>().join(" ");
+        if let Some((end, _)) = text.char_indices().nth(300) {
+            text.replace_range(end.., "…");
+        }
+        let heading =
+            display(by).into_iter().chain(room.map(|room| format!("#{room}"))).collect::<Vec<_>>().join(" · ");
+        Ok(Quote { heading, text, url })
+    }
+}

@@ -1,0 +1,234 @@
+//! The authorization code flow. Its state travels in a cookie as a ticket, so any node can finish what another began.
+
+use std::{sync::Arc, time::Duration};
+
+use hubbub_actors::secrets;
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::{DeviceId, UserId},
+    time::Timestamp,
+};
+use reqwest::{Method, RequestBuilder, Url, header};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::{
+    Oidc, Outcome, Subject,
+    provider::{Answer, Provider},
+    tokens::{Token, text},
+};
+use crate::auth::sessions::Device;
+
+/// How long somebody may take at the provider.
+pub const FLOW_LIFE: Duration = Duration::from_secs(900);
+/// How far the times of an ID token may be off. Its nonce shows that it is fresh.
+const LEEWAY_MS: i64 = 360_000;
+
+/// What a browser wants of a sign-in.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Purpose {
+    /// The path to go on to.
+    pub next: String,
+    /// An invite for a new account.
+    pub invite: Option<String>,
+    /// The account and the session that want to link the identity, instead of signing in.
+    pub link: Option<(UserId, DeviceId)>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Flow {
+    state: String,
+    nonce: String,
+    verifier: String,
+    redirect: String,
+    purpose: Purpose,
+}
+
+/// Where a provider sends people back to.
+#[must_use]
+pub fn redirect_uri(origin: &str, name: &str) -> String {
+    format!("{origin}/v1/auth/oidc/{name}/callback")
+}
+
+fn refused(message: &str) -> Refusal {
+    Refusal::new(ErrorCode::Unauthorized, message)
+}
+
+impl Provider {
+    /// Offers a code to the token endpoint.
+    pub(super) async fn exchange(
+        &self,
+        endpoints: &Value,
+        code: &str,
+        redirect: &str,
+        verifier: &str,
+    ) -> Result<Answer, String> {
+        let (id, secret) = (&*self.settings.given.client_id, &*self.settings.given.client_secret.0);
+        let methods = endpoints["token_endpoint_auth_methods_supported"].as_array();
+        let is_basic = !secret.is_empty() && methods.is_none_or(|all| all.contains(&json!("client_secret_basic")));
+        let mut form = vec![
+            ("grant_type", "authorization_code"),
+            ("code", code),
+            ("redirect_uri", redirect),
+            ("code_verifier", verifier),
+        ];
+        form.extend(
+            [("client_id", id), ("client_secret", secret)]
+                .into_iter()
+                .filter(|(_, value)| !is_basic && !value.is_empty()),
+        );
+        let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
+        let fill = |request: RequestBuilder| {
+            let request = if is_basic { request.basic_auth(encoded(id), Some(encoded(secret))) } else { request };
+            request
+                .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
+                .body(serde_urlencoded::to_string(&form).unwrap_or_default())
+        };
+        self.ask(Method::POST, text(endpoints, "token_endpoint"), fill).await
+    }
+
+    /// The address at which a sign-in begins.
+    pub(super) fn authorization_url(
+        &self,
+        endpoints: &Value,
+        redirect: &str,
+        [state, nonce, verifier]: [&str; 3],
+    ) -> Option<Url> {
+        let parameters = [
+            ("response_type", "code"),
+            ("client_id", &self.settings.given.client_id),
+            ("redirect_uri", redirect),
+            ("scope", &self.settings.scopes),
+            ("state", state),
+            ("nonce", nonce),
+            ("code_challenge", &secrets::hash(verifier)),
+            ("code_challenge_method", "S256"),
+        ];
+        Url::parse_with_params(text(endpoints, "authorization_endpoint"), parameters)
+            .ok()
+            .filter(|url| url.scheme().starts_with("http"))
+    }
+
+    /// Logs what the operator has to mend, and returns the refusal for people.
+    fn fault(&self, why: &str) -> Refusal {
+        tracing::warn!("sign-in through {}: {why}", self.settings.name);
+        self.away()
+    }
+
+    async fn endpoints(self: &Arc<Self>, now: Timestamp) -> Result<Value, Refusal> {
+        self.known(now, |known| known.endpoints.is_ok()).await?.endpoints.clone().map_err(|why| self.fault(&why))
+    }
+}
+
+impl Oidc {
+    /// Begins a flow for a page at `origin`. Returns the address to go to, its state, and the ticket for the cookie.
+    pub async fn begin(
+        &self,
+        name: &str,
+        origin: &str,
+        purpose: Purpose,
+    ) -> Result<(String, String, String), Refusal> {
+        let provider = Some(self.provider(name)?).filter(|one| !one.settings.given.client_id.is_empty());
+        let provider = provider.ok_or_else(|| Refusal::not_found("provider"))?;
+        let endpoints = provider.endpoints(self.0.hub.now()).await?;
+        let (state, nonce, verifier) = (secrets::token(), secrets::token(), secrets::token() + &secrets::token());
+        let redirect = redirect_uri(origin, name);
+        let url = provider.authorization_url(&endpoints, &redirect, [&state, &nonce, &verifier]);
+        let url = url.ok_or_else(|| provider.fault("it names no `authorization_endpoint`"))?;
+        let flow = Flow { state: state.clone(), nonce, verifier, redirect, purpose };
+        Ok((url.into(), state, self.0.auth.issue(&format!("oidc {name}"), &flow, FLOW_LIFE)))
+    }
+
+    async fn subject_of(&self, provider: &Arc<Provider>, flow: &Flow, code: &str) -> Result<Subject, Refusal> {
+        let (endpoints, now) = (provider.endpoints(self.0.hub.now()).await?, self.0.hub.now());
+        let answer = provider
+            .exchange(&endpoints, code, &flow.redirect, &flow.verifier)
+            .await
+            .map_err(|why| provider.fault(&why))?;
+        match text(&answer.body, "error") {
+            "invalid_grant" | "bad_verification_code" => {
+                return Err(refused("this sign-in has expired or was used: begin again"));
+            }
+            "" if answer.status.is_success() => {}
+            error => return Err(provider.fault(&format!("its token endpoint answers {} {error:?}", answer.status))),
+        }
+        let info = match (text(&endpoints, "userinfo_endpoint"), text(&answer.body, "access_token")) {
+            ("", _) | (_, "") => Err("it returns no access token".to_owned()),
+            (url, token) => {
+                provider.ask(Method::GET, url, |request| request.bearer_auth(token)).await.map(|info| info.body)
+            }
+        };
+        if provider.settings.is_github() {
+            let info = info.map_err(|why| provider.fault(&why))?;
+            let id =
+                info["id"].as_u64().ok_or_else(|| provider.fault("it does not say who has signed in"))?.to_string();
+            let claims =
+                json!({"preferred_username": info["login"], "name": info["name"], "picture": info["avatar_url"]});
+            return Ok(Subject::new(provider, provider.settings.issuer.clone(), id, None, &claims));
+        }
+        let invalid = |why: &str| {
+            tracing::warn!("sign-in through {}: its ID token {why}", provider.settings.name);
+            refused("the provider's answer is not valid: begin again, or tell the operator")
+        };
+        let jwt = Token::read(text(&answer.body, "id_token"))
+            .ok_or_else(|| invalid("is missing: ask for the scope `openid`"))?;
+        let (issuer, known) =
+            provider.verify(&jwt, now).await?.ok_or_else(|| invalid("is not signed by the issuer's keys"))?;
+        let (client_id, verified) = (&provider.settings.given.client_id, &jwt.claims);
+        let is_ours = verified.has_audience(client_id)
+            && verified.azp.as_ref().is_none_or(|party| party == client_id)
+            && verified.nonce.as_ref() == Some(&flow.nonce);
+        let id = verified
+            .sub
+            .clone()
+            .filter(|_| is_ours)
+            .ok_or_else(|| invalid("is for another client or another sign-in"))?;
+        if verified.exp.is_none_or(|end| known.local(end.ms()).plus_ms(LEEWAY_MS) <= now) {
+            return Err(invalid("has expired: check both clocks"));
+        }
+        // The ID token decides; the rest only adds to it.
+        let mut claims = info
+            .ok()
+            .filter(|info| info["sub"] == *id)
+            .and_then(|info| info.as_object().cloned())
+            .unwrap_or_default();
+        claims.extend(jwt.all_claims().as_object().cloned().unwrap_or_default());
+        if provider.settings.preset == "keycloak"
+            && let Some(access) = Token::read(text(&answer.body, "access_token")).map(|access| access.all_claims())
+        {
+            // Keycloak puts roles only there, unless it is told otherwise.
+            for name in ["realm_access", "resource_access"] {
+                claims.entry(name).or_insert_with(|| access[name].clone());
+            }
+        }
+        Ok(Subject::new(provider, issuer, id, verified.sid.clone(), &claims.into()))
+    }
+
+    /// Ends a flow, given the ticket from the cookie and what the provider has sent back. Returns the account as well.
+    pub async fn finish(
+        &self,
+        name: &str,
+        ticket: &str,
+        [state, code]: [&str; 2],
+        device: Device<'_>,
+    ) -> Result<(UserId, Outcome, String), Refusal> {
+        let provider = self.provider(name)?;
+        let flow = self.0.auth.redeem::<Flow>(&format!("oidc {name}"), ticket).filter(|flow| flow.state == state);
+        let flow =
+            flow.ok_or_else(|| refused("this sign-in has expired, or began in another browser: begin again"))?;
+        let subject = self.subject_of(provider, &flow, code).await?;
+        if !self.locks().try_lock(&flow.nonce, 2 * FLOW_LIFE).await? {
+            return Err(refused("this sign-in has expired or was used: begin again"));
+        }
+        let Purpose { next, invite, link } = flow.purpose;
+        if let Some((user, sid)) = link {
+            if !self.0.auth.is_signed_in(user, sid).await.unwrap_or(false) {
+                return Err(refused("you have signed out meanwhile: sign in, and begin again"));
+            }
+            return self.link(&subject, user).await.map(|()| (user, Outcome::Linked, next));
+        }
+        let user = self.account_of(&subject, invite).await?;
+        self.sync_roles(&subject, user.id).await?;
+        Ok((user.id, self.sign_in(&subject, &user, device).await?, next))
+    }
+}

@@ -1,0 +1,280 @@
+//! Which account a provider's subject has: finding it, making it, linking and unlinking it.
+
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+
+use hubbub_actors::{Caller, answer::unavailable, look_alike::look_alike, peers::Fact, secrets};
+use hubbub_base::config::{providers::role_rule, values::Registration};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::{CommunityId, DeviceId, UserId},
+    names, rest,
+    time::Timestamp,
+};
+use hubbub_storage::{OrUnavailable as _, facts::User};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::{
+    Oidc, Parts, Subject,
+    profile::{self, Profile},
+    provider::Provider,
+};
+use crate::{
+    auth::accounts::NewAccount,
+    credentials::{Kind, Stored},
+};
+
+const PICTURE_BYTES_MAX: usize = 4 << 20;
+const IDENTITIES_MAX: usize = 20;
+/// How long one node may take to make an account while others wait.
+const MAKING_LIFE: Duration = Duration::from_secs(10);
+
+/// A link from a subject to an account.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct Identity {
+    issuer: String,
+    /// What the provider calls the account.
+    account: String,
+    created_at: Timestamp,
+    /// The account that it belonged to before, and returns to when it is unlinked.
+    former: Option<UserId>,
+}
+
+impl Kind for Identity {
+    const KIND: &'static str = "identity";
+}
+
+fn name_of(issuer: &str, subject: &str) -> String {
+    secrets::hash(&json!([issuer.trim_end_matches('/'), subject]).to_string())
+}
+
+impl Subject {
+    fn identity(&self, now: Timestamp, former: Option<UserId>) -> Identity {
+        let Profile { email, preferred_username, name, .. } = &self.profile;
+        let account = names::beginning_of(
+            [email, preferred_username, name].into_iter().flatten().next().unwrap_or(&self.id),
+            "?",
+        );
+        Identity { issuer: self.issuer.clone(), account, created_at: now, former }
+    }
+}
+
+impl Oidc {
+    /// The identity of a subject. One under a former address of the provider is moved to the present one.
+    async fn identity(
+        &self,
+        provider: &Provider,
+        issuer: &str,
+        subject: &str,
+    ) -> Result<Option<Stored<Identity>>, Refusal> {
+        let (credentials, name) = (self.credentials(), name_of(issuer, subject));
+        if let Some(found) = credentials.get(&name).await? {
+            return Ok(Some(found));
+        }
+        for former in &provider.settings.given.former_issuers.0 {
+            if let Some(Stored { value, row }) = credentials.get::<Identity>(&name_of(former, subject)).await? {
+                credentials.add(&name, row.user, &Identity { issuer: issuer.to_owned(), ..value }, None).await?;
+                credentials.delete::<Identity>(&row.name).await?;
+                return credentials.get(&name).await;
+            }
+        }
+        Ok(None)
+    }
+
+    pub(super) async fn user_of(
+        &self,
+        provider: &Provider,
+        issuer: &str,
+        subject: &str,
+    ) -> Result<Option<UserId>, Refusal> {
+        Ok(self.identity(provider, issuer, subject).await?.and_then(|found| found.row.user))
+    }
+
+    /// The subject's account, which is made if the provider's registration allows it.
+    pub(super) async fn account_of(&self, subject: &Subject, invite: Option<String>) -> Result<User, Refusal> {
+        let making = format!("account of {}", name_of(&subject.issuer, &subject.id));
+        // A program's first requests arrive together, and on several nodes.
+        for _ in 0..100 {
+            if let Some(user) = self.user_of(&subject.provider, &subject.issuer, &subject.id).await? {
+                let disabled = || Refusal::new(ErrorCode::Forbidden, "this account is disabled: ask the operator");
+                return self
+                    .0
+                    .hub
+                    .store()
+                    .user(user)
+                    .await
+                    .or_unavailable()?
+                    .filter(|user| !user.disabled)
+                    .ok_or_else(disabled);
+            }
+            let registration = subject.provider.settings.registration;
+            if registration == Registration::Closed || registration == Registration::Invite && invite.is_none() {
+                let message = "you have no account here yet: open an invite, or sign in another way and link this one in your settings";
+                return Err(Refusal::new(ErrorCode::RegistrationClosed, message));
+            }
+            if self.locks().try_lock(&making, MAKING_LIFE).await? {
+                let (this, subject, invite, making) =
+                    (self.clone(), subject.clone(), invite.clone(), making.clone());
+                // In a task of its own, so that a client that disconnects leaves no account without its identity.
+                let made = tokio::spawn(async move {
+                    let made = Box::pin(this.make_account(&subject, invite)).await;
+                    this.locks().unlock(&making).await;
+                    made
+                });
+                made.await.unwrap_or_else(|_| Err(unavailable()))?;
+            } else {
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+        }
+        Err(unavailable())
+    }
+
+    /// The names for a new account. A display name that could pass for somebody else gets the account's name added.
+    async fn names_for(&self, given: &Profile) -> Result<(String, Option<String>), Refusal> {
+        let (store, wanted) = (self.0.hub.store(), profile::account_name(given));
+        let mut name = wanted.clone();
+        while name == "member" || store.user_by_name(&name).await.or_unavailable()?.is_some() {
+            name = format!("{wanted}-{}", rand::random_range(1_000..100_000));
+        }
+        let Some(display) = profile::display_name(given) else { return Ok((name, None)) };
+        let as_name: String = unicode_security::skeleton(&names::folded(&display)).collect();
+        let mut others = store.owners(None, 100).await.or_unavailable()?;
+        for candidate in [&wanted, &as_name, &names::folded(&display)] {
+            others.extend(store.user_by_name(candidate).await.or_unavailable()?);
+        }
+        let is_alike =
+            others.iter().any(|other| look_alike(&display, &other.display) || look_alike(&display, &other.name));
+        Ok((name.clone(), Some(if is_alike { format!("{display} ({name})") } else { display })))
+    }
+
+    async fn make_account(&self, subject: &Subject, invite: Option<String>) -> Result<(), Refusal> {
+        let Parts { auth, hub, .. } = &*self.0;
+        if self.user_of(&subject.provider, &subject.issuer, &subject.id).await?.is_some() {
+            return Ok(());
+        }
+        let (name, display) = self.names_for(&subject.profile).await?;
+        let account =
+            NewAccount { name, display, email: profile::email(&subject.profile), password: None, owner: false };
+        let (user, invite) =
+            auth.register(account, (subject.provider.settings.registration, invite.as_deref()), false).await?;
+        let identity = subject.identity(hub.now(), None);
+        self.credentials().add(&name_of(&subject.issuer, &subject.id), Some(user.id), &identity, None).await?;
+        auth.log().record(auth.log().event("account.created", Some(user.id), &subject.issuer)).await;
+        let (this, picture) = (self.clone(), subject.profile.picture.clone().unwrap_or_default());
+        // A slow picture follows the sign-in.
+        drop(
+            tokio::time::timeout(
+                Duration::from_secs(2),
+                tokio::spawn(async move { this.set_picture(user.id, &picture).await }),
+            )
+            .await,
+        );
+        match invite {
+            Some(invite) => hub.communities().admit_by(Caller::without_device(user.id), &invite).await.map(drop),
+            None => Ok(()),
+        }
+    }
+
+    async fn set_picture(&self, user: UserId, url: &str) -> Option<()> {
+        let picture = self.0.outgoing.fetch(url, "image/*", PICTURE_BYTES_MAX).await?;
+        let change = rest::UpdateMe {
+            avatar: Some(self.0.avatars.add(user, &picture.body).await?),
+            ..rest::UpdateMe::default()
+        };
+        self.0.auth.update(user, DeviceId::from_raw(0), change).await.ok()?;
+        self.0.hub.changed(vec![Fact::User(user)]).await;
+        Some(())
+    }
+
+    /// Gives and takes the roles that the provider's rules name. A rule that cannot be applied is logged.
+    pub(super) async fn sync_roles(&self, subject: &Subject, user: UserId) -> Result<(), Refusal> {
+        let (settings, log) = (&subject.provider.settings, self.0.auth.log());
+        let values = subject.roles.as_deref().unwrap_or_default();
+        let mut wanted: BTreeMap<(CommunityId, Option<&str>), bool> = BTreeMap::new();
+        for (value, community, role) in settings.given.roles.0.iter().filter_map(|rule| role_rule(rule)) {
+            *wanted.entry((community, role)).or_default() |= value == "*" || values.iter().any(|one| one == value);
+        }
+        for ((community, role), holds) in wanted {
+            let place = format!("{community}/{}", role.unwrap_or_default());
+            match Box::pin(self.0.hub.communities().provide_role(community, user, role, holds)).await {
+                Ok(true) => {
+                    log.record(log.event(
+                        if holds { "role.provided" } else { "role.withdrawn" },
+                        Some(user),
+                        &place,
+                    ))
+                    .await
+                }
+                Ok(false) => {}
+                Err(refusal) if refusal.retryable => return Err(refusal),
+                Err(refusal) => {
+                    tracing::warn!(user.id = %user, "`oidc.{}.roles`, {place}: {}", settings.name, refusal.message)
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Lets a subject sign in to `user` from now on, also if it has led to another account so far.
+    pub(super) async fn link(&self, subject: &Subject, user: UserId) -> Result<(), Refusal> {
+        let known = self.identity(&subject.provider, &subject.issuer, &subject.id).await?;
+        let owner = known.as_ref().and_then(|known| known.row.user);
+        if owner == Some(user) {
+            return Ok(());
+        }
+        if self.credentials().of::<Identity>(user).await?.len() >= IDENTITIES_MAX {
+            return Err(Refusal::new(ErrorCode::Conflict, "you have linked too many accounts: unlink one first"));
+        }
+        if let Some(owner) = owner {
+            // The provider alone must not take a way in from an account that asks for more.
+            let is_free = self.0.auth.enabled(owner).await.is_ok() && !self.0.auth.has_second_factor(owner).await?;
+            if !is_free {
+                return Err(Refusal::new(
+                    ErrorCode::Conflict,
+                    "this leads to another account here: sign in to that one and unlink it first",
+                ));
+            }
+            self.end_sessions_of(owner, &subject.issuer).await?;
+        }
+        let former = known.and_then(|known| known.value.former.or(owner)).filter(|former| *former != user);
+        let identity = subject.identity(self.0.hub.now(), former);
+        self.credentials().put(&name_of(&subject.issuer, &subject.id), Some(user), &identity, None).await?;
+        self.sync_roles(subject, user).await
+    }
+
+    pub async fn identities(&self, user: UserId) -> Result<Vec<rest::LinkedIdentity>, Refusal> {
+        let shown = |Stored { value: Identity { issuer, account, created_at, .. }, row }| {
+            let is_its = |provider: &&Arc<Provider>| {
+                provider.settings.issuer_of(&issuer, issuer.split('/').nth(3).unwrap_or_default()).is_some()
+            };
+            let provider = self
+                .0
+                .providers
+                .iter()
+                .find(is_its)
+                .map_or(issuer.clone(), |provider| provider.settings.label.clone());
+            rest::LinkedIdentity { id: row.name, provider, account, created_at }
+        };
+        Ok(self.credentials().of(user).await?.into_iter().map(shown).collect())
+    }
+
+    /// Removes a link and ends the sessions that began through its provider.
+    pub async fn unlink(&self, user: UserId, id: &str) -> Result<(), Refusal> {
+        let (auth, all) = (&self.0.auth, self.credentials().of::<Identity>(user).await?);
+        let Stored { value, .. } =
+            all.iter().find(|one| one.row.name == id).ok_or_else(|| Refusal::not_found("identity"))?;
+        if all.len() == 1 && !auth.has_password(user).await? && auth.passkeys(user).await?.is_empty() {
+            return Err(Refusal::new(
+                ErrorCode::Conflict,
+                "this is your only way to sign in: set a password or add a passkey first",
+            ));
+        }
+        match value.former {
+            Some(former) if auth.enabled(former).await.is_ok() => {
+                self.credentials().put(id, Some(former), &Identity { former: None, ..value.clone() }, None).await?;
+            }
+            _ => drop(self.credentials().delete::<Identity>(id).await?),
+        }
+        self.end_sessions_of(user, &value.issuer).await
+    }
+}

@@ -1,0 +1,384 @@
+//! The sessions that rest on a provider's: those of browsers, and one for its access tokens. They end together.
+
+use std::{sync::Arc, time::Duration};
+
+use hubbub_actors::{Caller, secrets};
+use hubbub_base::webhook_signature::signature;
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::{DeviceId, UserId},
+    rest,
+    time::Timestamp,
+};
+use hubbub_storage::{OrUnavailable as _, facts::User};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use super::{
+    Oidc, Outcome, Parts, Subject,
+    provider::Provider,
+    tokens::{NumericDate, Token, is_access_token_for, text},
+};
+use crate::{
+    auth::{Verified, VerifyError, sessions::Device, token::TokenError},
+    credentials::Kind,
+};
+
+/// How long an access token is accepted after its end.
+const EXPIRED_LEEWAY_MS: i64 = 30_000;
+/// How far ahead its beginning may be, and how old a logout may be.
+const CLOCK_LEEWAY_MS: i64 = 360_000;
+/// The life of the session for access tokens. A later token begins the next.
+const TOKENS_LIFE: Duration = Duration::from_secs(7 * 24 * 3_600);
+/// How long a link to the provider's session is kept after its last sign-in.
+const KEPT: Duration = Duration::from_secs(400 * 24 * 3_600);
+/// Browsers that can rest on one session at a provider. The oldest is signed out, since no logout could reach it.
+const BROWSERS_MAX: usize = 200;
+const CODE_LIFE: Duration = Duration::from_secs(600);
+const NEEDS_CODE: &str = "second factor";
+
+/// A session at a provider, or all of a subject's that have no id.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct ProviderSession {
+    issuer: String,
+    browsers: Vec<DeviceId>,
+    tokens: Option<DeviceId>,
+    /// Tokens from before this time are refused.
+    ended_at: Option<Timestamp>,
+    /// The same for all of the subject's tokens, whichever session they name.
+    all_ended_at: Option<Timestamp>,
+}
+
+impl Kind for ProviderSession {
+    const KIND: &'static str = "provider_session";
+}
+
+fn name_of(issuer: &str, subject: &str, sid: Option<&str>) -> String {
+    secrets::hash(&sid.map_or_else(|| json!([issuer, subject, ""]), |sid| json!([issuer, "", sid])).to_string())
+}
+
+/// A provider's notice that somebody has signed out.
+struct Logout<'a> {
+    /// The same for every repeat of the notice.
+    id: &'a str,
+    issuer: &'a str,
+    subject: Option<&'a str>,
+    /// The session that has ended; without one, all of the subject's have.
+    sid: Option<&'a str>,
+}
+
+/// The headers with which Clerk signs a webhook.
+#[derive(Debug, Clone, Copy)]
+pub struct SvixHeaders<'a> {
+    /// `svix-id`.
+    pub id: &'a str,
+    /// `svix-timestamp`.
+    pub timestamp: &'a str,
+    /// `svix-signature`.
+    pub signatures: &'a str,
+}
+
+impl Subject {
+    fn session_name(&self) -> String {
+        name_of(&self.issuer, &self.id, self.sid.as_deref())
+    }
+}
+
+impl Oidc {
+    async fn begin_session(
+        &self,
+        user: &User,
+        (name, issuer): (&str, &str),
+        device: Device<'_>,
+    ) -> Result<rest::SignedIn, Refusal> {
+        let (sid, signed) = self.0.auth.begin_session(user, device).await?;
+        let mut oldest = Vec::new();
+        let add = |session: &mut ProviderSession| {
+            issuer.clone_into(&mut session.issuer);
+            session.browsers.insert(0, sid);
+            oldest = session.browsers.split_off(BROWSERS_MAX.min(session.browsers.len()));
+            Ok(())
+        };
+        self.credentials().update(name, Some(user.id), Some(KEPT), add).await?;
+        self.end_devices(&oldest).await.map(|()| signed)
+    }
+
+    pub(super) async fn sign_in(
+        &self,
+        subject: &Subject,
+        user: &User,
+        device: Device<'_>,
+    ) -> Result<Outcome, Refusal> {
+        let name = subject.session_name();
+        if self.0.auth.has_second_factor(user.id).await? {
+            return Ok(Outcome::NeedsCode(rest::Secret(self.0.auth.issue(
+                NEEDS_CODE,
+                &(user.id, name, &subject.issuer),
+                CODE_LIFE,
+            ))));
+        }
+        Ok(Outcome::SignedIn(Box::new(self.begin_session(user, (&name, &subject.issuer), device).await?)))
+    }
+
+    /// Finishes a sign-in with the account's second factor.
+    pub async fn finish_with_code(
+        &self,
+        ticket: &str,
+        code: &str,
+        device: Device<'_>,
+    ) -> Result<rest::SignedIn, Refusal> {
+        let over = || Refusal::new(ErrorCode::Unauthorized, "this sign-in has expired or was used: begin again");
+        let (user, name, issuer): (UserId, String, String) =
+            self.0.auth.redeem(NEEDS_CODE, ticket).ok_or_else(over)?;
+        self.0.auth.check_second_factor(user, Some(code)).await?;
+        if !self.locks().try_lock(ticket, 2 * CODE_LIFE).await? {
+            return Err(over());
+        }
+        self.begin_session(&self.0.auth.enabled(user).await?, (&name, &issuer), device).await
+    }
+
+    /// Verifies an access token: one of a configured provider, or else one of ours.
+    ///
+    /// # Errors
+    /// [`VerifyError`].
+    pub async fn verify(&self, token: &str) -> Result<Verified, VerifyError> {
+        let Parts { providers, auth, hub, .. } = &*self.0;
+        if providers.is_empty() {
+            return auth.verify(token).await;
+        }
+        let digest: [u8; 32] = Sha256::digest(token).into();
+        let verified = match self.0.verified.get(&digest) {
+            Some(verified) => verified,
+            None => {
+                let Some(jwt) = Token::read(token).filter(|jwt| jwt.claims.iss != auth.config().issuer) else {
+                    return auth.verify(token).await;
+                };
+                let verified = Box::pin(self.verify_anew(&jwt)).await?;
+                self.0.verified.insert(digest, verified);
+                verified
+            }
+        };
+        if verified.expires_at <= hub.now() {
+            return Err(TokenError::Expired.into());
+        }
+        if auth.is_signed_in(verified.caller.user, verified.caller.device).await? {
+            Ok(verified)
+        } else {
+            Err(TokenError::Invalid.into())
+        }
+    }
+
+    async fn verify_anew(&self, jwt: &Token<'_>) -> Result<Verified, VerifyError> {
+        let (now, id) = (self.0.hub.now(), jwt.claims.sub.clone().ok_or(TokenError::Invalid)?);
+        let is_meant = |one: &&Arc<Provider>| {
+            one.issuer_of(jwt).is_some()
+                && is_access_token_for(&jwt, &one.settings.audience, &one.settings.given.client_id)
+        };
+        let provider = self.0.providers.iter().find(is_meant).ok_or(TokenError::Invalid)?;
+        let (issuer, known) = provider.verify(jwt, now).await?.ok_or(TokenError::Invalid)?;
+        let time = |claim: Option<NumericDate>| claim.map(|date| known.local(date.ms()));
+        let issued = time(jwt.claims.iat);
+        let expires_at = time(jwt.claims.exp).ok_or(TokenError::Invalid)?.plus_ms(EXPIRED_LEEWAY_MS);
+        if expires_at <= now {
+            return Err(TokenError::Expired.into());
+        }
+        if time(jwt.claims.nbf).max(issued) > Some(now.plus_ms(CLOCK_LEEWAY_MS)) {
+            return Err(TokenError::Invalid.into());
+        }
+        let subject = Subject::new(provider, issuer, id, jwt.claims.sid.clone(), &jwt.all_claims());
+        let name = subject.session_name();
+        // A session that was begun after an earlier one ended takes no tokens from before that end.
+        if let Some((caller, since)) = self.0.callers.get(&name)
+            && issued >= since
+            && self.0.auth.is_signed_in(caller.user, caller.device).await?
+        {
+            return Ok(Verified { caller, expires_at });
+        }
+        let (caller, since) = self.session_for_tokens(&subject, issued).await?;
+        self.0.callers.insert(name, (caller, since));
+        Ok(Verified { caller, expires_at })
+    }
+
+    /// The session for a subject's access tokens, and the time before which tokens are refused.
+    async fn session_for_tokens(
+        &self,
+        subject: &Subject,
+        issued: Option<Timestamp>,
+    ) -> Result<(Caller, Option<Timestamp>), VerifyError> {
+        let Parts { auth, hub, .. } = &*self.0;
+        let (user, name) = (self.account_of(subject, None).await?, subject.session_name());
+        if auth.has_second_factor(user.id).await? {
+            let message = "this account has a second factor: sign in here, or use a token for programs";
+            return Err(Refusal::new(ErrorCode::Unauthorized, message).into());
+        }
+        let record =
+            self.credentials().get::<ProviderSession>(&name).await?.map(|found| found.value).unwrap_or_default();
+        let whole = self.credentials().get::<ProviderSession>(&name_of(&subject.issuer, &subject.id, None)).await?;
+        let before = hub.store().sessions(record.tokens.as_slice()).await.or_unavailable()?.pop();
+        let since = record
+            .ended_at
+            .max(whole.and_then(|whole| whole.value.all_ended_at))
+            .max(before.as_ref().and_then(|one| one.ended_at));
+        if issued < since {
+            return Err(TokenError::Invalid.into());
+        }
+        if subject.roles.is_some() {
+            self.sync_roles(subject, user.id).await?;
+        }
+        if let Some(session) =
+            before.filter(|one| one.ended_at.is_none() && one.user == user.id && one.expires_at > hub.now())
+        {
+            return Ok((Caller { user: user.id, device: session.id }, since));
+        }
+        let (fresh, _) =
+            auth.make_token(&user, &subject.provider.settings.label, TOKENS_LIFE, Device::default()).await?;
+        let keep = |session: &mut ProviderSession| {
+            if session.tokens == record.tokens || session.tokens.is_none() {
+                (session.issuer, session.tokens, session.ended_at) =
+                    (subject.issuer.clone(), Some(fresh.id), session.ended_at.max(since));
+            }
+            Ok(())
+        };
+        let device =
+            self.credentials().update(&name, Some(user.id), Some(KEPT), keep).await?.tokens.unwrap_or(fresh.id);
+        if device == fresh.id {
+            auth.log().record(auth.log().event("sign_in.provider_token", Some(user.id), &subject.issuer)).await;
+        } else {
+            // Another request was first.
+            auth.end(fresh.id).await?;
+        }
+        Ok((Caller { user: user.id, device }, since))
+    }
+
+    /// Ends the sessions that rest on one of the provider's. `is_all` also refuses the subject's other tokens.
+    async fn end_session(&self, name: &str, with_browsers: bool, is_all: bool) -> Result<(), Refusal> {
+        let now = Some(self.0.hub.now());
+        let mark = |session: &mut ProviderSession| {
+            (session.ended_at, session.all_ended_at) = (now, if is_all { now } else { session.all_ended_at });
+            Ok(())
+        };
+        let ProviderSession { browsers, tokens, .. } =
+            self.credentials().update(name, None, Some(KEPT), mark).await?;
+        let ids: Vec<DeviceId> = browsers.into_iter().filter(|_| with_browsers).chain(tokens).collect();
+        self.end_devices(&ids).await
+    }
+
+    async fn end_devices(&self, ids: &[DeviceId]) -> Result<(), Refusal> {
+        for session in self
+            .0
+            .hub
+            .store()
+            .sessions(ids)
+            .await
+            .or_unavailable()?
+            .iter()
+            .filter(|session| session.ended_at.is_none())
+        {
+            self.0.auth.end(session.id).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn end_sessions_of(&self, user: UserId, issuer: &str) -> Result<(), Refusal> {
+        for found in self
+            .credentials()
+            .of::<ProviderSession>(user)
+            .await?
+            .iter()
+            .filter(|found| found.value.issuer == issuer)
+        {
+            self.end_session(&found.row.name, true, false).await?;
+        }
+        Ok(())
+    }
+
+    /// Stops accepting the providers' access tokens that are in use for an account.
+    pub async fn end_token_sessions(&self, user: UserId) -> Result<(), Refusal> {
+        for found in self
+            .credentials()
+            .of::<ProviderSession>(user)
+            .await?
+            .iter()
+            .filter(|found| found.value.tokens.is_some())
+        {
+            self.end_session(&found.row.name, false, false).await?;
+        }
+        Ok(())
+    }
+
+    /// Carries out a notice, once.
+    async fn signed_out(&self, provider: &Provider, logout: Logout<'_>) -> Result<(), Refusal> {
+        let Logout { id, issuer, subject, sid } = logout;
+        let once = format!("logout {issuer} {id}");
+        if !self.locks().try_lock(&once, Duration::from_secs(3_600)).await? {
+            return Ok(());
+        }
+        let ending = async {
+            let user = match subject {
+                Some(subject) => self.user_of(provider, issuer, subject).await?,
+                None => None,
+            };
+            if sid.is_some() {
+                self.end_session(&name_of(issuer, "", sid), true, false).await?;
+            } else if let Some(user) = user {
+                self.end_sessions_of(user, issuer).await?;
+            }
+            // What names no session may belong to this one.
+            if let Some(subject) = subject {
+                self.end_session(&name_of(issuer, subject, None), true, sid.is_none()).await?;
+            }
+            self.0.auth.log().record(self.0.auth.log().event("sign_out.provider", user, issuer)).await;
+            Ok(())
+        };
+        let ended = ending.await;
+        if ended.is_err() {
+            self.locks().unlock(&once).await;
+        }
+        ended
+    }
+
+    /// Back-channel logout, as OpenID Connect specifies it.
+    pub async fn logout(&self, name: &str, token: &str) -> Result<(), Refusal> {
+        let (provider, now) = (self.provider(name)?, self.0.hub.now());
+        let invalid =
+            || Refusal::field("logout_token", "this is no current logout token of that provider for this client");
+        let jwt = Token::read(token).ok_or_else(invalid)?;
+        let (issuer, known) = provider.verify(&jwt, now).await?.ok_or_else(invalid)?;
+        let (claims, subject, sid) = (&jwt.claims, jwt.claims.sub.as_deref(), jwt.claims.sid.as_deref());
+        let is_valid = claims.has_audience(&provider.settings.given.client_id)
+            && claims.events.as_ref().is_some_and(|events| events.logout.is_some())
+            && claims.nonce.is_none()
+            && claims.iat.is_some_and(|issued| (known.local(issued.ms()).0 - now.0).abs() <= CLOCK_LEEWAY_MS)
+            && subject.or(sid).is_some();
+        is_valid.then_some(()).ok_or_else(invalid)?;
+        self.signed_out(provider, Logout { id: jwt.signed, issuer: &issuer, subject, sid }).await
+    }
+
+    /// A webhook of Clerk, which has no back-channel logout.
+    pub async fn clerk_event(
+        &self,
+        name: &str,
+        SvixHeaders { id, timestamp, signatures }: SvixHeaders<'_>,
+        body: &[u8],
+    ) -> Result<(), Refusal> {
+        let (provider, seconds) = (self.provider(name)?, timestamp.parse::<i64>().unwrap_or_default());
+        let (secret, now) = (&provider.settings.given.webhook_secret.0, self.0.hub.now());
+        let expected = secrets::hash(&signature(secret, id, seconds, body));
+        let is_fresh = seconds.saturating_mul(1_000).abs_diff(now.0) <= CLOCK_LEEWAY_MS.unsigned_abs();
+        if secret.len() < 20 || !is_fresh || !signatures.split(' ').any(|one| secrets::hash(one) == expected) {
+            return Err(Refusal::new(
+                ErrorCode::Unauthorized,
+                format!("this is not signed with `oidc.{name}.webhook_secret`, or too old"),
+            ));
+        }
+        let event: Value = serde_json::from_slice(body).unwrap_or_default();
+        let field = |name: &str| event["data"][name].as_str().filter(|value| !value.is_empty());
+        let (subject, sid) = match text(&event, "type") {
+            "session.ended" | "session.removed" | "session.revoked" => (field("user_id"), field("id")),
+            "user.deleted" => (field("id"), None),
+            _ => return Ok(()),
+        };
+        self.signed_out(provider, Logout { id, issuer: &provider.settings.issuer, subject, sid }).await
+    }
+}

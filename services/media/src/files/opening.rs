@@ -1,0 +1,60 @@
+//! Turns the `[files]` settings into a storage and a key, or says what is wrong with them.
+
+use std::{path::Path, sync::Arc};
+
+use hubbub_base::{
+    config::{FileSettings, urls::bucket_of},
+    failure::Failure,
+};
+use hubbub_files::{
+    cloudfront::CloudFrontKey,
+    storage::{BucketSettings, Storage},
+};
+use hubbub_storage::ErrorChain;
+
+/// The folder for files within a data directory.
+pub const FOLDER: &str = "files";
+
+/// The storage that `files.url` names.
+///
+/// # Errors
+/// A sentence with the remedy.
+pub fn storage(data_dir: &Path, settings: &FileSettings) -> Result<Arc<Storage>, Failure> {
+    let own = data_dir.join(FOLDER);
+    let opened = match bucket_of(&settings.url) {
+        None => Storage::in_folder(if settings.url.is_empty() { &own } else { Path::new(&settings.url) }),
+        Some(_) if settings.access_key.is_empty() || settings.secret_key.0.is_empty() => {
+            let message = "`files.url` names a bucket: set `files.access_key` and `files.secret_key` too";
+            return Err(Failure::Usage(message.to_owned()));
+        }
+        Some((name, prefix)) => {
+            let FileSettings { endpoint, region, access_key, secret_key, .. } = settings.clone();
+            let (name, prefix) = (name.to_owned(), prefix.to_owned());
+            let bucket = BucketSettings { name, prefix, endpoint, region, access_key, secret_key: secret_key.0 };
+            Storage::in_bucket(&bucket, own.join("tmp"))
+        }
+    };
+    let why =
+        |error| std::error::Error::source(&error).map(|cause| ErrorChain(cause).to_string()).unwrap_or_default();
+    opened.map(Arc::new).map_err(|error| Failure::Usage(format!("`files.url` cannot be used: {}", why(error))))
+}
+
+/// The key for CloudFront, if one is set.
+///
+/// # Errors
+/// A sentence with the remedy.
+pub fn cloudfront_key(settings: &FileSettings) -> Result<Option<CloudFrontKey>, Failure> {
+    let (id, file) = (&settings.cloudfront_key_id, &settings.cloudfront_key_file);
+    if id.is_empty() && file.is_empty() {
+        return Ok(None);
+    }
+    if id.is_empty() || file.is_empty() || settings.cdn_url.is_empty() || bucket_of(&settings.url).is_none() {
+        let message = "CloudFront needs `files.cloudfront_key_id`, `files.cloudfront_key_file`, `files.cdn_url`, and a \
+                       bucket in `files.url`: set all four";
+        return Err(Failure::Usage(message.to_owned()));
+    }
+    let pem = std::fs::read(file).map_err(|error| Failure::unread(Path::new(file), &error))?;
+    let wrong =
+        || Failure::Usage(format!("{file} holds no private RSA key in PEM: make one with `openssl genrsa 2048`"));
+    CloudFrontKey::from_pem(id, &hubbub_textfile::plain(pem)).map(Some).ok_or_else(wrong)
+}

@@ -1,0 +1,54 @@
+//! Leaves room to the store on the disk that a backup shares with it: no message shall fail for a backup.
+
+use std::{
+    fs,
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+};
+
+use hubbub_base::disk::{Disk, free_bytes};
+
+/// What a backup leaves free.
+#[derive(Debug)]
+pub struct SpareRoom {
+    folder: PathBuf,
+    bytes: u64,
+}
+
+impl SpareRoom {
+    /// What a backup into `folder` leaves to the store on the disk `store`: `store.space_min`, or half of what is free
+    /// when that is less. Nothing when the folder is on another disk.
+    #[must_use]
+    pub fn beside(store: &Disk, folder: &Path) -> Option<Self> {
+        let device = |path: &Path| fs::metadata(path).map(|about| about.dev()).ok();
+        if device(folder)? != device(&store.path)? {
+            return None;
+        }
+        let bytes = store.space_min_bytes.min(free_bytes(folder)? / 2);
+        Some(Self { folder: folder.to_owned(), bytes })
+    }
+
+    /// Whether nothing more may be written.
+    #[must_use]
+    pub fn is_reached(&self) -> bool {
+        free_bytes(&self.folder).is_some_and(|free| free < self.bytes)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backup_leaves_half_of_what_is_free_or_what_was_set() {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let beside = |path: &Path, space_min_bytes| {
+            SpareRoom::beside(&Disk { path: path.to_owned(), space_min_bytes }, folder.path())
+        };
+        assert_eq!(beside(folder.path(), 5).map(|spare| spare.bytes), Some(5));
+        let half = beside(folder.path(), u64::MAX).expect("the same disk");
+        assert!(half.bytes < u64::MAX && !half.is_reached(), "{half:?}");
+        assert!(SpareRoom { bytes: u64::MAX, ..half }.is_reached());
+        assert!(beside(Path::new("/proc"), 5).is_none(), "another disk");
+    }
+}

@@ -1,0 +1,319 @@
+//! The backups of an installation: the last one, and when the next is due.
+//!
+//! The store records the last one of each [`Kind`], so all nodes know of them.
+
+use std::{
+    fmt,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use hubbub_base::config::{BackupSettings, NodeConfig, values::time_of_day};
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::NodeId,
+    time::Timestamp,
+};
+use hubbub_storage::{Store, StoreError, transfer::backup::BackupInfo};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+
+use super::{folder::FOLDER, plan::Plan, settings::about};
+
+/// Minimum age of the last backup before an owner may request another. Each takes disk space, and a requested
+/// backup prunes no older ones.
+const ASKED_AFTER_MS: u64 = 10 * 60 * 1_000;
+
+/// Node clocks differ by less than this. A backup dated further in the future was created while a clock was wrong,
+/// and is ignored for scheduling.
+const AHEAD_MS: i64 = 10 * 60 * 1_000;
+
+/// How a backup was made.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    /// Created according to `[backup]`: in its folder, encrypted, and followed by its command. The next one is
+    /// scheduled from it.
+    Routine,
+    /// Written to an explicitly given folder. It does not replace or postpone a routine backup.
+    Manual,
+}
+
+impl Kind {
+    /// The name under which the store keeps the last one.
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Routine => "last-backup",
+            Self::Manual => "last-manual-backup",
+        }
+    }
+}
+
+/// The last backup that was made.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct LastBackup {
+    /// The time of the snapshot.
+    pub cut: Timestamp,
+    /// Its file, on the machine of the node that made it.
+    pub file: String,
+    /// Its size.
+    pub bytes: u64,
+    /// The node.
+    pub node: NodeId,
+}
+
+/// A backup in progress.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RunningBackup {
+    /// When it started.
+    pub since: Timestamp,
+    /// Rows written so far.
+    pub rows: u64,
+    /// Total rows; 0 until they are counted.
+    pub rows_total: u64,
+}
+
+/// The backup status of an installation.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[schema(as = BackupStanding)]
+pub struct BackupStatus {
+    /// Whether the responding node is configured for scheduled backups.
+    pub scheduled: bool,
+    /// Whether it has a `folder`, `passphrase_file` or `command` for them, scheduled or not.
+    #[serde(default)]
+    pub configured: bool,
+    /// The last backup by any node.
+    pub last: Option<LastBackup>,
+    /// When the next one is due.
+    pub due: Option<Timestamp>,
+    /// Whether it is overdue.
+    pub missed: bool,
+    /// Why this node's last attempt, or the command after it, failed.
+    pub failure: Option<String>,
+    /// The backup in progress on the responding node.
+    #[serde(default)]
+    pub running: Option<RunningBackup>,
+}
+
+impl fmt::Display for BackupStatus {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.last {
+            Some(last) => write!(f, "the last backup is of {}", last.cut)?,
+            None => f.write_str("there is no backup yet")?,
+        }
+        if let Some(failure) = &self.failure {
+            return write!(f, ", and THE LAST TRY FAILED: {failure}; `hubbub doctor` says what to do");
+        }
+        match (self.due, self.missed) {
+            (Some(due), true) => write!(f, ", and ANOTHER WAS DUE at {due}: `hubbub doctor` says why"),
+            (Some(due), false) => write!(f, ", and the next is due at {due}"),
+            (None, _) => Ok(()),
+        }
+    }
+}
+
+/// The state of backups as a node knows it.
+#[derive(Debug)]
+pub struct Backups {
+    settings: BackupSettings,
+    folder: PathBuf,
+    about: BackupInfo,
+    since: Timestamp,
+    last: Mutex<Option<LastBackup>>,
+    last_manual: Mutex<Option<LastBackup>>,
+    failure: Mutex<Option<String>>,
+    running: Mutex<Option<RunningBackup>>,
+    requested: Notify,
+    /// Cancelled when the node stops creating backups.
+    pub stopped: CancellationToken,
+}
+
+impl Backups {
+    /// The initial state for a node that starts at `now` with `config` and `data_dir`.
+    #[must_use]
+    pub fn of(config: &NodeConfig, data_dir: &Path, now: Timestamp) -> Arc<Self> {
+        let settings = config.backup.clone();
+        let folder = match settings.folder.as_str() {
+            "" => data_dir.join(FOLDER),
+            // This path is passed to commands that run in a different working directory.
+            named => std::path::absolute(named).unwrap_or_else(|_| named.into()),
+        };
+        Arc::new(Self {
+            settings,
+            folder,
+            about: about(config, now),
+            since: now,
+            last: Mutex::default(),
+            last_manual: Mutex::default(),
+            failure: Mutex::default(),
+            running: Mutex::default(),
+            requested: Notify::new(),
+            stopped: CancellationToken::new(),
+        })
+    }
+
+    /// The node metadata for a backup created now.
+    #[must_use]
+    pub fn about(&self, now: Timestamp) -> BackupInfo {
+        BackupInfo { now, ..self.about.clone() }
+    }
+
+    /// The backup settings.
+    #[must_use]
+    pub const fn settings(&self) -> &BackupSettings {
+        &self.settings
+    }
+
+    /// Where the node puts them: `backup.folder`, or else `backups` in its data directory.
+    #[must_use]
+    pub fn folder(&self) -> &Path {
+        &self.folder
+    }
+
+    /// Requests a backup now.
+    ///
+    /// # Errors
+    /// `conflict` while one is in progress, `rate_limited` soon after the last one.
+    pub fn request(&self, now: Timestamp) -> Result<(), Refusal> {
+        let cut = self.last_cut(Kind::Routine, now).max(self.last_cut(Kind::Manual, now));
+        let age_ms = cut.map(|cut| now.ms_since(cut));
+        if let Some(left_ms) = age_ms.and_then(|age_ms| ASKED_AFTER_MS.checked_sub(age_ms)).filter(|left| *left > 0)
+        {
+            let message = "there is a backup of the last ten minutes; `hubbub backup create` makes one at any time";
+            return Err(Refusal::new(ErrorCode::RateLimited, message).after_ms(left_ms));
+        }
+        if !self.begin(now) {
+            return Err(Refusal::new(ErrorCode::Conflict, "a backup is being made"));
+        }
+        self.requested.notify_one();
+        Ok(())
+    }
+
+    /// Waits until a backup is requested. It is already marked as running when this returns.
+    pub async fn requested(&self) {
+        self.requested.notified().await;
+    }
+
+    /// Marks a backup as running; false if another is in progress.
+    #[must_use]
+    pub fn begin(&self, now: Timestamp) -> bool {
+        let mut running = self.running.lock();
+        let is_free = running.is_none();
+        running.get_or_insert(RunningBackup { since: now, rows: 0, rows_total: 0 });
+        is_free
+    }
+
+    /// Reports the progress of the running backup.
+    pub fn set_progress(&self, rows: u64, rows_total: u64) {
+        if let Some(running) = self.running.lock().as_mut() {
+            *running = RunningBackup { rows, rows_total, ..*running };
+        }
+    }
+
+    /// Records why the last attempt failed, or clears the failure.
+    pub fn set_failure(&self, failure: Option<String>) {
+        *self.failure.lock() = failure;
+    }
+
+    /// Lets the next one begin.
+    pub fn end(&self) {
+        *self.running.lock() = None;
+    }
+
+    const fn last_of(&self, kind: Kind) -> &Mutex<Option<LastBackup>> {
+        match kind {
+            Kind::Routine => &self.last,
+            Kind::Manual => &self.last_manual,
+        }
+    }
+
+    /// The time of the last backup, unless it is in the future.
+    fn last_cut(&self, kind: Kind, now: Timestamp) -> Option<Timestamp> {
+        let cut = self.last_of(kind).lock().as_ref().map(|last| last.cut);
+        cut.filter(|cut| *cut <= now.plus_ms(AHEAD_MS))
+    }
+
+    fn plan(&self) -> Plan {
+        Plan { every: self.settings.every, at: time_of_day(&self.settings.at) }
+    }
+
+    /// The current state, as far as this node knows.
+    #[must_use]
+    pub fn status(&self, now: Timestamp) -> BackupStatus {
+        // A backup dated in the future ranks lowest.
+        let newest = [Kind::Manual, Kind::Routine].into_iter().max_by_key(|kind| self.last_cut(*kind, now));
+        let last = newest.and_then(|kind| self.last_of(kind).lock().clone());
+        let BackupSettings { folder, passphrase_file, command, .. } = &self.settings;
+        let scheduled = !folder.is_empty();
+        let configured = scheduled || !passphrase_file.is_empty() || !command.is_empty();
+        // The node may have started while its clock was ahead.
+        let due = scheduled.then(|| self.plan().due(self.last_cut(Kind::Routine, now), self.since.min(now)));
+        let missed = due.is_some_and(|due| self.plan().is_missed(due, now));
+        let (failure, running) = (self.failure.lock().clone(), *self.running.lock());
+        BackupStatus { scheduled, configured, last, due, missed, failure, running }
+    }
+
+    /// Reads the last backup from the store.
+    ///
+    /// # Errors
+    /// [`StoreError::Read`].
+    pub async fn load_last(&self, store: &dyn Store) -> Result<(), StoreError> {
+        for kind in [Kind::Routine, Kind::Manual] {
+            let kept = store.secret(kind.name()).await?;
+            *self.last_of(kind).lock() = kept.and_then(|bytes| serde_json::from_slice(&bytes).ok());
+        }
+        Ok(())
+    }
+
+    /// Records a new backup.
+    ///
+    /// # Errors
+    /// [`StoreError::Write`].
+    pub async fn store_last(&self, store: &dyn Store, kind: Kind, last: LastBackup) -> Result<(), StoreError> {
+        let bytes = serde_json::to_vec(&last).unwrap_or_default();
+        store.put_secret(kind.name(), &bytes).await?;
+        *self.last_of(kind).lock() = Some(last);
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backup_made_while_the_clock_was_ahead_holds_up_no_other() {
+        let mut config = NodeConfig::default();
+        config.backup.folder = "/backups".to_owned();
+        let now = Timestamp(1_800_000_000_000);
+        let backups = Backups::of(&config, Path::new("/data"), now);
+        let made = |cut| LastBackup { cut, file: String::new(), bytes: 1, node: NodeId(1) };
+        *backups.last.lock() = Some(made(now.plus_ms(60_000)));
+        assert!(backups.status(now).due > Some(now), "it is of this moment");
+        assert!(backups.request(now).is_err(), "there is one");
+        *backups.last.lock() = Some(made(now.plus_ms(400 * 24 * 3_600 * 1_000)));
+        assert_eq!(backups.status(now).due, Some(now));
+        assert!(backups.status(now.plus_ms(24 * 3_600 * 1_000)).missed);
+        backups.request(now).expect("nobody knows of one of the last minutes");
+    }
+
+    #[test]
+    fn a_try_that_failed_is_told_beside_the_last_success() {
+        let last = LastBackup { cut: Timestamp(0), file: String::new(), bytes: 1, node: NodeId(1) };
+        let well = BackupStatus { last: Some(last), due: Some(Timestamp(0)), ..BackupStatus::default() };
+        assert!(well.to_string().ends_with("the next is due at 1970-01-01T00:00:00.000Z"), "{well}");
+        let failed = BackupStatus { failure: Some("the disk is full".to_owned()), ..well };
+        assert!(failed.to_string().starts_with("the last backup is of 1970"), "{failed}");
+        assert!(failed.to_string().contains("THE LAST TRY FAILED: the disk is full"), "{failed}");
+    }
+
+    #[test]
+    fn a_node_that_began_while_its_clock_was_ahead_makes_backups_once_that_is_right() {
+        let mut config = NodeConfig::default();
+        config.backup.folder = "/backups".to_owned();
+        let now = Timestamp(1_800_000_000_000);
+        let backups = Backups::of(&config, Path::new("/data"), now.plus_ms(400 * 24 * 3_600 * 1_000));
+        assert_eq!(backups.status(now).due, Some(now));
+    }
+}

@@ -1,0 +1,13 @@
+#![doc = include_str!("../README.md")]
+
+pub mod backup;
+pub mod cache;
+pub mod imports;
+pub mod member;
+pub mod membership;
+pub mod startup;
+pub mod store_cluster;
+pub mod store_upgrade;
+
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;

@@ -1,0 +1,116 @@
+//! Which nodes a cluster waits for: one sentence, for whoever asks or reads the log.
+
+use hubbub_cluster::runtime::ClusterStatus;
+use hubbub_protocol::ids::NodeId;
+
+/// Most nodes that are named: as many as can vote.
+const NAMED_MAX: usize = 7;
+
+/// What keeps the cluster from deciding anything, as far as this node knows, and which nodes would help; `None` while
+/// somebody leads.
+#[must_use]
+pub fn problem(status: &ClusterStatus) -> Option<String> {
+    if status.leader.is_some() && !status.coasting {
+        return None;
+    }
+    if let Some(missing_voters) = missing_voters(status) {
+        return Some(missing_voters);
+    }
+    match status.leader {
+        None if status.voters.is_empty() => Some("no member that this node reaches knows a leader yet".to_owned()),
+        None => Some("a majority of the voters is there, and chooses a leader".to_owned()),
+        Some(leader) if leader == status.node => None,
+        Some(leader) => Some(format!("node {leader}, which leads, has not confirmed this node yet")),
+    }
+}
+
+/// Whether so many nodes are away that waiting alone helps nobody, and which would help.
+#[must_use]
+pub fn missing_voters(status: &ClusterStatus) -> Option<String> {
+    if status.leader.is_some() && !status.coasting {
+        return None;
+    }
+    let linked =
+        |node: NodeId| node == status.node || status.peers.iter().any(|peer| peer.node == node && peer.linked);
+    let (reachable, away): (Vec<NodeId>, Vec<NodeId>) = status.voters.iter().partition(|node| linked(**node));
+    let (all, needed) = (status.voters.len(), status.voters.len() / 2 + 1);
+    if all == 0 {
+        let others: Vec<NodeId> = status.peers.iter().map(|peer| peer.node).collect();
+        let alone = !others.iter().any(|node| linked(*node));
+        return alone.then(|| format!("no other member is reached: {}", remedy(status, &others)));
+    }
+    let reached = reachable.len();
+    (reached < needed).then(|| {
+        let remedy = remedy(status, &away);
+        format!("a majority of the voters is missing ({reached} of {all} reached, {needed} needed): {remedy}")
+    })
+}
+
+fn remedy(status: &ClusterStatus, problem: &[NodeId]) -> String {
+    if problem.is_empty() {
+        return "start the others".to_owned();
+    }
+    let named: Vec<String> = problem.iter().take(NAMED_MAX).map(|node| named(status, *node)).collect();
+    format!("start {}, or mend the network to there", named.join(" or "))
+}
+
+/// A node as an operator finds it: number, name, address.
+fn named(status: &ClusterStatus, node: NodeId) -> String {
+    let known = status.members.iter().find(|known| known.node == node).map(|known| &known.member.about);
+    match known.map(|about| (&about.name, about.addresses.first())) {
+        Some((name, Some(address))) => format!("node {node} `{name}` ({address})"),
+        Some((name, None)) => format!("node {node} `{name}`"),
+        None => format!("node {node}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::testing::{cluster_status, peer};
+
+    /// What node 1 of three voters says while it has so many links.
+    fn said(links: [bool; 2], leader: Option<u64>) -> Option<String> {
+        problem(&ClusterStatus {
+            leader: leader.map(NodeId),
+            coasting: true,
+            peers: vec![peer(2, links[0]), peer(3, links[1])],
+            ..cluster_status()
+        })
+    }
+
+    #[test]
+    fn a_majority_that_is_missing_is_told_by_name_and_address() {
+        assert_eq!(
+            said([false, false], None).as_deref(),
+            Some(
+                "a majority of the voters is missing (1 of 3 reached, 2 needed): start node 2 `n2` (10.0.0.2:7400) or \
+                 node 3 `n3` (10.0.0.3:7400), or mend the network to there"
+            )
+        );
+        // A leader that has lost the others goes on calling itself one.
+        assert_eq!(said([false, false], Some(1)), said([false, false], None));
+    }
+
+    #[test]
+    fn with_a_majority_nobody_is_awaited() {
+        assert!(said([true, false], None).expect("no leader").contains("chooses a leader"));
+        assert!(said([true, false], Some(2)).expect("no word from it").contains("node 2, which leads"));
+        assert_eq!(problem(&cluster_status()), None);
+    }
+
+    #[test]
+    fn a_node_that_never_heard_who_votes_names_whom_it_knows() {
+        let status = |linked| ClusterStatus {
+            leader: None,
+            voters: BTreeSet::new(),
+            members: Vec::new(),
+            peers: vec![peer(2, linked)],
+            ..cluster_status()
+        };
+        assert!(problem(&status(false)).expect("nobody leads").contains("start node 2, or mend"));
+        assert!(problem(&status(true)).expect("nobody leads").contains("knows a leader"));
+    }
+}

@@ -1,0 +1,61 @@
+//! The state of a node that is still starting, and what it is waiting for.
+
+use std::{
+    path::{Path, PathBuf},
+    sync::{Arc, OnceLock},
+};
+
+use hubbub_base::{config::NodeConfig, net::Proxies};
+
+use crate::member::{Member, quorum::problem};
+
+/// A node that is starting.
+pub struct Startup {
+    /// Where its data is.
+    pub data_dir: PathBuf,
+    /// Its configuration.
+    pub config: NodeConfig,
+    /// Identifies clients behind proxies.
+    pub proxies: Arc<Proxies>,
+    member: OnceLock<Arc<Member>>,
+}
+
+impl std::fmt::Debug for Startup {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Startup").field("data_dir", &self.data_dir).finish_non_exhaustive()
+    }
+}
+
+impl Startup {
+    /// The startup state of the node whose data is in `data_dir`.
+    #[must_use]
+    pub fn of(data_dir: &Path, config: &NodeConfig) -> Arc<Self> {
+        let proxies = Proxies::of(&config.edge.trusted_proxies);
+        let (data_dir, config) = (data_dir.to_owned(), config.clone());
+        Arc::new(Self { data_dir, config, proxies, member: OnceLock::new() })
+    }
+
+    /// Records that the node has started participating in its cluster, and may have to wait for it.
+    pub fn set_member(&self, member: Arc<Member>) {
+        // A node comes up once.
+        let _ = self.member.set(member);
+    }
+
+    /// The cluster member, once the node is participating.
+    #[must_use]
+    pub fn member(&self) -> Option<&Arc<Member>> {
+        self.member.get()
+    }
+
+    /// What it waits for.
+    #[must_use]
+    pub fn waits_for(&self) -> String {
+        let Some(member) = self.member() else {
+            return "the node is starting: it opens its store, or upgrades it, as its log says".to_owned();
+        };
+        match problem(&member.cluster.status()) {
+            Some(problem) => format!("the node is starting, and waits for its cluster: {problem}"),
+            None => "the node is starting: its cluster takes it in".to_owned(),
+        }
+    }
+}

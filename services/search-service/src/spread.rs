@@ -1,0 +1,216 @@
+//! Asks all nodes that search, side by side, and makes one answer of theirs.
+//!
+//! # Failure
+//!
+//! Who does not answer in time, or is behind, is replaced by the other node that searches the same partition. When that does
+//! not help either, the answer says that it is not complete, and what is missing.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use futures_util::future::join_all;
+use hubbub_protocol::{
+    error::Refusal,
+    ids::NodeId,
+    peer::{Class, Envelope, PeerMessage, Rejection, Stream},
+    shard::ShardId,
+    time::Timestamp,
+};
+use hubbub_search::{Found, Request, Scope, SearchError, Searcher};
+use tokio::time::Instant;
+
+use super::{
+    SearchService, busy, not_ready,
+    partitions::{PARTITIONS, holders, shards_of},
+    wire::{
+        FoundInPartitions, GetPartitionStatus, GetWords, PartitionStatus, SearchPartitions, SearchWithAliases,
+        Words,
+    },
+};
+
+/// How long one node is waited for: its own search takes 0.4 s at most.
+const NODE_WITHIN: Duration = Duration::from_millis(500);
+/// After this time nobody else is asked.
+const ASKED_WITHIN: Duration = Duration::from_millis(600);
+/// Events that a node may have to index yet while it counts as up to date: a second of a busy one.
+const BEHIND_MAX: u64 = 1_000;
+/// Whom to ask for a partition, by rank among its nodes, and whether its answer counts although it is behind.
+const TRIES: [(usize, bool); 4] = [(0, false), (1, false), (0, true), (1, true)];
+/// A connection of its own, so that no message of a room waits behind an answer.
+const STREAM: Stream = Class::Bulk.stream_for(0);
+
+impl SearchService {
+    /// What matches, on all nodes.
+    ///
+    /// # Errors
+    /// `busy`, `unavailable`.
+    pub(super) async fn find(&self, request: Request) -> Result<Found, Refusal> {
+        let nodes = self.spread.read().nodes.clone();
+        if nodes.len() < 2 {
+            return self.searcher()?.search(request).await.map_err(|error| refused(&error));
+        }
+        let (order, limit, until) = (request.query.order(), request.limit, Instant::now() + ASKED_WITHIN);
+        let mut open: Vec<u32> = (0..PARTITIONS).collect();
+        let mut parts = Vec::new();
+        for (rank, although_behind) in TRIES {
+            if open.is_empty() || Instant::now() > until {
+                break;
+            }
+            let mut asked = BTreeMap::<NodeId, Vec<u32>>::new();
+            for partition in &open {
+                if let Some(node) = self.by_preference(*partition, &nodes).get(rank) {
+                    asked.entry(*node).or_default().push(*partition);
+                }
+            }
+            let asked = asked.into_iter().map(|(node, partitions)| {
+                let request = request.clone();
+                self.ask(node, SearchPartitions { partitions, request, although_behind })
+            });
+            for (partitions, found) in join_all(asked.collect::<Vec<_>>()).await {
+                if let Some(found) = found {
+                    open.retain(|partition| !partitions.contains(partition));
+                    parts.push(found);
+                }
+            }
+        }
+        if parts.is_empty() {
+            return Err(not_ready());
+        }
+        let mut found = Found::merge(parts, order, limit);
+        found.complete &= open.is_empty();
+        let bits = self.placement.shard_bits();
+        let missing = open.into_iter().flat_map(|partition| shards_of(partition, bits)).map(ShardId);
+        found.indexed_through.extend(missing.map(|shard| (shard, Timestamp(0))));
+        Ok(found)
+    }
+
+    /// The nodes that search a partition, this one first.
+    fn by_preference(&self, partition: u32, nodes: &[NodeId]) -> Vec<NodeId> {
+        let me = self.placement.this_node();
+        let mut holders = holders(partition, nodes);
+        holders.sort_by_key(|node| *node != me);
+        holders
+    }
+
+    /// Asks a node for its partitions; `None` when it does not answer, or not for all of them.
+    async fn ask(&self, node: NodeId, question: SearchPartitions) -> (Vec<u32>, Option<Found>) {
+        let partitions = question.partitions.clone();
+        let found = if node == self.placement.this_node() {
+            self.search_partitions(question).await
+        } else {
+            self.ask_other(node, question).await.and_then(|answer| answer.found)
+        };
+        (partitions, found)
+    }
+
+    async fn ask_other(&self, node: NodeId, mut search: SearchPartitions) -> Option<FoundInPartitions> {
+        let aliases = std::mem::take(&mut search.request.query.aliases);
+        if aliases.is_empty() {
+            return self.request(node, &search).await;
+        }
+        let (question, begun) = (SearchWithAliases { search, aliases }, Instant::now());
+        match self.request(node, &question).await {
+            // A node of an earlier release refuses that at once, and has no mentions in its index anyway.
+            None if begun.elapsed() < NODE_WITHIN / 2 => self.request(node, &question.search).await,
+            answer => answer,
+        }
+    }
+
+    async fn request<A: PeerMessage>(&self, node: NodeId, question: &impl PeerMessage) -> Option<A> {
+        let envelope = Envelope::pack(self.placement.map_version(), question);
+        let envelope =
+            envelope.inspect_err(|error| tracing::warn!(%error, "a search is too large to be sent")).ok()?;
+        match self.bus.request(node, STREAM, envelope, NODE_WITHIN).await {
+            Ok(answer) => answer.open::<A>().ok(),
+            Err(error) => {
+                tracing::debug!(node.id = %node, %error, "a node did not answer a search");
+                None
+            }
+        }
+    }
+
+    /// Words that begin so, of all nodes.
+    pub(super) async fn words(&self, beginning: &str, scope: Scope, limit: usize) -> Result<Vec<String>, Refusal> {
+        let mut words =
+            self.searcher()?.completions(beginning, scope.clone(), limit).await.map_err(|e| refused(&e))?;
+        let me = self.placement.this_node();
+        let others: Vec<NodeId> = self.spread.read().nodes.iter().copied().filter(|node| *node != me).collect();
+        let limit_there = u32::try_from(limit).unwrap_or(u32::MAX);
+        let question = GetWords { beginning: beginning.to_owned(), scope, limit: limit_there };
+        let asked: Vec<_> = others.into_iter().map(|node| self.request::<Words>(node, &question)).collect();
+        for more in join_all(asked).await.into_iter().flatten() {
+            let new: Vec<String> = more.words.into_iter().filter(|word| !words.contains(word)).collect();
+            words.extend(new);
+        }
+        words.truncate(limit);
+        Ok(words)
+    }
+
+    /// Whether all who shall search a partition do so, and have all of its messages.
+    pub(super) async fn is_searched_by_all(&self, partition: u32, nodes: &[NodeId]) -> bool {
+        let asked = holders(partition, nodes).into_iter().map(|node| async move {
+            let status = self.request::<PartitionStatus>(node, &GetPartitionStatus { partition }).await;
+            status.is_some_and(|status| status.searched)
+        });
+        join_all(asked.collect::<Vec<_>>()).await.into_iter().all(|searched| searched)
+    }
+
+    /// Searches partitions of this node; `None` when it does not have all of them, or is behind and that matters.
+    async fn search_partitions(&self, question: SearchPartitions) -> Option<Found> {
+        let SearchPartitions { partitions, request, although_behind } = question;
+        let searcher = self.searcher.get()?;
+        let is_here = partitions.iter().all(|partition| self.spread.read().here.contains(partition));
+        if !is_here || !(although_behind || is_up_to_date(searcher)) {
+            return None;
+        }
+        let bits = self.placement.shard_bits();
+        let shards = partitions.into_iter().map(|partition| shards_of(partition, bits)).collect();
+        let found = searcher.search(Request { shards, ..request }).await;
+        found.inspect_err(|error| tracing::debug!(%error, "a search was not carried out")).ok()
+    }
+
+    /// Answers another node.
+    pub async fn take_request(&self, envelope: &Envelope) -> Result<Envelope, Rejection> {
+        let version = self.placement.map_version();
+        let packed = match envelope.kind {
+            SearchPartitions::KIND => {
+                let found = self.search_partitions(envelope.open()?).await;
+                Envelope::pack(version, &FoundInPartitions { found })
+            }
+            SearchWithAliases::KIND => {
+                let SearchWithAliases { mut search, aliases } = envelope.open()?;
+                search.request.query.aliases = aliases;
+                let found = self.search_partitions(search).await;
+                Envelope::pack(version, &FoundInPartitions { found })
+            }
+            GetWords::KIND => {
+                let GetWords { beginning, scope, limit } = envelope.open()?;
+                let searcher = self.searcher.get().ok_or(Rejection::Busy { retry_after_ms: 1_000 })?;
+                let limit = usize::try_from(limit).unwrap_or(usize::MAX);
+                let words = searcher.completions(&beginning, scope, limit).await.unwrap_or_default();
+                Envelope::pack(version, &Words { words })
+            }
+            GetPartitionStatus::KIND => {
+                let GetPartitionStatus { partition } = envelope.open()?;
+                let is_here = self.spread.read().here.contains(&partition);
+                let searched = is_here && self.searcher.get().is_some_and(is_up_to_date);
+                Envelope::pack(version, &PartitionStatus { searched })
+            }
+            _ => return Err(Rejection::UnknownKind),
+        };
+        packed.map_err(|_| Rejection::Malformed)
+    }
+}
+
+fn is_up_to_date(searcher: &Searcher) -> bool {
+    searcher.status().behind <= BEHIND_MAX
+}
+
+fn refused(error: &SearchError) -> Refusal {
+    match error {
+        SearchError::Busy => busy(),
+        SearchError::Unavailable(why) => {
+            tracing::warn!(error = why, "a search came to nothing");
+            not_ready()
+        }
+    }
+}
