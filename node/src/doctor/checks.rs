@@ -34,7 +34,7 @@ pub fn check(facts: &Facts) -> Vec<Finding> {
     match &facts.cluster {
         Some(cluster) => findings.extend(cluster::check(cluster)),
         None if facts.running => {
-            findings.push(Finding::ok("cluster", "the node is on its own, and member of no cluster"));
+            findings.push(Finding::ok("cluster", "the node is standalone, not a member of a cluster"));
         }
         None => {}
     }

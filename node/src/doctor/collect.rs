@@ -168,7 +168,8 @@ pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
 fn membership(data_dir: &Path, config: &NodeConfig) -> Result<Option<Membership>, String> {
     if !data_dir.exists() {
         return Err(format!(
-            "there is no data directory {}: name the node's with --data-dir, or let `hubbub serve` make it",
+            "there is no data directory {}: specify the node's directory with --data-dir, or run `hubbub serve` to \
+             create it",
             data_dir.display()
         ));
     }

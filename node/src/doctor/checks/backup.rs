@@ -4,18 +4,20 @@ use super::Finding;
 use crate::backup::status::BackupStatus;
 
 const CHECK: &str = "backups";
-const REMEDY: &str = "the node's log says why; `backup.folder` has to be writable, with room for one more, or make one \
-                      with `hubbub backup create`";
-const MAKE_ONE: &str = "make one now with `hubbub backup create`";
-const SCHEDULE_THEM: &str = "set `backup.folder` for a daily one, or make one with `hubbub backup create`";
+const REMEDY: &str = "see the node's log for the cause; `backup.folder` must be writable and have space for \
+                      another backup; or create one with `hubbub backup create`";
+const MAKE_ONE: &str = "create one now with `hubbub backup create`";
+const SCHEDULE_THEM: &str = "set `backup.folder` for daily backups, or create one with `hubbub backup create`";
 
 pub(super) fn check(backups: &BackupStatus) -> Finding {
     let last = match &backups.last {
-        Some(last) => format!("the last backup is of {}", last.cut),
+        Some(last) => format!("the last backup was taken at {}", last.cut),
         None => "there is no backup yet".to_owned(),
     };
     match (&backups.failure, backups.due) {
-        (Some(failure), _) => Finding::warning(CHECK, format!("{last}; the last try failed: {failure}"), REMEDY),
+        (Some(failure), _) => {
+            Finding::warning(CHECK, format!("{last}; the last attempt failed: {failure}"), REMEDY)
+        }
         (None, Some(due)) if backups.missed => {
             Finding::warning(CHECK, format!("{last}, and another was due at {due}"), REMEDY)
         }
@@ -23,10 +25,10 @@ pub(super) fn check(backups: &BackupStatus) -> Finding {
             Finding::warning(CHECK, format!("{last}, and the first is due at {due}"), MAKE_ONE)
         }
         (None, None) if backups.last.is_none() => {
-            Finding::warning(CHECK, format!("{last}, and the node makes none by itself"), SCHEDULE_THEM)
+            Finding::warning(CHECK, format!("{last}, and none are scheduled"), SCHEDULE_THEM)
         }
         (None, Some(due)) => Finding::ok(CHECK, format!("{last}, and the next is due at {due}")),
-        (None, None) => Finding::ok(CHECK, format!("{last}, and the node makes none by itself (`backup.folder`)")),
+        (None, None) => Finding::ok(CHECK, format!("{last}, and none are scheduled (`backup.folder`)")),
     }
 }
 

@@ -16,18 +16,18 @@ pub(super) fn check(cache: &CacheFacts) -> Finding {
         Ok(took) => Finding::warning(
             "redis",
             format!(
-                "Redis at {url} answers in {}, and what takes {} is not waited for",
+                "Redis at {url} answers in {}, and requests time out after {}",
                 about(*took),
                 about(ANSWER_WITHIN)
             ),
-            "look at its load, and at the network between it and this node",
+            "check its load, and the network between it and this node",
         ),
         Err(why) => Finding::warning(
             "redis",
             format!(
-                "Redis at {url} does not answer: {why}; the node works without it, and asks the store for more"
+                "Redis at {url} does not answer: {why}; the node works without it, but puts more load on the store"
             ),
-            "start it, mend the way to it, or correct `redis.url`; leave that empty to do without",
+            "start it, fix the network connection, or correct `redis.url`; leave that empty to run without Redis",
         ),
     }
 }

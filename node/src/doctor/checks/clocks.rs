@@ -11,7 +11,8 @@ const ODD_MS: u64 = 250;
 /// Above this skew, message times are misleading, and tokens and certificates become valid or expire at the wrong
 /// time.
 const BAD_MS: u64 = 2_000;
-const REMEDY: &str = "let both machines keep their time by one source, such as chrony or systemd-timesyncd";
+const REMEDY: &str =
+    "synchronize both machines with the same time source, using chrony or systemd-timesyncd, for example";
 
 impl ClockFacts {
     /// A lower bound on the clock skew.
@@ -46,7 +47,7 @@ pub(super) fn of_members(cluster: &ClusterFacts) -> Finding {
         cluster.members.iter().filter(|member| member.node != cluster.me && member.clock.is_some()).collect();
     others.sort_by_key(|member| std::cmp::Reverse(apart(member)));
     let Some(worst) = others.first().map(|member| apart(member)) else {
-        return Finding::ok("clocks", "no other member told its time");
+        return Finding::ok("clocks", "no other member reported its time");
     };
     if worst <= ODD_MS {
         let found =
@@ -86,6 +87,6 @@ mod tests {
         assert!(said.starts_with(first) && said.contains("chrony") && !said.contains("chat-4"), "{said}");
         only(&with([Some((2_100, 99)), None, None]), "clocks", State::Fault);
         only(&with([Some((2_100, 100)), None, None]), "clocks", State::Warning);
-        assert!(only(&with([None; 3]), "clocks", State::Ok).contains("no other member told"));
+        assert!(only(&with([None; 3]), "clocks", State::Ok).contains("no other member reported"));
     }
 }

@@ -44,76 +44,78 @@ impl ClusterFacts {
 fn removed(me: NodeId) -> Finding {
     Finding::fault(
         "membership",
-        format!("the cluster has removed this node, number {me}: it serves nobody any more"),
-        "stop it; to have a node here again, take a new token (`hubbub token create`) and an empty --data-dir to \
-         `hubbub join`",
+        format!("this node, number {me}, was removed from the cluster and no longer serves clients"),
+        "stop it; to run a node here again, use `hubbub join` with a new token (`hubbub token create`) and an \
+         empty --data-dir",
     )
 }
 
 fn membership(cluster: &ClusterFacts) -> Finding {
     let me = cluster.me;
     if cluster.superseded {
-        let found = format!("this node was removed, or another process runs under its number, {me}");
-        let remedy =
-            "stop one of the two; a node that was removed joins again with a new token and an empty --data-dir";
+        let found = format!("this node was removed, or another process is using its node number, {me}");
+        let remedy = "stop one of the two; a removed node can rejoin with a new token and an empty --data-dir";
         return Finding::fault("membership", found, remedy);
     }
     let Some(member) = cluster.members.iter().find(|member| member.node == me) else {
-        let found = format!("this node, number {me}, has not heard yet who the members are");
-        return Finding::warning("membership", found, "see `leader` and `links`: it hears of them from any member");
+        let found = format!("this node, number {me}, has not received the member list yet");
+        return Finding::warning("membership", found, "see `leader` and `links`: any member can send it the list");
     };
-    let found =
-        |standing: &str| format!("this node is number {me} of {} members, and {standing}", cluster.members.len());
+    let found = |standing: &str| {
+        format!("this node is number {me} of {} members, and is {standing}", cluster.members.len())
+    };
     match member.state {
         MemberState::Up => Finding::ok("membership", found("up")),
         MemberState::Joining => Finding::warning(
             "membership",
             found("still joining"),
-            "wait a few seconds; if it stays so, see whether it reaches its store and the other nodes",
+            "wait a few seconds; if this persists, check that it can reach its store and the other nodes",
         ),
         MemberState::Draining if !member.leaving => Finding::warning(
             "membership",
-            found("given nothing more by the leader, since its store or its links fail"),
-            "see `store` and `links`: it is given its part again by itself when they are well",
+            found("being drained by the leader, because its store or its links are failing"),
+            "see `store` and `links`: it gets its shards back automatically when they recover",
         ),
         MemberState::Draining => Finding::warning(
             "membership",
-            found("draining: it is given nothing more"),
-            format!("`hubbub node undrain {me}` takes that back, if it was not meant"),
+            found("draining: it is assigned no new shards"),
+            format!("if this was not intended, run `hubbub node undrain {me}`"),
         ),
         MemberState::Down => Finding::fault(
             "membership",
-            found("down, as the others see it"),
-            "mend the network between it and the others, then wait a few seconds",
+            found("down, according to the other members"),
+            "fix the network between it and the others, then wait a few seconds",
         ),
     }
 }
 
 fn leader(cluster: &ClusterFacts) -> Finding {
     if let Some(problem) = cluster.problem.as_ref().filter(|_| cluster.starting) {
-        let found = format!("this node does not serve yet: {problem}");
-        return Finding::fault("leader", found, "it goes on by itself when that is done");
+        let found = format!("this node is not serving yet: {problem}");
+        return Finding::fault("leader", found, "it continues automatically once that is resolved");
     }
     if !cluster.confirmed && !cluster.starting && cluster.leader.is_some() {
         return Finding::warning(
             "leader",
             "no leader has confirmed this node yet: it has just started",
-            "look again in a few seconds; if it stays so, mend the network between this node and the voters",
+            "check again in a few seconds; if this persists, fix the network between this node and the voters",
         );
     }
     if cluster.coasting && !cluster.starting {
         return Finding::fault(
             "leader",
-            "no leader has confirmed this node lately: it goes on with what it has, and the others may have given it up",
-            "bring a majority of the voters back, or mend the network between them and this node",
+            "no leader has confirmed this node recently: it is running on its last known state, and the others may \
+             consider it down",
+            "bring a majority of the voters back, or fix the network between them and this node",
         );
     }
     match cluster.leader {
-        Some(leader) => Finding::ok("leader", format!("node {leader} leads")),
+        Some(leader) => Finding::ok("leader", format!("node {leader} is the leader")),
         None => Finding::warning(
             "leader",
-            "nobody leads that this node knows of",
-            "an election takes about a second: look again; if it stays so, bring a majority of the voters back",
+            "this node knows of no leader",
+            "an election takes about a second, so check again; if this persists, bring a majority of the voters \
+             back",
         ),
     }
 }
@@ -122,31 +124,32 @@ fn voters(cluster: &ClusterFacts) -> Finding {
     let voters: Vec<&MemberFacts> = cluster.members.iter().filter(|member| member.votes).collect();
     let (all, majority) = (voters.len(), voters.len() / 2 + 1);
     if all == 0 {
-        let remedy = "wait until it has heard of them; if it stays so, see `leader`";
-        return Finding::warning("voters", "this node does not know yet who votes", remedy);
+        let remedy = "wait until it receives the member list; if this persists, see `leader`";
+        return Finding::warning("voters", "this node does not know the voters yet", remedy);
     }
     let missing: Vec<&MemberFacts> = voters.iter().copied().filter(|voter| !cluster.reaches(voter)).collect();
     let reachable = all - missing.len();
-    let found = format!("{reachable} of {all} voters are reached, and {majority} are needed");
+    let found = format!("{reachable} of {all} voters are reachable, and {majority} are needed");
     if reachable < majority {
         return Finding::fault(
             "voters",
-            format!("{found}: members and places of rooms cannot change; missing: {}", named(missing, name)),
-            "start those nodes, or mend the network to them; if they are lost for good, stop all nodes and found a new \
-             cluster over the same database with `hubbub init --instead-of CLUSTER` in an empty --data-dir",
+            format!("{found}: membership and shard placement cannot change; missing: {}", named(missing, name)),
+            "start those nodes, or fix the network to them; if they are permanently lost, stop all nodes and \
+             create a new cluster on the same database with `hubbub init --instead-of CLUSTER` in an empty \
+             --data-dir",
         );
     }
     let may_fail = reachable - majority;
     let found = match may_fail {
-        0 => format!("{found}: none may fail now"),
-        more => format!("{found}: {more} may fail now"),
+        0 => format!("{found}: no failure can be tolerated"),
+        more => format!("{found}: {more} can fail safely"),
     };
     if !missing.is_empty() {
         let found = format!("{found}; missing: {}", named(missing, name));
-        return Finding::warning("voters", found, "start those nodes, or mend the network to them");
+        return Finding::warning("voters", found, "start those nodes, or fix the network to them");
     }
     if cluster.voters_changing {
-        let remedy = "look again in a few seconds: it is over when the new voters have caught up";
+        let remedy = "check again in a few seconds: the change is complete when the new voters have caught up";
         return Finding::warning("voters", format!("{found}; they are being replaced"), remedy);
     }
     let is_eligible =
@@ -154,14 +157,14 @@ fn voters(cluster: &ClusterFacts) -> Finding {
     let eligible: Vec<&MemberFacts> = cluster.members.iter().filter(is_eligible).collect();
     if all < voters_for(eligible.len()) {
         let next = eligible.iter().copied().filter(|member| !member.votes);
-        let found = format!("{found}; next to vote: {}", named(next, name));
-        let remedy =
-            "look again in a minute: nodes that have been healthy for 10 s get their votes, one step every 10 s";
+        let found = format!("{found}; about to become voters: {}", named(next, name));
+        let remedy = "check again in a minute: nodes that have been healthy for 10 s are promoted to voters, one \
+                      step every 10 s";
         return Finding::warning("voters", found, remedy);
     }
     if all < 3 || all.is_multiple_of(2) {
-        let remedy = "have three or five nodes up that may vote (`hubbub token create --role voter`, then `hubbub join`): \
-                      of two nodes only one votes";
+        let remedy = "run three or five nodes that may vote (`hubbub token create --role voter`, then `hubbub \
+                      join`): with two nodes, only one is a voter";
         return Finding::warning("voters", found, remedy);
     }
     Finding::ok("voters", found)
@@ -180,11 +183,9 @@ fn members(cluster: &ClusterFacts) -> Finding {
     let joining = away.iter().any(|member| member.state == MemberState::Joining);
     let down = away.iter().any(|member| member.state == MemberState::Down);
     let remedy = match (joining, down) {
-        (true, false) => {
-            "start them with `hubbub serve`, if that was not done: it takes some seconds until they are up"
-        }
-        (false, _) => "start them, or `hubbub node remove N` those that do not come back",
-        (true, true) => "start them; `hubbub node remove N` is for those that were up and do not come back",
+        (true, false) => "start them with `hubbub serve` if you have not yet: they take a few seconds to come up",
+        (false, _) => "start them, or remove those that will not come back with `hubbub node remove N`",
+        (true, true) => "start them; use `hubbub node remove N` only for those that were up and will not come back",
     };
     Finding::warning("members", named(away, tell), remedy)
 }
@@ -199,19 +200,19 @@ fn links(cluster: &ClusterFacts) -> Finding {
     let present: Vec<&MemberFacts> = cluster.others().filter(is_there).collect();
     let without: Vec<&MemberFacts> = present.iter().copied().filter(|member| !member.linked).collect();
     if present.is_empty() {
-        return Finding::ok("links", "there is no other member to be linked to");
+        return Finding::ok("links", "there are no other members to link to");
     }
     if without.is_empty() {
-        return Finding::ok("links", format!("all other members are linked, {} of them", present.len()));
+        return Finding::ok("links", format!("all other members are linked ({})", present.len()));
     }
     let alone = without.len() == present.len();
     let tell = |member: &MemberFacts| {
-        let fault = member.fault.as_deref().unwrap_or("not dialled yet");
+        let fault = member.fault.as_deref().unwrap_or("no connection attempted yet");
         format!("{}: {fault}", name(member))
     };
     let found = format!("no link to {} of {} members: {}", without.len(), present.len(), named(without, tell));
     let remedy =
-        "let UDP through to `cluster.listen` of both, and see that they advertise addresses that lead to them";
+        "allow UDP traffic to `cluster.listen` on both nodes, and check that they advertise reachable addresses";
     if alone { Finding::fault("links", found, remedy) } else { Finding::warning("links", found, remedy) }
 }
 
@@ -219,14 +220,14 @@ fn addresses(cluster: &ClusterFacts) -> Finding {
     let all = cluster.members.iter().map(|member| (member, &*member.address));
     let misplaced: Vec<&MemberFacts> = misplaced(all).map(|(member, _)| member).collect();
     if misplaced.is_empty() {
-        return Finding::ok("addresses", "the members tell each other addresses that can lead to them");
+        return Finding::ok("addresses", "the members advertise usable addresses");
     }
-    let tell = |member: &MemberFacts| format!("{} says it is at {}", name(member), member.address);
+    let tell = |member: &MemberFacts| format!("{} advertises {}", name(member), member.address);
     Finding::warning(
         "addresses",
-        format!("other machines find themselves at a loopback address: {}", named(misplaced, tell)),
-        "there set `cluster.advertise` to how the others reach that machine, such as chat-1.internal:7400, take \
-         `cluster.listen` out if it is a loopback address too, and start the node again",
+        format!("other machines cannot reach a loopback address: {}", named(misplaced, tell)),
+        "on that node, set `cluster.advertise` to an address the others can reach, such as chat-1.internal:7400, \
+         remove `cluster.listen` if it is also a loopback address, and restart the node",
     )
 }
 
@@ -234,11 +235,11 @@ fn stores(cluster: &ClusterFacts) -> Finding {
     let unwell: Vec<&MemberFacts> =
         cluster.members.iter().filter(|member| member.storage_ok == Some(false)).collect();
     if !unwell.is_empty() {
-        let found = format!("the store takes no writes of {}", named(unwell.iter().copied(), name));
+        let found = format!("the store is not accepting writes from {}", named(unwell.iter().copied(), name));
         let remedy = if unwell.iter().any(|member| member.node == cluster.me) {
-            "see `store` and `store_writes`: all members have one database"
+            "see `store` and `store_writes`: all members share one database"
         } else {
-            "run `hubbub doctor` there: `store` and `store_writes` say why"
+            "run `hubbub doctor` on that node: `store` and `store_writes` show the cause"
         };
         return Finding::fault("member_stores", found, remedy);
     }
@@ -246,9 +247,9 @@ fn stores(cluster: &ClusterFacts) -> Finding {
     Finding::ok(
         "member_stores",
         match reporting {
-            0 => "only the leader hears how the stores of the members are".to_owned(),
+            0 => "only the leader receives the members' store status".to_owned(),
             reporting => {
-                format!("the store takes writes, by the word of {reporting} of {} members", cluster.members.len())
+                format!("the store accepts writes, as reported by {reporting} of {} members", cluster.members.len())
             }
         },
     )
@@ -258,23 +259,23 @@ fn versions(cluster: &ClusterFacts) -> Finding {
     let active = cluster.active_version;
     let deaf: Vec<&MemberFacts> = cluster.members.iter().filter(|member| !member.versions.holds(active)).collect();
     if !deaf.is_empty() {
-        let found = format!("format {active} is used, and not spoken by {}", named(deaf, name));
-        return Finding::fault("versions", found, "run the release there that the others run");
+        let found = format!("format {active} is in use, but is not supported by {}", named(deaf, name));
+        return Finding::fault("versions", found, "run the same release on those nodes as on the others");
     }
     let newest = cluster.members.iter().map(|member| member.versions.max);
     let (oldest, newest) = (newest.clone().min().unwrap_or(active), newest.max().unwrap_or(active));
     if oldest < newest {
         let behind = cluster.members.iter().filter(|member| member.versions.max < newest);
         let found =
-            format!("members run different releases: format {newest} is not spoken by {}", named(behind, name));
-        return Finding::warning("versions", found, "upgrade those too, then `hubbub upgrade finalize`");
+            format!("members run different releases: format {newest} is not supported by {}", named(behind, name));
+        return Finding::warning("versions", found, "upgrade those too, then run `hubbub upgrade finalize`");
     }
     if active < oldest {
-        let found = format!("format {active} is used, and all members speak {oldest}");
-        let remedy = "`hubbub upgrade finalize`, when the release before is not needed any more";
+        let found = format!("format {active} is in use, but all members support {oldest}");
+        let remedy = "run `hubbub upgrade finalize` once you no longer need to roll back to the previous release";
         return Finding::warning("versions", found, remedy);
     }
-    Finding::ok("versions", format!("all members speak format {active}, which is used"))
+    Finding::ok("versions", format!("format {active} is in use, and all members support it"))
 }
 
 fn shards(cluster: &ClusterFacts) -> Finding {
@@ -282,27 +283,28 @@ fn shards(cluster: &ClusterFacts) -> Finding {
     if *orphans == 0 && *unreached > 0 {
         return Finding::warning(
             "shards",
-            format!("{unreached} of {shards} shards are ordered by members that this node has no link to"),
-            "see `links`; a member that is gone loses its shards to others within seconds, when there is a leader",
+            format!("{unreached} of {shards} shards are owned by members that this node has no link to"),
+            "see `links`; if there is a leader, a lost member's shards are reassigned within seconds",
         );
     }
     if *orphans == 0 {
-        return Finding::ok("shards", format!("each of {shards} shards has an owner that serves"));
+        return Finding::ok("shards", format!("all {shards} shards have an active owner"));
     }
     Finding::fault(
         "shards",
-        format!("{orphans} of {shards} shards have no owner that serves: sends into their rooms wait"),
-        "look again in a few seconds: the leader gives them to other nodes; if it stays so, see `leader` and `voters`",
+        format!("{orphans} of {shards} shards have no active owner: messages sent to their rooms are delayed"),
+        "check again in a few seconds: the leader reassigns them; if this persists, see `leader` and `voters`",
     )
 }
 
 fn moves(cluster: &ClusterFacts) -> Finding {
     match cluster.hanging {
-        0 => Finding::ok("moves", "no move of a shard hangs"),
+        0 => Finding::ok("moves", "no shard move is stuck"),
         hanging => Finding::fault(
             "moves",
-            format!("{hanging} shards are on their way for longer than a move may take"),
-            "the leader ends such moves by itself; if it stays so, see `leader`, `voters` and `links`, there too",
+            format!("{hanging} shards have been moving for longer than the time limit"),
+            "the leader ends such moves automatically; if this persists, see `leader`, `voters` and `links`, here \
+             and on the leader",
         ),
     }
 }

@@ -21,8 +21,8 @@ const CERTIFICATE_BAD: Duration = Duration::from_hours(24);
 const LATE_PART: u32 = 4;
 
 /// The remedy for a node whose certificate has expired.
-const ENDED: &str = "check this machine's clock; if it is right, start the node: one that may vote signs its own \
-                     certificate again, and another is let in after `hubbub join` with a new token over the same \
+const ENDED: &str = "check this machine's clock; if it is correct, start the node: one that may vote renews its \
+                     own certificate, and any other must first run `hubbub join` with a new token and the same \
                      --data-dir";
 
 pub(super) fn check(identity: &IdentityFacts, now: Timestamp) -> Vec<Finding> {
@@ -35,30 +35,30 @@ fn between(from: Timestamp, until: Timestamp) -> Duration {
 }
 
 fn certificate(found: Option<ValidityFacts>, now: Timestamp) -> Finding {
-    let anew =
-        "`hubbub node remove` it on another member, then `hubbub join` with a new token and an empty --data-dir";
+    let anew = "remove it with `hubbub node remove` on another member, then run `hubbub join` with a new token and \
+                an empty --data-dir";
     let Some(ValidityFacts { begin, end }) = found else {
         return Finding::fault("certificate", "this node's certificate cannot be read", anew);
     };
     if now < begin {
         let found = format!(
-            "this node's certificate begins in {}: this machine's clock is behind",
+            "this node's certificate only becomes valid in {}: this machine's clock is behind",
             about(between(now, begin))
         );
-        return Finding::fault("certificate", found, "set the clock, and let a time service keep it");
+        return Finding::fault("certificate", found, "set the clock, and keep it synchronized with a time service");
     }
     if now >= end {
-        let found = format!("this node's certificate ended {} ago", about(between(end, now)));
+        let found = format!("this node's certificate expired {} ago", about(between(end, now)));
         return Finding::fault("certificate", found, ENDED);
     }
     let left = between(now, end);
-    let found = format!("this node's certificate is good for another {}", about(left));
-    let remedy = "see that this node runs and reaches a leader that is a voter with its `sealing.key`; the log says why \
-                  renewals fail";
+    let found = format!("this node's certificate is valid for another {}", about(left));
+    let remedy = "check that this node is running and can reach a leader that is a voter and has its \
+                  `sealing.key`; the log shows why renewals fail";
     match left {
         left if left < CERTIFICATE_BAD => Finding::fault("certificate", found, remedy),
         left if left < between(begin, end) / LATE_PART => {
-            Finding::warning("certificate", format!("{found}, and should have been renewed before"), remedy)
+            Finding::warning("certificate", format!("{found}, and should already have been renewed"), remedy)
         }
         _ => Finding::ok("certificate", found),
     }
@@ -68,11 +68,11 @@ fn certificate(found: Option<ValidityFacts>, now: Timestamp) -> Finding {
 fn roots(roots: &[ValidityFacts], now: Timestamp) -> Finding {
     let Some(end) = roots.iter().map(|root| root.end).max() else {
         let remedy = "restore `cluster/roots.pem` from a backup or from another member, then restart the node";
-        return Finding::fault("roots", "the cluster's roots cannot be read", remedy);
+        return Finding::fault("roots", "the cluster's root certificates cannot be read", remedy);
     };
-    let found = format!("the cluster's root is good for another {}", about(between(now, end)));
-    let remedy = "plan an hour in which all nodes stop, and found the cluster anew over the same database before that: \
-                  `hubbub init --instead-of CLUSTER` and `hubbub join` with empty data directories";
+    let found = format!("the cluster's root certificate is valid for another {}", about(between(now, end)));
+    let remedy = "before it expires, plan an hour of downtime for all nodes and recreate the cluster on the same \
+                  database: `hubbub init --instead-of CLUSTER` and `hubbub join` with empty data directories";
     match between(now, end) {
         left if left < ROOT_BAD => Finding::fault("roots", found, remedy),
         left if left < ROOT_SHORT => Finding::warning("roots", found, remedy),
@@ -98,7 +98,7 @@ mod tests {
         only(&with(Some(valid(-112, 56))), "certificate", State::Ok);
         only(&with(Some(valid(-126, 42))), "certificate", State::Ok);
         let said = only(&with(Some(valid(-127, 41))), "certificate", State::Warning);
-        assert!(said.contains("41 h") && said.contains("renewed before"), "{said}");
+        assert!(said.contains("41 h") && said.contains("should already have been renewed"), "{said}");
         only(&with(Some(valid(-144, 24))), "certificate", State::Warning);
         only(&with(Some(valid(-145, 23))), "certificate", State::Fault);
     }
@@ -106,7 +106,7 @@ mod tests {
     #[test]
     fn a_certificate_that_ended_has_not_begun_or_cannot_be_read_is_a_fault() {
         let said = only(&with(Some(valid(-200, -3))), "certificate", State::Fault);
-        assert!(said.contains("ended 3 h ago") && said.contains("hubbub join"), "{said}");
+        assert!(said.contains("expired 3 h ago") && said.contains("hubbub join"), "{said}");
         assert!(only(&with(Some(valid(5, 168))), "certificate", State::Fault).contains("set the clock"));
         assert!(only(&with(None), "certificate", State::Fault).contains("cannot be read"));
     }

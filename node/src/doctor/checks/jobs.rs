@@ -42,10 +42,10 @@ fn problem(status: &KindStatus) -> Option<Finding> {
     ];
     let found: Vec<String> = parts.into_iter().flatten().collect();
     let remedy = match shape {
-        Some(Shape::Loop) => "remove the cause; the work then continues by itself (docs/jobs.md)".to_owned(),
-        Some(Shape::Periodic) => format!("remove the cause; `hubbub job retry --kind {kind}` then runs it at once"),
+        Some(Shape::Loop) => "fix the cause; the work then continues automatically (docs/jobs.md)".to_owned(),
+        Some(Shape::Periodic) => format!("fix the cause; `hubbub job retry --kind {kind}` then runs it at once"),
         Some(Shape::Queue) => format!(
-            "`hubbub job list --kind {kind}` shows why; remove the cause and run `hubbub job retry --kind {kind}`, or \
+            "`hubbub job list --kind {kind}` shows why; fix the cause and run `hubbub job retry --kind {kind}`, or \
              drop them with `hubbub job cancel`"
         ),
         None => format!(

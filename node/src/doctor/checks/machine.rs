@@ -13,7 +13,7 @@ const SPACE_GONE_BYTES: u64 = 4 << 20;
 pub(super) fn check(facts: &Facts) -> Vec<Finding> {
     let mut findings = vec![node(facts)];
     if let Some(fault) = &facts.data_fault {
-        let remedy = "do what the sentence says, then look again";
+        let remedy = "follow the instructions in the finding, then check again";
         findings.push(Finding::fault("data", fault.clone(), remedy));
     }
     findings.extend(facts.disk.map(|found| disk(found, &facts.data_dir)));
@@ -24,22 +24,23 @@ pub(super) fn check(facts: &Facts) -> Vec<Finding> {
 
 fn node(facts: &Facts) -> Finding {
     if let Some(waits_for) = &facts.waits_for {
-        let remedy = "look again in a few seconds; what it waits for longer is told below";
+        let remedy = "check again in a few seconds; if it is still waiting, the checks below show why";
         return Finding::warning("node", waits_for.clone(), remedy);
     }
     if facts.running {
-        return Finding::ok("node", format!("the node of {} runs", facts.data_dir));
+        return Finding::ok("node", format!("the node in {} is running", facts.data_dir));
     }
-    let found = format!("no node runs over {}: what only a running one knows was not looked at", facts.data_dir);
+    let found = format!("no node is running in {}: checks that need a running node were skipped", facts.data_dir);
     // Some nodes must not be started, such as one removed from its cluster.
     let remedy =
-        if facts.data_fault.is_some() { "see `data`" } else { "start it with `hubbub serve`, then look again" };
+        if facts.data_fault.is_some() { "see `data`" } else { "start it with `hubbub serve`, then check again" };
     Finding::warning("node", found, remedy)
 }
 
 fn disk(DiskFacts { free_bytes, space_min_bytes }: DiskFacts, data_dir: &str) -> Finding {
     let found = format!("the disk of {data_dir} has {} left", sized(free_bytes));
-    let remedy = "make room, or move the data directory to a larger disk; sends fail when it is full";
+    let remedy =
+        "free up space, or move the data directory to a larger disk; messages cannot be sent when it is full";
     if free_bytes < SPACE_GONE_BYTES {
         return Finding::fault("disk", found, remedy);
     }
@@ -54,8 +55,8 @@ fn files(FileFacts { may_open, wanted }: FileFacts, running: bool) -> Finding {
     let connections = wanted.of(may_open);
     let files = may_open.map_or_else(|| "any number of files".to_owned(), |files| format!("{files} files"));
     let whose = if running { "the node" } else { "a node started from this shell" };
-    let found = format!("{whose} may open {files}, enough for {connections} connections of clients");
-    let remedy = "raise the limit: `ulimit -n`, or `LimitNOFILE=` of the service";
+    let found = format!("{whose} may open {files}, enough for {connections} client connections");
+    let remedy = "raise the limit with `ulimit -n`, or with `LimitNOFILE=` in the service unit";
     match wanted {
         Connections::AtMost(wanted) if connections < wanted => {
             Finding::warning("open_files", format!("{found}; `limits.connections` is {wanted}"), remedy)
@@ -69,19 +70,16 @@ fn files(FileFacts { may_open, wanted }: FileFacts, running: bool) -> Finding {
 
 fn sockets(SocketFacts { receive_bytes_max, send_bytes_max, wanted_bytes }: SocketFacts) -> Finding {
     let (receive, send) = (sized(receive_bytes_max), sized(send_bytes_max));
-    let found = format!("UDP sockets may buffer {receive} received and {send} to be sent");
+    let found = format!("UDP socket buffers are limited to {receive} for receiving and {send} for sending");
     if receive_bytes_max.min(send_bytes_max) >= wanted_bytes {
         return Finding::ok("udp_buffers", found);
     }
     Finding::warning(
         "udp_buffers",
+        format!("{found}; links between nodes need {}, and lose packets under load with less", sized(wanted_bytes)),
         format!(
-            "{found}; links between nodes ask for {}, and lose packets under load with less",
-            sized(wanted_bytes)
-        ),
-        format!(
-            "`sysctl -w net.core.rmem_max={wanted_bytes} net.core.wmem_max={wanted_bytes}`, the same in \
-             /etc/sysctl.d for the next boot, then restart the node"
+            "run `sysctl -w net.core.rmem_max={wanted_bytes} net.core.wmem_max={wanted_bytes}`, add the same to \
+             /etc/sysctl.d to keep it after a reboot, then restart the node"
         ),
     )
 }
@@ -117,7 +115,7 @@ mod tests {
         };
         assert!(only(&disk(64 << 20), "disk", State::Ok).contains("64 MiB"));
         let said = only(&disk((64 << 20) - 1), "disk", State::Warning);
-        assert!(said.contains("store.space_min") && said.contains("make room"), "{said}");
+        assert!(said.contains("store.space_min") && said.contains("free up space"), "{said}");
         only(&disk(SPACE_GONE_BYTES), "disk", State::Warning);
         only(&disk(SPACE_GONE_BYTES - 1), "disk", State::Fault);
     }
@@ -130,7 +128,10 @@ mod tests {
         only(&files(Some(FILES_FEW - 1), Connections::Auto), "open_files", State::Warning);
         only(&files(Some(1_024), Connections::AtMost(700)), "open_files", State::Ok);
         let said = only(&files(Some(1_024), Connections::AtMost(5_000)), "open_files", State::Warning);
-        assert!(said.contains("768 connections") && said.contains("is 5000") && said.contains("ulimit"), "{said}");
+        assert!(
+            said.contains("768 client connections") && said.contains("is 5000") && said.contains("ulimit"),
+            "{said}"
+        );
     }
 
     #[test]

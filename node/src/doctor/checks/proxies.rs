@@ -5,21 +5,21 @@ use crate::net::proxies::SharedAddress;
 
 pub(super) fn check(shared_address: Option<SharedAddress>) -> Finding {
     let Some(SharedAddress { address, trusted }) = shared_address else {
-        return Finding::ok("proxies", "no proxy hides who the clients are");
+        return Finding::ok("proxies", "no proxy is hiding client addresses");
     };
     if trusted {
-        let found =
-            format!("nearly all requests come from {address}, which is trusted and does not say whose they are");
-        let remedy = "let that proxy send `X-Forwarded-For` or a PROXY header, as the files in deploy/ do: until then all \
-                      clients share one limit, and each can claim to be somebody else";
+        let found = format!(
+            "nearly all requests come from {address}, which is trusted but does not forward client addresses"
+        );
+        let remedy = "configure that proxy to send `X-Forwarded-For` or a PROXY header, as the files in deploy/ \
+                      do: until then all clients share one rate limit, and any of them can spoof its address";
         return Finding::warning("proxies", found, remedy);
     }
     let found = format!(
-        "nearly all requests come from {address}, which names other clients and is not believed: all of them share one \
-         limit, and a stranger's wrong passwords lock everybody out"
+        "nearly all requests come from {address}, which forwards client addresses but is not trusted: all clients \
+         share one rate limit, and one person's failed sign-ins lock everybody out"
     );
-    let remedy =
-        format!("if {address} is a proxy of yours, name it in `edge.trusted_proxies` and restart the node");
+    let remedy = format!("if {address} is your proxy, add it to `edge.trusted_proxies` and restart the node");
     Finding::warning("proxies", found, remedy)
 }
 

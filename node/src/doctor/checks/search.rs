@@ -5,8 +5,8 @@ use crate::{
     search::{SearchState, SearchStatus},
 };
 
-const REMEDY: &str = "make room if its disk is full; a damaged index is made again by itself, or by `hubbub search \
-                      rebuild`";
+const REMEDY: &str =
+    "free up space if its disk is full; a damaged index is rebuilt automatically, or with `hubbub search rebuild`";
 
 pub(super) fn check(status: &SearchStatus) -> Finding {
     match status.trouble() {
@@ -35,6 +35,6 @@ mod tests {
         assert!(only(&[check(&status)], "search", State::Ok).contains("25 %"));
         status.failure = Some("no space left on device".to_owned());
         let said = only(&[check(&status)], "search", State::Warning);
-        assert!(said.contains("no space left") && said.contains("make room"), "{said}");
+        assert!(said.contains("no space left") && said.contains("free up space"), "{said}");
     }
 }

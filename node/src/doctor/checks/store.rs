@@ -23,14 +23,14 @@ const WRITE_BAD: Duration = Duration::from_secs(2);
 pub(super) fn check(store: &StoreFacts, serving: bool) -> Vec<Finding> {
     match store {
         StoreFacts::Absent => {
-            vec![Finding::ok("store", "there is no store yet: the node's first start makes it")]
+            vec![Finding::ok("store", "there is no store yet: it is created when the node first starts")]
         }
         StoreFacts::Unreachable(why) => {
             let remedy = if serving {
-                "start the database, or mend the way to it: sends are refused until it answers, and the node goes on by \
-                 itself then"
+                "start the database, or fix the network connection: messages are refused until it answers, and the \
+                 node then recovers automatically"
             } else {
-                "start the database, mend the way to it, or correct `store.url`"
+                "start the database, fix the network connection, or correct `store.url`"
             };
             vec![Finding::fault("store", format!("the store does not answer: {why}"), remedy)]
         }
@@ -47,7 +47,7 @@ pub(super) fn check(store: &StoreFacts, serving: bool) -> Vec<Finding> {
 fn speed(store: &ReachedStore) -> Vec<Finding> {
     let read = store.read.map(|took| {
         let found = format!("the store answers a read in {}", about(took));
-        let remedy = "look at the database's load, and at the network between it and this node";
+        let remedy = "check the database's load, and the network between it and this node";
         match took {
             took if took >= READ_BAD => Finding::fault("store", found, remedy),
             took if took >= READ_SLOW => Finding::warning("store", found, remedy),
@@ -57,8 +57,8 @@ fn speed(store: &ReachedStore) -> Vec<Finding> {
     let read = read.unwrap_or_else(|| Finding::ok("store", "the store answers"));
     let write = store.write.as_ref().map(|wrote| match wrote {
         Ok(took) => {
-            let found = format!("the store brings a write to disk in {}", about(*took));
-            let remedy = "look at the store's disk: how busy it is, and how long a sync takes";
+            let found = format!("the store commits a write to disk in {}", about(*took));
+            let remedy = "check the load and sync latency of the store's disk";
             match took {
                 took if *took >= WRITE_BAD => Finding::fault("store_writes", found, remedy),
                 took if *took >= WRITE_SLOW => Finding::warning("store_writes", found, remedy),
@@ -66,9 +66,10 @@ fn speed(store: &ReachedStore) -> Vec<Finding> {
             }
         }
         Err(why) => {
-            let found = format!("the store cannot write, and sends are refused until it can: {why}");
+            let found = format!("the store cannot write, and messages are refused until it can: {why}");
             let remedy =
-                "make room if its disk is full, let the user of `store.url` write, or make the server a primary";
+                "free up space if its disk is full, grant write access to the user in `store.url`, or promote the \
+                 server to primary";
             Finding::fault("store_writes", found, remedy)
         }
     });
@@ -79,7 +80,7 @@ fn durability(durability: &Durability) -> Vec<Finding> {
     match durability {
         Durability::Memory => vec![Finding::fault(
             "durability",
-            "the store is memory, and ends with the process",
+            "the store is in memory, and is lost when the process exits",
             "this is for tests: set `store.url`",
         )],
         Durability::Sqlite { synchronous, journal } => vec![embedded(*synchronous, journal)],
@@ -93,10 +94,11 @@ fn durability(durability: &Durability) -> Vec<Finding> {
 fn embedded(synchronous: i64, journal: &str) -> Finding {
     if synchronous < 2 {
         let found = format!("the embedded store does not sync each commit (synchronous = {synchronous})");
-        return Finding::fault("durability", found, "run a release of Hubbub that was not changed: it sets FULL");
+        return Finding::fault("durability", found, "run an unmodified release of Hubbub, which sets FULL");
     }
-    let found =
-        format!("each commit is synced (journal {journal}); messages live on one copy, this machine's disk");
+    let found = format!(
+        "each commit is synced (journal {journal}); the only copy of the messages is on this machine's disk"
+    );
     Finding::ok("durability", found)
 }
 
@@ -107,15 +109,18 @@ fn database(fsync: bool, full_page_writes: bool, synchronous_commit: &str) -> Fi
     }
     if matches!(synchronous_commit, "off" | "local") {
         let found = format!("commits are acknowledged early (synchronous_commit = {synchronous_commit})");
-        let remedy = "remove what sets it for this user or database: `ALTER ROLE … RESET synchronous_commit`";
+        let remedy = "remove the override for this user or database: `ALTER ROLE … RESET synchronous_commit`";
         return Finding::fault("durability", found, remedy);
     }
     if !full_page_writes {
-        let found = "the server runs with full_page_writes off: a loss of power may leave torn pages";
-        let remedy = "set `full_page_writes = on`, unless the server's file system never tears a page, as ZFS";
+        let found = "the server runs with full_page_writes off: a power failure may leave torn pages";
+        let remedy =
+            "set `full_page_writes = on`, unless the server's file system prevents torn pages, as ZFS does";
         return Finding::warning("durability", found, remedy);
     }
-    let found = format!("commits are on the server's disk first (synchronous_commit = {synchronous_commit})");
+    let found = format!(
+        "commits reach the server's disk before they are acknowledged (synchronous_commit = {synchronous_commit})"
+    );
     Finding::ok("durability", found)
 }
 
@@ -123,8 +128,8 @@ fn copies(synchronous_commit: &str, standbys: &str) -> Finding {
     if standbys.trim().is_empty() {
         return Finding::warning(
             "copies",
-            "acknowledged messages live on one copy: the database has no synchronous standby, and the loss of its disk \
-             loses them",
+            "there is only one copy of acknowledged messages: the database has no synchronous standby, so they are \
+             lost if its disk fails",
             "set up a standby and `synchronous_standby_names`, or accept this and keep backups",
         );
     }
@@ -139,18 +144,22 @@ fn copies(synchronous_commit: &str, standbys: &str) -> Finding {
 fn schema(info: &StoreInfo) -> Finding {
     let StoreInfo { schema, schema_known, .. } = info;
     match schema {
-        0 if *schema_known > 0 => Finding::ok("schema", "the store is empty: the first start makes its tables"),
+        0 if *schema_known > 0 => {
+            Finding::ok("schema", "the store is empty: its tables are created when the node first starts")
+        }
         _ if schema > schema_known => Finding::fault(
             "schema",
-            format!("the store has schema {schema}, and this program knows {schema_known}"),
+            format!("the store has schema {schema}, but this program only supports {schema_known}"),
             "start the newer version of Hubbub, or restore a backup made by this one",
         ),
         _ if schema < schema_known => Finding::warning(
             "schema",
-            format!("the store has schema {schema}, and this program's next start brings it to {schema_known}"),
+            format!(
+                "the store has schema {schema}, and will be upgraded to {schema_known} when the node next starts"
+            ),
             "make a backup first, with `hubbub backup create`: earlier versions cannot open the store afterwards",
         ),
-        _ => Finding::ok("schema", format!("the store has schema {schema}, which this program writes")),
+        _ => Finding::ok("schema", format!("the store has schema {schema}, which is current")),
     }
 }
 
@@ -173,7 +182,7 @@ mod tests {
         assert!(said.contains("connection refused") && said.contains("store.url"), "{said}");
         let said = only(&check(&away, true), "store", State::Fault);
         assert!(
-            said.contains("by itself") && !said.contains("store.url"),
+            said.contains("automatically") && !said.contains("store.url"),
             "a URL that has worked is right: {said}"
         );
         only(&check(&StoreFacts::Absent, false), "store", State::Ok);
@@ -236,7 +245,7 @@ mod tests {
     fn an_embedded_store_that_does_not_sync_and_one_in_memory_are_faults() {
         let with = |durability| of(ReachedStore { info: StoreInfo { durability, ..sqlite().info }, ..sqlite() });
         let sqlite = |synchronous| Durability::Sqlite { synchronous, journal: "wal".to_owned() };
-        assert!(only(&with(sqlite(2)), "durability", State::Ok).contains("one copy"));
+        assert!(only(&with(sqlite(2)), "durability", State::Ok).contains("only copy"));
         only(&with(sqlite(3)), "durability", State::Ok);
         only(&with(sqlite(1)), "durability", State::Fault);
         only(&with(Durability::Memory), "durability", State::Fault);
@@ -246,7 +255,7 @@ mod tests {
     fn a_schema_of_another_version_is_told() {
         let with = |schema| of(ReachedStore { info: StoreInfo { schema, ..sqlite().info }, ..sqlite() });
         only(&with(3), "schema", State::Ok);
-        assert!(only(&with(2), "schema", State::Warning).contains("brings it to 3"));
+        assert!(only(&with(2), "schema", State::Warning).contains("upgraded to 3"));
         assert!(only(&with(4), "schema", State::Fault).contains("newer version"));
         assert!(only(&with(0), "schema", State::Ok).contains("empty"));
     }

@@ -8,11 +8,12 @@ pub(super) fn check(facts: &UploadFacts) -> Vec<Finding> {
         Some(why) => Finding::fault(
             "uploads",
             format!("files cannot be stored in {place}: {why}"),
-            "correct the `[files]` settings or the clock, or make room; messages without files are not affected",
+            "correct the `[files]` settings or the clock, or free up space; messages without files are not \
+             affected",
         ),
         None if facts.is_unshared => Finding::ok(
             "uploads",
-            "uploads are off: a cluster needs `files.url` to name a bucket or a shared folder (docs/files.md)",
+            "uploads are off: in a cluster, `files.url` must point to a bucket or a shared folder (docs/files.md)",
         ),
         None => Finding::ok("uploads", format!("files are stored in {place}")),
     };
@@ -20,7 +21,7 @@ pub(super) fn check(facts: &UploadFacts) -> Vec<Finding> {
         Some(why) => Finding::warning(
             "scanner",
             format!("clamd at {address} does not answer ({why}), so new files are quarantined"),
-            "start it, or correct `files.scanner`; the files are then scanned without further steps",
+            "start it, or correct `files.scanner`; the files are then scanned automatically",
         ),
         None => Finding::ok("scanner", format!("clamd at {address} answers")),
     });

@@ -42,7 +42,7 @@ fn a_node_that_was_removed_is_told_that_alone() {
     });
     assert_eq!(findings.len(), 1, "nothing is wrong with the others: {findings:#?}");
     let said = only(&findings, "membership", State::Fault);
-    assert!(said.contains("has removed") && said.contains("token create") && !said.contains("network"), "{said}");
+    assert!(said.contains("was removed") && said.contains("token create") && !said.contains("network"), "{said}");
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn a_node_that_cannot_begin_is_told_whom_it_waits_for() {
         facts.problem = Some("a majority is missing: start node 2".to_owned());
     });
     let said = only(&findings, "leader", State::Fault);
-    assert!(said.contains("does not serve yet") && said.contains("start node 2"), "{said}");
+    assert!(said.contains("is not serving yet") && said.contains("start node 2"), "{said}");
 }
 
 #[test]
@@ -67,9 +67,9 @@ fn a_node_without_word_from_a_leader_is_told() {
 
 #[test]
 fn it_is_told_how_many_voters_may_fail() {
-    assert!(only(&with(|_| {}), "voters", State::Ok).contains("1 may fail"));
+    assert!(only(&with(|_| {}), "voters", State::Ok).contains("1 can fail"));
     let said = only(&with(|facts| facts.members[1].linked = false), "voters", State::Warning);
-    assert!(said.contains("none may fail") && said.contains("node 2 `chat-2`"), "{said}");
+    assert!(said.contains("no failure can be tolerated") && said.contains("node 2 `chat-2`"), "{said}");
     let lost = with(|facts| {
         facts.members[1].linked = false;
         facts.members[2].state = MemberState::Down;
@@ -94,10 +94,10 @@ fn too_few_an_even_number_changing_and_unknown_voters_are_warnings() {
         }
     });
     assert!(only(&workers, "voters", State::Warning).contains("--role voter"));
-    assert!(only(&voters(1), "voters", State::Warning).contains("none may fail"));
+    assert!(only(&voters(1), "voters", State::Warning).contains("no failure can be tolerated"));
     let said = only(&voters(2), "voters", State::Warning);
-    assert!(said.contains("next to vote: node 3 `chat-3`") && said.contains("look again"), "{said}");
-    assert!(only(&voters(4), "voters", State::Warning).contains("1 may fail"));
+    assert!(said.contains("about to become voters: node 3 `chat-3`") && said.contains("check again"), "{said}");
+    assert!(only(&voters(4), "voters", State::Warning).contains("1 can fail"));
     only(&voters(0), "voters", State::Warning);
     only(&with(|facts| facts.voters_changing = true), "voters", State::Warning);
 }
@@ -109,13 +109,13 @@ fn a_vote_is_promised_only_to_nodes_that_will_get_one() {
         facts.members[1].votes = false;
     });
     let said = only(&two, "voters", State::Warning);
-    assert!(said.contains("only one votes") && !said.contains("look again"), "{said}");
+    assert!(said.contains("only one is a voter") && !said.contains("check again"), "{said}");
     only(&with(|facts| facts.members[3].may_vote = true), "voters", State::Ok);
     let five = with(|facts| {
         facts.members[3].may_vote = true;
         facts.members.push(MemberFacts { node: NodeId(5), ..facts.members[3].clone() });
     });
-    assert!(only(&five, "voters", State::Warning).contains("next to vote: node 4"));
+    assert!(only(&five, "voters", State::Warning).contains("about to become voters: node 4"));
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn a_missing_link_is_told_with_its_fault_and_none_at_all_is_a_fault() {
 fn a_member_that_says_it_is_on_loopback_is_told_where_there_are_other_machines() {
     let said =
         only(&with(|facts| facts.members[0].address = "127.0.0.1:7400".to_owned()), "addresses", State::Warning);
-    assert!(said.contains("node 1 `chat-1` says it is at 127.0.0.1:7400"), "{said}");
+    assert!(said.contains("node 1 `chat-1` advertises 127.0.0.1:7400"), "{said}");
     assert!(said.contains("cluster.advertise"), "{said}");
     let one_machine = with(|facts| {
         facts.members.iter_mut().for_each(|member| member.address = "127.0.0.1:7400".to_owned());
@@ -170,10 +170,10 @@ fn a_member_that_says_it_is_on_loopback_is_told_where_there_are_other_machines()
 fn a_member_whose_store_takes_no_writes_is_a_fault() {
     only(&with(|facts| facts.members[2].storage_ok = Some(true)), "member_stores", State::Ok);
     let said = only(&with(|facts| facts.members[2].storage_ok = Some(false)), "member_stores", State::Fault);
-    assert!(said.contains("node 3") && said.contains("doctor` there"), "{said}");
+    assert!(said.contains("node 3") && said.contains("doctor` on that node"), "{said}");
     let all = with(|facts| facts.members.iter_mut().for_each(|member| member.storage_ok = Some(false)));
     let said = only(&all, "member_stores", State::Fault);
-    assert!(said.contains("one database") && !said.contains("there"), "{said}");
+    assert!(said.contains("one database") && !said.contains("on that node"), "{said}");
 }
 
 #[test]
