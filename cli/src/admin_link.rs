@@ -63,7 +63,7 @@ fn request(method: Method, path: &str, body: Body) -> Result<Request<Body>, Fail
 }
 
 fn failed(error: impl std::fmt::Display) -> Failure {
-    Failure::Failed(format!("the node's answer could not be read: {error}"))
+    Failure::Failed(format!("cannot read the node's response: {error}"))
 }
 
 /// Sends a request and returns as soon as the response begins; both bodies may still stream.
@@ -98,7 +98,7 @@ async fn send_to_remote(
 impl fmt::Display for AdminLink {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Socket(path) => write!(f, "the node of {}", path.parent().unwrap_or(path).display()),
+            Self::Socket(path) => write!(f, "the node in {}", path.parent().unwrap_or(path).display()),
             Self::Local(_) => f.write_str("the store"),
             Self::Remote { url, .. } => write!(f, "the node at {url}"),
         }
@@ -116,8 +116,8 @@ impl AdminLink {
             Err(error) => match error.kind() {
                 io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => Ok(None),
                 io::ErrorKind::PermissionDenied => Err(Failure::Refused(format!(
-                    "{}: {error}: type the command as the user whom the node runs as, or name the node with --url and \
-                     --token",
+                    "{}: {error}: run the command as the user that the node runs as, or specify the node with \
+                     --url and --token",
                     path.display()
                 ))),
                 _ => Err(Failure::Failed(format!("{}: {error}", path.display()))),
@@ -162,7 +162,7 @@ impl AdminLink {
     fn read<T: DeserializeOwned>(&self, answer: &[u8]) -> Result<T, Failure> {
         serde_json::from_slice(answer).map_err(|error| match self {
             Self::Remote { url, .. } => Failure::Failed(format!(
-                "what answers at {url} is no node, or not where its clients connect: check --url ({error})"
+                "the server at {url} is not a node, or this is not its client port: check --url ({error})"
             )),
             Self::Socket(_) | Self::Local(_) => failed(error),
         })

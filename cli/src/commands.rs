@@ -52,7 +52,7 @@ pub struct Cli {
     /// A configuration file (`hubbub.toml`).
     #[arg(long, global = true, value_name = "FILE", env = "HUBBUB_CONFIG")]
     pub config: Option<PathBuf>,
-    /// A file of certificates in PEM: trust nodes that show one signed by them, and no others.
+    /// A PEM file of CA certificates: trust only nodes whose certificate is signed by one of them.
     #[arg(long, global = true, value_name = "FILE", env = "HUBBUB_CA")]
     pub ca: Option<PathBuf>,
     /// What to do.
@@ -60,8 +60,8 @@ pub struct Cli {
     pub command: Command,
 }
 
-const EXIT_CODES: &str = "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 no node runs there, 4 refused, 5 not found, \
-                          6 conflict or in use, 7 damaged or from a newer version, 8 doctor found a fault";
+const EXIT_CODES: &str = "Exit codes: 0 success, 1 failure, 2 usage error, 3 node not running, 4 refused, 5 not \
+                          found, 6 conflict or in use, 7 damaged or from a newer version, 8 doctor found a fault";
 
 /// What to do.
 #[derive(Debug, Subcommand)]
@@ -69,38 +69,38 @@ pub enum Command {
     /// Run a node.
     #[command(after_help = examples::SERVE)]
     Serve(serve::Serve),
-    /// Found a cluster with this node, which is stopped, as its first member.
+    /// Create a cluster with this node as its first member. The node must be stopped.
     #[command(after_help = examples::INIT)]
     Init(join::Init),
-    /// Make this node, which is stopped, a member of a cluster.
+    /// Add this node to a cluster. The node must be stopped.
     #[command(after_help = examples::JOIN)]
     Join(join::Join),
     /// Show the state of a running node, and of its cluster.
     #[command(after_help = examples::STATUS)]
     Status(cluster::Status),
-    /// Watch the cluster at work: nodes, shards, rates, queues, and the rooms that cost most.
+    /// Monitor the cluster live: nodes, shards, rates, queues and the busiest rooms.
     #[command(after_help = examples::TOP)]
     Top(top::Top),
-    /// Look at this node, running or not, and at its cluster, and say what is wrong and what to do.
+    /// Diagnose this node, running or stopped, and its cluster, and suggest fixes.
     #[command(after_help = examples::DOCTOR)]
     Doctor(form::Form),
-    /// Say whether the node serves, and why not: exit code 0 when it does.
+    /// Check whether the node is serving: exit code 0 if it is, otherwise the reason is printed.
     Health(form::Form),
     /// List, drain and remove members.
     Node(at::At<cluster::NodeCommand>),
     /// List shards, and move one.
     Shard(at::At<cluster::ShardCommand>),
-    /// Find a room, or those that cost most.
+    /// Locate a room, list the busiest rooms, or explain a user's permissions.
     Room(at::At<room::RoomCommand>),
-    /// See and finish an upgrade of all nodes.
+    /// Check and finalize a cluster upgrade.
     Upgrade(at::At<cluster::UpgradeCommand>),
-    /// Make, list and change accounts, on a running or a stopped node.
+    /// Create, list and change accounts, on a running or a stopped node.
     #[command(after_help = examples::USER)]
     User(user::User),
-    /// List communities, and give one another owner, on a running or a stopped node.
+    /// List communities and transfer their ownership, on a running or a stopped node.
     #[command(after_help = examples::COMMUNITY)]
     Community(community::Community),
-    /// Make, list and revoke tokens: those that let nodes join the cluster, and those of accounts, for programs.
+    /// Create, list and revoke join tokens for nodes and API tokens for accounts.
     #[command(after_help = examples::TOKEN)]
     Token(token::TokenCommand),
     /// List, scan and remove uploaded files, on a running or a stopped node.
@@ -109,16 +109,16 @@ pub enum Command {
     /// Show, retry and cancel background jobs, on a running or a stopped node.
     #[command(after_help = job::EXAMPLES)]
     Job(job::Jobs),
-    /// Import an export of Slack, Discord, Mattermost and others, or an archive, on a running or a stopped node.
+    /// Import an archive or an export from Slack, Discord, Mattermost and others, on a running or a stopped node.
     #[command(after_help = examples::IMPORT)]
     Import(import::Import),
     /// List imported people, and let members claim them, on a running or a stopped node.
     #[command(after_help = people::EXAMPLES)]
     People(people::People),
-    /// Read the security log and check that it was not changed, on a running or a stopped node.
+    /// Read and verify the security log (not a community's audit log), on a running or a stopped node.
     #[command(after_help = security::AUDIT_EXAMPLES)]
     Audit(security::Audit),
-    /// Replace the keys that sign access tokens, on a running or a stopped node.
+    /// Rotate the keys that sign access tokens, on a running or a stopped node.
     #[command(after_help = security::KEYS_EXAMPLES)]
     Keys(security::Keys),
     /// Back up a node's whole store, running or stopped, and restore it.
@@ -127,25 +127,25 @@ pub enum Command {
     /// Move the data of a stopped node to another store, or upgrade the store's format.
     #[command(subcommand, after_help = examples::STORE)]
     Store(store::StoreCommand),
-    /// Export a community with its files and pages, or as an archive, of a running or a stopped node.
+    /// Export a community with its files and pages, or as an archive, from a running or a stopped node.
     #[command(after_help = examples::EXPORT)]
     Export(export::Export),
-    /// Show what can be set, what is set, and whether it can be used.
+    /// List the available settings, show the current ones, or validate them.
     #[command(subcommand, after_help = examples::CONFIG)]
     Config(config::ConfigCommand),
-    /// See how far the search index of a running node is, or make it again.
+    /// Show the status of a running node's search index, or rebuild it.
     #[command(after_help = examples::SEARCH)]
     Search(search::Search),
-    /// Show or change which lines a running node writes to its log.
+    /// Show or change the log level of a running node.
     #[command(after_help = examples::LOG_LEVEL)]
     LogLevel(log_level::LogLevel),
-    /// Print what the metrics of a node mean.
+    /// Print the metrics reference.
     #[command(subcommand)]
     Metrics(metrics::MetricsCommand),
-    /// Talk from a terminal.
+    /// Chat from a terminal.
     #[command(after_help = examples::CHAT)]
     Chat(chat::Chat),
-    /// Print a script that completes these commands in a shell.
+    /// Print a shell completion script.
     Completions {
         /// Which shell.
         shell: clap_complete::Shell,

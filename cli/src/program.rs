@@ -25,7 +25,7 @@ pub fn run() -> ExitCode {
         return code;
     }
     if rustls::crypto::ring::default_provider().install_default().is_err() {
-        output::to_stderr("hubbub: another TLS provider was installed first; this is a fault in the program");
+        output::to_stderr("hubbub: another TLS provider was installed first; this is a bug");
         return ExitCode::FAILURE;
     }
     let cli = environment::command_line();

@@ -3,7 +3,8 @@
 use hubbub::{auth::token, clock::SystemClock, failure::Failure};
 use hubbub_protocol::ports::Clock;
 
-const RENEW_TOKEN: &str = "make another with `hubbub token NAME`; one made with `--ttl \"30 days\"` lasts so long";
+const RENEW_TOKEN: &str =
+    "create a new one with `hubbub token NAME`; add `--ttl \"30 days\"` for a longer lifetime";
 
 /// Adds the remedy to the failure of a request with `token`, if that token has expired.
 pub(crate) fn explain_expiry(failure: Failure, token: &str) -> Failure {

@@ -22,8 +22,8 @@ pub(super) async fn answer<T>(
     let answered = timeout(ANSWERS_WITHIN, with_notice(&node, answer)).await;
     answered.unwrap_or_else(|_| {
         Err(Failure::NotRunning(format!(
-            "{node} takes connections and has not answered for {} s: see whether its process is stopped or its machine \
-             overloaded, and what its log says",
+            "{node} accepts connections but has not answered for {} s: check its log, and whether its process is \
+             stopped or its machine overloaded",
             ANSWERS_WITHIN.as_secs()
         )))
     })
@@ -51,10 +51,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_node_that_never_answers_is_given_up() {
         let begun = Instant::now();
-        let failure = answer("the node of ./data", std::future::pending::<Result<(), Failure>>()).await;
+        let failure = answer("the node in ./data", std::future::pending::<Result<(), Failure>>()).await;
         let failure = failure.expect_err("it never answers");
         assert_eq!((failure.exit_code(), begun.elapsed()), (3, ANSWERS_WITHIN));
-        assert!(failure.to_string().starts_with("the node of ./data takes connections"), "{failure}");
+        assert!(failure.to_string().starts_with("the node in ./data accepts connections"), "{failure}");
     }
 
     #[tokio::test(start_paused = true)]

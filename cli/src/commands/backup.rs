@@ -43,25 +43,25 @@ Examples:
 pub enum BackupCommand {
     /// Back up the whole store of a running or a stopped node, with its keys, into a new file.
     Create(Create),
-    /// List the backups of a folder, the newest first.
+    /// List the backups in a folder, newest first.
     List(List),
     /// Restore a backup into a scratch store, and compare every room with what was backed up.
     Verify(Verify),
-    /// Restore a backup into an empty store: that of --data-dir, or the database that `store.url` names.
+    /// Restore a backup into an empty store: the one in --data-dir, or the database at `store.url`.
     Restore(restore::Restore),
 }
 
 /// Options of `backup create`.
 #[derive(Debug, Args)]
 pub struct Create {
-    /// The folder to write it to. Without one it is made like a scheduled backup, as `[backup]` says: in
-    /// `backup.folder` or else `backups` in the data directory, sealed, and followed by `backup.command`.
+    /// The destination folder. If omitted, the `[backup]` settings apply as for a scheduled backup: it is written to
+    /// `backup.folder` (or `backups` in the data directory), encrypted if configured, and followed by `backup.command`.
     #[arg(value_name = "DIR")]
     pub folder: Option<PathBuf>,
-    /// Seal it: without the passphrase nobody can read it.
+    /// Encrypt the backup with a passphrase.
     #[command(flatten)]
     pub sealing: Sealing,
-    /// Print what was made as JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
 }
@@ -69,7 +69,7 @@ pub struct Create {
 /// Options of `backup list`.
 #[derive(Debug, Args)]
 pub struct List {
-    /// The folder; unless named, `backup.folder` or else `backups` in the data directory.
+    /// The folder; by default `backup.folder`, or `backups` in the data directory.
     #[arg(value_name = "DIR")]
     pub folder: Option<PathBuf>,
     /// Print JSON.
@@ -96,7 +96,7 @@ impl BackupCommand {
         tokio::select! {
             biased;
             done = done => done,
-            () = interrupted() => Err(Failure::Failed("interrupted: nothing unfinished is left".to_owned())),
+            () = interrupted() => Err(Failure::Failed("interrupted: no partial files were left behind".to_owned())),
         }
     }
 }
@@ -133,13 +133,13 @@ impl List {
         }
         if entries.is_empty() {
             output::to_stderr(&format!(
-                "there is no backup in {}: `hubbub backup create` makes one",
+                "there is no backup in {}: create one with `hubbub backup create`",
                 folder.display()
             ));
             return Ok(());
         }
         let rows: Vec<Vec<String>> = entries.iter().map(row).collect();
-        output::line(&table(&["FILE", "MADE", "SIZE", "EVENTS", "STORE", "HUBBUB", "STATE"], &rows));
+        output::line(&table(&["FILE", "CREATED", "SIZE", "EVENTS", "STORE", "HUBBUB", "STATE"], &rows));
         Ok(())
     }
 }
@@ -149,8 +149,8 @@ fn row(entry: &Entry) -> Vec<String> {
     let state = match entry.state {
         State::Complete => "complete",
         State::Sealed => "sealed",
-        State::CutShort => "CUT SHORT",
-        State::Newer => "of a newer version",
+        State::CutShort => "TRUNCATED",
+        State::Newer => "from a newer version",
         State::Damaged => "DAMAGED",
         State::Unreadable => "UNREADABLE",
     };

@@ -56,11 +56,11 @@ pub struct Chat {
 /// What to do.
 #[derive(Debug, Subcommand)]
 pub enum ChatCommand {
-    /// List the rooms of one's communities.
+    /// List the rooms in your communities.
     Rooms,
     /// Show the newest messages of a room.
     Messages {
-        /// A room: `general`, `Lab/general` where several communities have one, or its id.
+        /// A room: `general`, its id, or `Lab/general` if the name is ambiguous.
         room: String,
         /// How many, 1 to 100.
         #[arg(long, default_value_t = 20)]
@@ -70,21 +70,21 @@ pub enum ChatCommand {
     Search(search::Search),
     /// Send a message.
     Send {
-        /// A room: `general`, `Lab/general` where several communities have one, or its id.
+        /// A room: `general`, its id, or `Lab/general` if the name is ambiguous.
         room: String,
-        /// The text, which may be left out if there is a file.
+        /// The text; optional if a file is attached.
         #[arg(required_unless_present = "files")]
         text: Option<String>,
-        /// A file to send with it; up to 10 times.
+        /// A file to attach; may be given up to 10 times.
         #[arg(long = "file", value_name = "FILE")]
         files: Vec<PathBuf>,
-        /// What a file shows, for those who cannot see it: the first for the first file, and so on.
+        /// Alt text for a file; repeat it in the same order as the files.
         #[arg(long = "description", value_name = "TEXT", requires = "files")]
         descriptions: Vec<String>,
     },
-    /// Follow a room; lines typed are sent.
+    /// Follow a room, and send each line you type.
     Live {
-        /// A room: `general`, `Lab/general` where several communities have one, or its id.
+        /// A room: `general`, its id, or `Lab/general` if the name is ambiguous.
         room: String,
     },
 }
@@ -151,7 +151,7 @@ impl Chat {
             return output::json(&rooms.iter().map(|(_, room)| room).collect::<Vec<_>>());
         }
         if rooms.is_empty() {
-            output::to_stderr("(you are in no community yet: join one on the web page, or take an invite there)");
+            output::to_stderr("(you are not in any community yet: join one or accept an invite in the web client)");
         }
         let rows: Vec<Vec<String>> = rooms
             .iter()
@@ -219,9 +219,9 @@ impl Chat {
 /// Reports other updates on standard error.
 fn report_update(update: &Update) {
     match update {
-        Update::Disconnected => output::to_stderr("(the connection was lost; coming back)"),
+        Update::Disconnected => output::to_stderr("(the connection was lost; reconnecting)"),
         Update::Lost { from, to, .. } => output::to_stderr(&format!("(events {from} to {to} are no longer kept)")),
-        Update::Rewound { head, .. } => output::to_stderr(&format!("(the room was set back to event {head})")),
+        Update::Rewound { head, .. } => output::to_stderr(&format!("(the room was rolled back to event {head})")),
         _ => {}
     }
 }

@@ -28,10 +28,10 @@ pub use status::Status;
 /// How long to wait for something that takes time.
 #[derive(Debug, Clone, Args)]
 pub struct Wait {
-    /// Return when it is over, and not when it has begun.
+    /// Wait until the operation has finished.
     #[arg(long)]
     pub wait: bool,
-    /// How long to wait: exit code 1 after that, and it goes on.
+    /// How long to wait before exiting with code 1; the operation itself continues.
     #[arg(long, default_value = "10min", value_name = "TIME")]
     pub timeout: String,
     /// Print JSON.
@@ -44,11 +44,11 @@ pub struct Wait {
 pub enum NodeCommand {
     /// List the members.
     List(Form),
-    /// Let a node hand over everything it orders; it stays a member.
+    /// Move all shards off a node; it remains a member.
     Drain(OfNode),
-    /// Take a drain back.
+    /// Cancel a drain.
     Undrain(OfNode),
-    /// Drain a node and end its membership for ever; its certificate is refused from then on.
+    /// Drain a node and remove it permanently; its certificate is no longer accepted.
     Remove(OfNode),
 }
 
@@ -65,7 +65,7 @@ pub struct OfNode {
 /// What to do with shards.
 #[derive(Debug, Subcommand)]
 pub enum ShardCommand {
-    /// List the shards, and who orders each.
+    /// List the shards and their owners.
     List(Form),
     /// Move a shard to another node.
     Move(Move),
@@ -76,7 +76,7 @@ pub enum ShardCommand {
 pub struct Move {
     /// Its number.
     pub shard: u32,
-    /// The node that shall order it: its name or its number.
+    /// The name or number of the destination node.
     #[arg(long, value_name = "NODE")]
     pub to: String,
     /// Waiting.
@@ -87,9 +87,9 @@ pub struct Move {
 /// What to do with versions.
 #[derive(Debug, Subcommand)]
 pub enum UpgradeCommand {
-    /// Show which formats the members speak, and which one is used.
+    /// Show which formats the members support, and which one is in use.
     Status(Form),
-    /// Let every node use the newest format that all speak; the release before cannot come back after that.
+    /// Switch to the newest format that all nodes support; this rules out a rollback to the previous release.
     Finalize(Form),
 }
 
@@ -101,14 +101,15 @@ async fn request_change(
     wait: &Wait,
     what: &str,
 ) -> Result<(), Failure> {
-    let wrong = || Failure::Usage(format!("--timeout `{}` is no time such as `30s` or `10min`", wait.timeout));
+    let wrong =
+        || Failure::Usage(format!("--timeout `{}` is not a duration such as `30s` or `10min`", wait.timeout));
     let patience: Duration = units::time(&wait.timeout).ok_or_else(wrong)?;
     let deadline = Instant::now() + patience;
     let mut wished: WishView = link.post(path, body).await?;
     while wait.wait && !wished.done {
         if Instant::now() >= deadline {
             return Err(Failure::Failed(format!(
-                "{what} is not over after {}; it goes on: `hubbub status` shows how far it is",
+                "{what} has not finished after {} and is still running: see `hubbub status` for progress",
                 wait.timeout
             )));
         }
@@ -117,7 +118,10 @@ async fn request_change(
     if wait.json {
         return output::json(&wished);
     }
-    output::line(&format!("{what} {}", if wished.done { "is done" } else { "goes on: `hubbub status` shows it" }));
+    output::line(&format!(
+        "{what} {}",
+        if wished.done { "is done" } else { "is in progress: see `hubbub status`" }
+    ));
     Ok(())
 }
 
@@ -136,13 +140,13 @@ impl At<NodeCommand> {
                 } else {
                     output::line(&table(&view));
                     if let Some(waits_for) = &view.waits_for {
-                        output::to_stderr(&format!("nothing is decided at the moment: {waits_for}"));
+                        output::to_stderr(&format!("cluster changes are on hold: {waits_for}"));
                     }
                     Ok(())
                 };
             }
             NodeCommand::Drain(options) => (options, "drain", "the drain"),
-            NodeCommand::Undrain(options) => (options, "undrain", "taking back the drain"),
+            NodeCommand::Undrain(options) => (options, "undrain", "cancelling the drain"),
             NodeCommand::Remove(options) => (options, "remove", "the removal"),
         };
         let named = named::member(&view(&link).await?, &options.node)?;
@@ -200,7 +204,10 @@ impl At<UpgradeCommand> {
                     let spoken = format!("{} to {}", member.version_min, member.version_max);
                     vec![member.node.to_string(), member.name.clone(), member.state.clone(), spoken]
                 };
-                output::line(&format!("format {} is used; all speak {}", view.version, view.version_possible));
+                output::line(&format!(
+                    "format {} is in use; all members support {}",
+                    view.version, view.version_possible
+                ));
                 let rows: Vec<_> = view.members.iter().map(row).collect();
                 output::line(&output::table(&["NODE", "NAME", "STATE", "FORMATS"], &rows));
                 Ok(())
@@ -211,7 +218,7 @@ impl At<UpgradeCommand> {
                 if form.json {
                     return output::json(&done);
                 }
-                output::line(&format!("format {} is used from now on", body.version));
+                output::line(&format!("format {} is now in use", body.version));
                 Ok(())
             }
         }

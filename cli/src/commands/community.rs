@@ -33,7 +33,7 @@ pub struct Community {
 pub enum CommunityCommand {
     /// List the communities and their owners.
     List(List),
-    /// Give a community another owner.
+    /// Transfer a community to another owner.
     HandOver(HandOver),
 }
 
@@ -50,7 +50,7 @@ pub struct List {
 pub struct HandOver {
     /// The community's name or id.
     pub community: String,
-    /// Who owns it from now on, by name or id; becomes a member if need be.
+    /// The new owner, by name or id; added as a member if necessary.
     #[arg(long, value_name = "NAME")]
     pub to: String,
     /// Print JSON.
@@ -124,13 +124,14 @@ pub(super) async fn find_community(link: &AdminLink, text: &str) -> Result<Commu
     match (found.as_slice(), text.parse()) {
         ([one], _) => Ok(one.id),
         ([], Ok(id)) => Ok(id),
-        ([], Err(_)) => Err(Failure::NotFound(format!(
-            "there is no community `{text}`; `hubbub community list` shows which there are"
-        ))),
+        ([], Err(_)) => {
+            Err(Failure::NotFound(format!("there is no community `{text}`: see `hubbub community list`")))
+        }
         (many, _) => {
-            let ids = many.iter().map(|one| format!("{} of {}", one.id, one.owner.name)).collect::<Vec<_>>();
+            let ids =
+                many.iter().map(|one| format!("{} (owned by {})", one.id, one.owner.name)).collect::<Vec<_>>();
             Err(Failure::Usage(format!(
-                "`{text}` is the name of several communities: name one by its id, {}",
+                "several communities are called `{text}`: specify one by its id: {}",
                 ids.join(", ")
             )))
         }
@@ -144,6 +145,6 @@ async fn hand_over(options: &HandOver, link: &AdminLink) -> Result<(), Failure> 
     if options.json {
         return output::json(&community);
     }
-    output::line(&format!("{} belongs to {} now", community.name, community.owner.name));
+    output::line(&format!("{} is now owned by {}", community.name, community.owner.name));
     Ok(())
 }

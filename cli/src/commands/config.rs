@@ -18,10 +18,10 @@ use serde_json::json;
 /// What to do with the configuration.
 #[derive(Debug, Clone, Subcommand)]
 pub enum ConfigCommand {
-    /// Print every key with its meaning, range, default and environment variable, as a file to begin with.
+    /// Print a configuration template with every key's meaning, range, default and environment variable.
     Reference(Form),
-    /// Say whether the file and the environment can be used: exit code 0, or 2 and what is wrong.
-    /// Sign-in providers and the mail server are tried.
+    /// Validate the file and the environment, and test the sign-in providers and the mail server: exit code 0, or 2
+    /// with a list of problems.
     Check(Check),
     /// Show the value of every key and where it comes from; passwords are masked.
     Show(Form),
@@ -33,7 +33,7 @@ pub struct Check {
     /// For people or for programs.
     #[command(flatten)]
     pub form: Form,
-    /// Contact no sign-in provider and no mail server.
+    /// Do not contact sign-in providers or the mail server.
     #[arg(long)]
     pub offline: bool,
     /// Also send a test mail to this address.
@@ -91,7 +91,7 @@ async fn check(loaded: &PartialConfig, options: &Check) -> Result<(), Failure> {
         );
         output::json(&json!({"good": problems.is_empty(), "problems": told.collect::<Vec<_>>()}))?;
     } else if problems.is_empty() {
-        output::line("the configuration can be used");
+        output::line("the configuration is valid");
     }
     warn(loaded);
     config::refuse(&problems)

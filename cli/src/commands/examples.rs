@@ -2,9 +2,9 @@
 
 pub(super) const ALL: &str = "\
 Examples:
-  hubbub serve                                  run a node; its page is http://127.0.0.1:8080
-  hubbub user create ada --owner --password-file -   make the first account, its password typed
-  hubbub doctor                                 say what is wrong, and what to do";
+  hubbub serve                                  run a node; the web client is at http://127.0.0.1:8080
+  hubbub user create ada --owner --password-file -   create the first account; type its password
+  hubbub doctor                                 find problems and suggest fixes";
 
 pub(super) const SERVE: &str = "\
 Examples:
@@ -14,7 +14,7 @@ Examples:
 
 pub(super) const INIT: &str = "\
 Example:
-  hubbub init --advertise chat-1.internal:7400   then, on other machines, what it prints";
+  hubbub init --advertise chat-1.internal:7400   then run the printed commands on the other machines";
 
 pub(super) const JOIN: &str = "\
 Example:
@@ -32,14 +32,14 @@ Examples:
 
 pub(super) const DOCTOR: &str = "\
 Example:
-  hubbub doctor --data-dir /var/lib/hubbub      exit code 8 when something is at fault";
+  hubbub doctor --data-dir /var/lib/hubbub      exit code 8 if a check finds a fault";
 
 pub(super) const USER: &str = "\
 Examples:
   hubbub user create ada --owner --password-file password.txt
   hubbub user list
-  hubbub user reset-password bob                print a password that is good once
-  hubbub user promote bob                       let bob run this installation, too
+  hubbub user reset-password bob                print a one-time password
+  hubbub user promote bob                       make bob an owner of this installation
   hubbub user disable ada --successor bob       bob gets what ada owned";
 
 pub(super) const COMMUNITY: &str = "\
@@ -49,10 +49,10 @@ Examples:
 
 pub(super) const TOKEN: &str = "\
 Examples:
-  hubbub token ada                              an access token of the account ada
-  hubbub token backup-bot --ttl \"90 days\"       one for a program, that lasts
-  hubbub token list ada                         the tokens that programs have of it
-  hubbub token create --role voter --ttl 1h     one that lets a node join the cluster";
+  hubbub token ada                              an access token for the account ada
+  hubbub token backup-bot --ttl \"90 days\"       a long-lived API token
+  hubbub token list ada                         the API tokens of the account ada
+  hubbub token create --role voter --ttl 1h     a join token for a new node";
 
 pub(super) const IMPORT: &str = "\
 Examples:
@@ -68,12 +68,12 @@ Examples:
 pub(super) const STORE: &str = "\
 Examples:
   hubbub store migrate --from sqlite --to postgres://chat@db.internal/chat
-  hubbub store upgrade                          after an update of the program, without serving
-  hubbub store reuse                            go back to the store that a move left behind";
+  hubbub store upgrade                          after updating Hubbub, without starting the node
+  hubbub store reuse                            go back to the store used before a migration";
 
 pub(super) const CONFIG: &str = "\
 Examples:
-  hubbub config reference                       a file to begin with
+  hubbub config reference                       print a configuration template
   hubbub config check --config hubbub.toml
   hubbub config show --config hubbub.toml       each value, and where it comes from";
 
@@ -84,12 +84,12 @@ Examples:
 
 pub(super) const SEARCH: &str = "\
 Examples:
-  hubbub search status                          how many messages can be found
-  hubbub search rebuild                         make the index again, while the node serves";
+  hubbub search status                          how many messages are searchable
+  hubbub search rebuild                         rebuild the index while the node keeps serving";
 
 pub(super) const CHAT: &str = "\
 Examples:
-  hubbub chat rooms --token-file token.txt      `hubbub token NAME` makes a token
+  hubbub chat rooms --token-file token.txt      `hubbub token NAME` creates a token
   hubbub chat send general \"the backup is done\"   with the token in HUBBUB_TOKEN
   hubbub chat search tides from:ana after:monday   the best matches first
   hubbub chat live Lab/general --url https://chat.example";

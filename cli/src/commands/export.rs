@@ -21,10 +21,10 @@ pub struct Export {
     /// Name of the community.
     #[arg(long, value_name = "NAME", required = true)]
     pub community: Option<String>,
-    /// A name that ends with `.zip`, or a new folder; `-` writes the zip file to standard output.
+    /// A file name ending in `.zip`, or a new folder; `-` writes the zip file to standard output.
     #[arg(short, long, value_name = "FILE", required = true)]
     pub output: Option<PathBuf>,
-    /// Leave out private rooms, settings and the audit log, for an export that anybody may see.
+    /// Leave out private rooms, settings and the audit log, so that the export can be made public.
     #[arg(long, conflicts_with = "conversations")]
     pub open_only: bool,
     /// Include the direct and group conversations that were imported with the community.
@@ -59,7 +59,7 @@ impl Export {
 /// Forms of archives.
 #[derive(Debug, Subcommand)]
 pub enum ExportCommand {
-    /// Lines of JSON: a message a line by time and id, then the titles of threads.
+    /// JSON Lines: one message per line, ordered by time and id, followed by the thread titles.
     Jsonl(Jsonl),
 }
 
@@ -69,11 +69,11 @@ pub struct Jsonl {
     /// Name of the community.
     #[arg(long, value_name = "NAME")]
     pub community: String,
-    /// File to write, in place of standard output (`-`). It is replaced only once the new one is whole; a device or a
-    /// pipe is written to.
+    /// File to write instead of standard output (`-`). An existing file is replaced only once the export is complete; a
+    /// device or pipe is written to directly.
     #[arg(short, long, value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// Private rooms too, with the names of their members.
+    /// Include private rooms, with the names of their members.
     #[arg(long)]
     pub private: bool,
     /// Which node.

@@ -54,25 +54,25 @@ pub enum FileCommand {
         #[arg(long, value_parser = state)]
         state: Option<FileState>,
     },
-    /// Remove the files that are in no message and are nobody's picture. Nodes do this every hour.
+    /// Remove files that are not used in any message or as a picture. Nodes do this every hour.
     RemoveUnused {
-        /// How long they must have been unused, such as `1h` or `0`; `files.unused_for` unless given.
+        /// How long they must have been unused, such as `1h` or `0`; by default `files.unused_for`.
         #[arg(long, value_name = "TIME", value_parser = seconds)]
         older_than: Option<u32>,
-        /// Also remove content that the store does not know. Never use it where two installations share a storage.
+        /// Also remove content that the store has no record of. Never use this if two installations share file storage.
         #[arg(long)]
         unknown: bool,
         /// Only count them.
         #[arg(long)]
         dry_run: bool,
     },
-    /// Scan files for viruses again; infected ones leave their messages.
+    /// Rescan files for viruses; infected files are removed from their messages.
     Scan {
-        /// Their ids; all ready files unless given.
+        /// The file ids; by default all ready files.
         #[arg(value_name = "ID")]
         ids: Vec<FileId>,
     },
-    /// Delete a file, which then leaves its messages.
+    /// Delete a file and remove it from its messages.
     Remove {
         /// Its id.
         id: FileId,
@@ -81,13 +81,13 @@ pub enum FileCommand {
 
 fn state(name: &str) -> Result<FileState, String> {
     FileState::from_name(name)
-        .ok_or_else(|| format!("write one of {}", FileState::ALL.map(FileState::as_str).join(", ")))
+        .ok_or_else(|| format!("expected one of {}", FileState::ALL.map(FileState::as_str).join(", ")))
 }
 
 fn seconds(text: &str) -> Result<u32, &'static str> {
     units::time(text)
         .and_then(|time| time.as_secs().try_into().ok())
-        .ok_or("write a time such as 0, 30min, 2h or 7d")
+        .ok_or("expected a duration such as 0, 30min, 2h or 7d")
 }
 
 impl Files {
@@ -123,7 +123,7 @@ async fn post_patiently<T: DeserializeOwned>(
     body: &impl Serialize,
 ) -> Result<T, Failure> {
     let unread =
-        |error: &dyn std::fmt::Display| Failure::Failed(format!("the node's answer could not be read: {error}"));
+        |error: &dyn std::fmt::Display| Failure::Failed(format!("cannot read the node's response: {error}"));
     let answer = link.stream(Method::POST, path, Body::from(json!(body).to_string())).await?;
     let bytes = to_bytes(answer, 64 * 1024).await.map_err(|error| unread(&error))?;
     serde_json::from_slice(&bytes).map_err(|error| unread(&error))
@@ -152,10 +152,7 @@ async fn remove_unused(link: &AdminLink, wanted: RemoveUnused, json: bool) -> Re
     }
     let (RemovedFiles { files, bytes, objects }, done) =
         (removed, if wanted.dry_run { "would remove" } else { "removed" });
-    output::line(&format!(
-        "{done} {files} unused files ({}) and {objects} objects that belong to no file",
-        HumanBytes(bytes)
-    ));
+    output::line(&format!("{done} {files} unused files ({}) and {objects} orphaned objects", HumanBytes(bytes)));
     Ok(())
 }
 

@@ -33,7 +33,7 @@ pub async fn run(data_dir: &Path, form: Form) -> Result<(), Failure> {
 
 fn render(health: &Health) -> String {
     let warnings = health.warnings.iter().map(|warning| format!("\nwarning: {warning}"));
-    format!("the node serves{}", warnings.collect::<String>())
+    format!("the node is serving{}", warnings.collect::<String>())
 }
 
 #[cfg(test)]
@@ -43,6 +43,6 @@ mod tests {
     #[test]
     fn a_node_that_serves_tells_in_spite_of_what() {
         let health = Health { ready: true, reasons: Vec::new(), warnings: vec!["little room".to_owned()] };
-        assert_eq!(render(&health), "the node serves\nwarning: little room");
+        assert_eq!(render(&health), "the node is serving\nwarning: little room");
     }
 }

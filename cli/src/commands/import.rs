@@ -38,22 +38,22 @@ const CHUNK_BYTES: usize = 64 * 1024;
 
 /// The format and what a replay keeps, for `--help`.
 const REPLAY_HELP: &str = "\
-An archive has one message a line, sorted by time:
+An archive has one message per line, sorted by time:
 {\"id\":\"1\",\"room\":\"general\",\"user\":\"ana\",\"ts\":\"2024-03-30T10:00:00Z\",\"text\":\"Hello\"}
 `thread` (any name that its messages share) and `reply_to` (an id) may be added. Every member can read a room unless a \
 line such as {\"room\":\"staff\",\"private\":true} comes before its messages.
-Exports of Slack, Mattermost and Discord are imported without `jsonl`.
+Exports from Slack, Mattermost and Discord are imported without `jsonl`.
 
-Without --direct the archive is replayed through WebSocket clients, as its people would have written it now; \
+Without --direct the archive is replayed through WebSocket clients, as if its authors were writing it now; \
 the node must be running.
-A replay keeps who wrote what in which room, the order within each room, texts, answers within a room, threads with \
-their titles, and reactions of people with names.
-It does not keep what no client can set: times and ids (they are those of the replay), and the marks for edits, bots \
-and notices of the system. Texts longer than a client may send are sent in parts. Messages without text, reactions of \
-people without names and answers to other rooms are left out. All that is counted and told at the end.
-With --direct everything is kept, and an export gives the archive back to the byte.
-A message keeps its key however often it is replayed, and a replay after an import with --direct finds its messages \
-there. The other way round is not so: --direct into a replayed community stores the messages a second time.";
+A replay keeps who wrote what in which room, the order within each room, texts, replies within a room, threads with \
+their titles, and reactions by named people.
+It does not keep what clients cannot set: times and ids (the replay assigns new ones), and the markers for edits, \
+bots and system notices. Texts over the length limit are sent in parts. Messages without text, anonymous reactions \
+and replies to other rooms are left out. All of these are counted and reported at the end.
+With --direct everything is kept, and an export reproduces the archive byte for byte.
+A message keeps its key however often it is replayed, and a replay after an import with --direct skips the \
+existing messages. The reverse is not true: --direct into a replayed community stores the messages a second time.";
 
 /// An export in any format, or the subcommand for archives.
 #[derive(Debug, Args)]
@@ -83,7 +83,7 @@ impl Import {
 /// Forms of archives.
 #[derive(Debug, Subcommand)]
 pub enum ImportCommand {
-    /// Lines of JSON, plain or gzipped: a message a line, or a thread's title.
+    /// JSON Lines, plain or gzipped: one message or thread title per line.
     #[command(after_long_help = REPLAY_HELP)]
     Jsonl(Jsonl),
 }
@@ -91,27 +91,26 @@ pub enum ImportCommand {
 /// Options of `import jsonl`.
 #[derive(Debug, Args)]
 pub struct Jsonl {
-    /// Archives, taken in one after another; `-` is standard input. Lines that are there already are
-    /// skipped, so an import that was broken off is repeated as it is. Replayed, titles of threads are
-    /// given before the messages.
+    /// Archives, imported in order; `-` is standard input. Lines that were already imported are skipped, so an
+    /// interrupted import can be run again. In a replay, thread titles are read before the messages.
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// Name of the community; made when there is none, for the first owner of the installation.
+    /// Name of the community; if it does not exist, it is created for the first owner of the installation.
     #[arg(long, value_name = "NAME")]
     pub community: String,
-    /// Store the messages as they are, all at once, on a running or a stopped node.
+    /// Store the messages directly instead of replaying them, on a running or a stopped node.
     #[arg(long, conflicts_with_all = ["speed", "clients"])]
     pub direct: bool,
-    /// How fast to replay: `max`, or times the recorded speed, such as `1x` or `10x`.
+    /// How fast to replay: `max`, or a multiple of the recorded speed, such as `1x` or `10x`.
     #[arg(long, value_name = "SPEED", default_value = "max")]
     pub speed: Speed,
-    /// Connections at once, 1 to 256: so many authors are signed in at the same time.
+    /// Number of concurrent connections, 1 to 256; each is one signed-in author.
     #[arg(long, value_name = "N", default_value_t = 64, value_parser = clap::value_parser!(u16).range(1..=256))]
     pub clients: u16,
     /// Which node.
     #[command(flatten)]
     pub reach: NodeTarget,
-    /// Print what was done as JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
 }
@@ -184,8 +183,8 @@ impl Jsonl {
             return output::json(&ReplaySummary { community: &self.community, tally, lines_per_s });
         }
         output::line(&format!(
-            "{}: {} messages sent, {} changed, {} had been before; {} threads begun, {} reactions made; {lines_per_s} \
-             lines/s",
+            "{}: {} messages sent, {} changed, {} already present; {} threads started, {} reactions added; \
+             {lines_per_s} lines/s",
             self.community, tally.messages, tally.changed, tally.repeated, tally.threads, tally.reactions
         ));
         for left_out in tally.in_words().into_iter().chain(tally.first_refusal) {
@@ -213,8 +212,8 @@ impl Jsonl {
             return output::json(&ImportSummary { community: &self.community, progress: all, lines_per_s });
         }
         output::line(&format!(
-            "{}: {} messages stored, {} changed, {} were there already; {} rooms, {} accounts, {} threads and {} titles \
-             new; {lines_per_s} lines/s",
+            "{}: {} messages stored, {} changed, {} already present; {} rooms, {} accounts, {} threads and {} \
+             titles added; {lines_per_s} lines/s",
             self.community, all.messages, all.changed, all.skipped, all.rooms, all.users, all.threads, all.titles
         ));
         Ok(())

@@ -40,11 +40,11 @@ pub struct Jobs {
 /// What to do with jobs.
 #[derive(Debug, Subcommand)]
 pub enum JobCommand {
-    /// Show what waits and what fails, for each kind of background work.
+    /// Show waiting and failed jobs for each kind of background work.
     Kinds,
     /// List the stored jobs, oldest first.
     List(Filter),
-    /// Make jobs due now, also those that were given up.
+    /// Run jobs now, including those that were given up.
     Retry(Selection),
     /// Delete jobs. Running attempts end within a few seconds.
     Cancel(Selection),
@@ -67,14 +67,14 @@ pub struct Selection {
     /// Their ids, from `hubbub job list`.
     #[arg(value_name = "ID", required_unless_present_any = ["kind", "state"], conflicts_with_all = ["kind", "state"])]
     ids: Vec<EntryId>,
-    /// Or else all that match.
+    /// Without ids, select all jobs that match.
     #[command(flatten)]
     filter: Filter,
 }
 
 fn state(name: &str) -> Result<JobState, &'static str> {
     serde_json::from_value(json!(name.to_lowercase().replace(['-', ' '], "_")))
-        .map_err(|_| "write one of scheduled, waiting, running, retrying, given_up")
+        .map_err(|_| "expected one of scheduled, waiting, running, retrying, given_up")
 }
 
 /// A variant as the API names it, or `-` for none.
@@ -132,9 +132,7 @@ async fn matching(link: &AdminLink, filter: &Filter) -> Result<Vec<JobInfo>, Fai
         let known = if jobs.is_empty() { kinds(link).await? } else { Vec::new() };
         // A stopped node has registered no kinds, so it cannot tell a misspelt one.
         if known.iter().any(|one| one.shape.is_some()) && known.iter().all(|one| one.kind != *kind) {
-            return Err(Failure::NotFound(format!(
-                "there is no kind of job `{kind}`: `hubbub job kinds` lists them"
-            )));
+            return Err(Failure::NotFound(format!("there is no job kind `{kind}`: see `hubbub job kinds`")));
         }
     }
     jobs.retain(|job| filter.state.is_none_or(|state| job.state == state));

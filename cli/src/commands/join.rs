@@ -50,7 +50,7 @@ pub struct Init {
     /// How the node appears.
     #[command(flatten)]
     pub appearance: Appearance,
-    /// The cluster that the database belongs to, when all its nodes are gone for good and this one succeeds it.
+    /// The cluster that the database belongs to, if all its nodes are permanently lost and the new cluster replaces it.
     #[arg(long, value_name = "CLUSTER")]
     pub instead_of: Option<ClusterId>,
     /// Print JSON.
@@ -61,10 +61,10 @@ pub struct Init {
 /// Options of `join`.
 #[derive(Debug, Args)]
 pub struct Join {
-    /// A token, as `hubbub init` and `hubbub token create` print it.
+    /// A join token, as printed by `hubbub init` or `hubbub token create`.
     #[arg(long, env = "HUBBUB_JOIN_TOKEN", hide_env_values = true)]
     pub token: String,
-    /// A member, as HOST:PORT where others reach it; may be given several times.
+    /// The address of an existing member, as HOST:PORT; may be repeated.
     #[arg(long, value_name = "HOST:PORT", required = true)]
     pub seed: Vec<String>,
     /// How the node appears.
@@ -82,7 +82,7 @@ impl Init {
     /// A sentence with the remedy; no cluster is founded in that case.
     pub async fn run(self, paths: NodePaths<'_>, config: &NodeConfig) -> Result<(), Failure> {
         let data_dir = paths.data_dir;
-        membership::needs_database(data_dir, &config.store, "found a cluster")?;
+        membership::needs_database(data_dir, &config.store, "create a cluster")?;
         // A refused command leaves no new data directory behind.
         if DataDir::has_data(data_dir) {
             membership::ensure_not_member(&DataDir::lock(data_dir)?)?;
@@ -131,7 +131,7 @@ impl Init {
         }
         let address = about.addresses.first().map_or("", String::as_str);
         output::to_stderr(&format!(
-            "founded cluster {cluster}; this is node {FOUNDER}, `{}`, which others reach at {address}.",
+            "created cluster {cluster}; this is node {FOUNDER}, `{}`, reachable at {address}.",
             about.name
         ));
         if let Some(warning) = address_conflict(&config.cluster, address, &[]) {
@@ -140,7 +140,8 @@ impl Init {
         let token = token.to_string();
         output::to_stderr(&NewCluster { paths, config, address, token: &token }.next(is_free));
         output::to_stderr(&format!(
-            "The token admits {FIRST_TOKEN_USES} nodes that may vote, for a day, and is shown only now:"
+            "This token lets {FIRST_TOKEN_USES} nodes join as voters. It is valid for one day and is shown only \
+             once:"
         ));
         output::line(&token);
         Ok(())
@@ -200,7 +201,7 @@ impl Join {
                 output::to_stderr(&format!("warning: {warning}"));
             }
             let serve = paths.serve(config, address, is_free);
-            output::to_stderr(&format!("Others reach it at {address}. Start it:\n\n  {serve}\n"));
+            output::to_stderr(&format!("Other nodes reach it at {address}. Start it:\n\n  {serve}\n"));
         }
         Ok(())
     }

@@ -16,7 +16,7 @@ const PATH: &str = "/v1/admin/log-level";
 /// Options of `log-level`.
 #[derive(Debug, Args)]
 pub struct LogLevel {
-    /// The new levels by module, such as `info,hubbub_actors=debug`. Without it they are shown.
+    /// The new levels by module, such as `info,hubbub_actors=debug`. If omitted, the current levels are shown.
     #[arg(value_name = "FILTER")]
     pub filter: Option<String>,
     /// Go back to the levels that the node started with.
@@ -48,7 +48,7 @@ impl LogLevel {
         output::line(&levels.filter);
         if levels.filter != levels.configured {
             output::to_stderr(&format!(
-                "until it is started again or reset (`hubbub log-level --reset`); it started with {}",
+                "until it is restarted or reset (`hubbub log-level --reset`); it started with {}",
                 levels.configured
             ));
         }

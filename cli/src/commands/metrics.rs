@@ -6,7 +6,7 @@ use hubbub::{metrics::reference, output};
 /// What to do with metrics.
 #[derive(Debug, Clone, Copy, Subcommand)]
 pub enum MetricsCommand {
-    /// Print every metric with its kind and meaning: docs/metrics.md.
+    /// Print every metric with its type and meaning, as in docs/metrics.md.
     Reference,
 }
 

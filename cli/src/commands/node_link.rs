@@ -60,7 +60,7 @@ impl NodeLink {
         let folder = if access == Access::Create { None } else { temporary_folder(data_dir, config)? };
         let data = DataDir::lock(folder.as_ref().map_or(data_dir, TempDir::path))?;
         if Membership::load(&data)?.is_some() {
-            let message = "this node is a member of a cluster and does not run: start it, or use another member";
+            let message = "this node is a member of a cluster and is not running: start it, or use another member";
             return Err(Failure::NotRunning(message.to_owned()));
         }
         location::check(data.path(), &config.store).await?;
@@ -109,10 +109,10 @@ fn temporary_folder(data_dir: &Path, config: &NodeConfig) -> Result<Option<TempD
     }
     if config.store.url == EMBEDDED {
         return Err(Failure::NotFound(format!(
-            "there is no account, community or anything else in {}: name the directory of the node with --data-dir",
+            "there is no data in {}: specify the node's directory with --data-dir",
             data_dir.display()
         )));
     }
-    let unmade = |error| Failure::Failed(format!("cannot make a temporary directory: {error}"));
+    let unmade = |error| Failure::Failed(format!("cannot create a temporary directory: {error}"));
     tempfile::tempdir_in(hubbub::scratch::folder(&[])).map(Some).map_err(unmade)
 }

@@ -41,17 +41,18 @@ pub struct People {
 /// What to do with imported people.
 #[derive(Debug, Subcommand)]
 pub enum PeopleCommand {
-    /// List them, and who has claimed them.
+    /// List imported people, and who has claimed them.
     List,
-    /// Make personal links, valid for 30 days, and print them as CSV. Earlier links of the same people stop working.
+    /// Create personal claim links, valid for 30 days, and print them as CSV. Earlier links for the same people stop
+    /// working.
     Links {
-        /// One person. By default, all who are unclaimed and neither bots nor deactivated.
+        /// One person. By default, all unclaimed people except bots and deactivated accounts.
         person: Option<String>,
-        /// The address at which members reach the node, to put before each link's path.
+        /// The node's public URL, used as the prefix of each link.
         #[arg(long, value_name = "URL", default_value = "")]
         address: String,
     },
-    /// Give a person's history to a member.
+    /// Assign a person's history to a member.
     Claim {
         /// The person's name in the export, or their id.
         person: String,
@@ -64,12 +65,12 @@ pub enum PeopleCommand {
         /// The person's name in the export, or their id.
         person: String,
     },
-    /// Remove the name or the messages of somebody who does not come. This cannot be undone.
+    /// Remove the name or the messages of a person who is not joining. This cannot be undone.
     #[command(group = clap::ArgGroup::new("what").required(true).multiple(true))]
     Remove {
         /// The person's name in the export, or their id.
         person: String,
-        /// Remove their name, address and picture.
+        /// Remove their name, email address and picture.
         #[arg(long, group = "what")]
         name: bool,
         /// Delete their messages.
@@ -89,9 +90,7 @@ async fn find_person(link: &AdminLink, base: &str, name: &str) -> Result<UserId,
     let alike: Vec<ImportedPerson> = paging::all(link, &format!("{base}/people?{query}")).await?;
     let named =
         alike.iter().find(|person| person.name == name).map(|person| person.user.id).or_else(|| name.parse().ok());
-    named.ok_or_else(|| {
-        Failure::NotFound(format!("nobody was imported as `{name}`; `hubbub people list` shows who was"))
-    })
+    named.ok_or_else(|| Failure::NotFound(format!("nobody was imported as `{name}`: see `hubbub people list`")))
 }
 
 impl People {
@@ -103,7 +102,7 @@ impl People {
         let community = self
             .community
             .clone()
-            .ok_or_else(|| Failure::Usage("name the community with --community".to_owned()))?;
+            .ok_or_else(|| Failure::Usage("specify the community with --community".to_owned()))?;
         let access = if matches!(self.command, PeopleCommand::List) { Access::Read } else { Access::Change };
         let link = self.reach.link_for(access, data_dir, config).await?;
         let done = self.run_over(&link.link, &community).await;

@@ -21,11 +21,11 @@ use crate::admin_link::AdminLink;
 /// What to ask of rooms.
 #[derive(Debug, Subcommand)]
 pub enum RoomCommand {
-    /// Say which shard a room is in, and which node orders it.
+    /// Show which shard a room is in, and which node owns that shard.
     Where(Where),
-    /// List the rooms that cost the cluster most, the dearest first.
+    /// List the busiest rooms in the cluster, highest load first.
     Hot(Hot),
-    /// Say what a user may do in a room, and which rule decides each right.
+    /// Show a user's permissions in a room, and the rule that decides each one.
     Explain(Explain),
 }
 
@@ -34,7 +34,7 @@ pub enum RoomCommand {
 pub struct Where {
     /// The room: its name, such as `#general`, or its id.
     pub room: String,
-    /// Look in the community of this name alone.
+    /// Search only the community with this name.
     #[arg(long, value_name = "NAME")]
     pub community: Option<String>,
     /// Print JSON.
@@ -45,7 +45,7 @@ pub struct Where {
 /// Options of `room hot`.
 #[derive(Debug, Args)]
 pub struct Hot {
-    /// By what they are compared.
+    /// The metric to sort by.
     #[arg(long, value_enum, default_value_t)]
     pub by: HotBy,
     /// How many, 1 to 100.
@@ -63,7 +63,7 @@ pub struct Explain {
     pub room: String,
     /// The user, by name or id.
     pub user: String,
-    /// Look in the community of this name alone.
+    /// Search only the community with this name.
     #[arg(long, value_name = "NAME")]
     pub community: Option<String>,
     /// Print JSON.
@@ -82,7 +82,7 @@ async fn explain(link: &AdminLink, options: &Explain) -> Result<(), Failure> {
         vec![decision.right.clone(), if decision.allowed { "yes" } else { "no" }.to_owned(), decision.reason()]
     };
     output::line(&output::table(
-        &["RIGHT", "ALLOWED", "DECIDED BY"],
+        &["PERMISSION", "ALLOWED", "DECIDED BY"],
         &explained.decisions.iter().map(row).collect::<Vec<_>>(),
     ));
     Ok(())
@@ -114,7 +114,7 @@ impl At<RoomCommand> {
         if json {
             return output::json(&place);
         }
-        output::line(&format!("room {room} is in shard {}, which node {} orders", place.shard.0, place.owner));
+        output::line(&format!("room {room} is in shard {}, owned by node {}", place.shard.0, place.owner));
         Ok(())
     }
 }

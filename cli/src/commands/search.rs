@@ -23,9 +23,9 @@ pub struct Search {
 /// What to do with the index.
 #[derive(Debug, Subcommand)]
 pub enum SearchCommand {
-    /// Say how many messages can be found, and how much is still to be indexed.
+    /// Show how many messages are searchable, and how much remains to be indexed.
     Status(Form),
-    /// Forget the index and make it again, while the node serves.
+    /// Discard the index and rebuild it while the node keeps serving.
     Rebuild(Form),
 }
 
@@ -41,7 +41,7 @@ impl Search {
             SearchCommand::Rebuild(form) => {
                 let status = link.post(&format!("{PATH}/rebuild"), &serde_json::json!({})).await?;
                 if !form.json {
-                    output::line("the index is made again; `hubbub search status` says how far it is");
+                    output::line("rebuilding the index; see `hubbub search status` for progress");
                     return Ok(());
                 }
                 (status, form)

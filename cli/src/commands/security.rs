@@ -38,18 +38,18 @@ pub struct Audit {
 /// What to do with the security log.
 #[derive(Debug, Subcommand)]
 pub enum AuditCommand {
-    /// Check that no entry was changed or removed: exit code 0, or 7 and where.
+    /// Check that no entry of the security log was changed or removed: exit code 0, or 7 and where the fault is.
     Verify {
-        /// What an earlier check printed, and was noted elsewhere. The log must still contain that entry.
+        /// The head printed by an earlier check and saved elsewhere. The log must still contain that entry.
         #[arg(long, value_name = "SEQ:HASH")]
         head: Option<String>,
     },
-    /// Print the newest entries.
+    /// Print the newest entries of the security log.
     Tail {
         /// How many.
         #[arg(short = 'n', long, value_name = "N", default_value_t = 20)]
         lines: u64,
-        /// Go on printing new ones.
+        /// Keep printing new entries.
         #[arg(short, long)]
         follow: bool,
     },
@@ -85,7 +85,7 @@ impl Audit {
         } else if check.fault.is_none() {
             check.notices.iter().for_each(|notice| output::line(&format!("note: {notice}")));
             output::line(&format!(
-                "the chain is whole; entries: {}; head: {}",
+                "the chain is intact; entries: {}; head: {}",
                 check.entries,
                 check.head.as_deref().unwrap_or("none")
             ));
@@ -144,9 +144,10 @@ pub struct Keys {
 /// What to do with the keys.
 #[derive(Debug, Subcommand)]
 pub enum KeysCommand {
-    /// Replace them on all nodes. Nobody is signed out.
+    /// Replace the signing keys on all nodes. Nobody is signed out.
     Rotate {
-        /// Refuse the earlier keys at once, as after a leak. Devices renew their tokens; programs need new ones.
+        /// Reject the old keys immediately, such as after a leak. Devices renew their tokens; API tokens must be
+        /// replaced.
         #[arg(long)]
         revoke: bool,
         /// Print JSON.
@@ -169,8 +170,8 @@ impl Keys {
                 return output::json(&rotated);
             }
             let earlier =
-                if revoke { "are refused: give programs new tokens" } else { "stay valid until they expire" };
-            output::line(&format!("the key {} signs from now on; earlier tokens {earlier}", rotated.kid));
+                if revoke { "are rejected: create new API tokens" } else { "stay valid until they expire" };
+            output::line(&format!("the signing key is now {}; earlier tokens {earlier}", rotated.kid));
             Ok(())
         });
         link.close(done).await

@@ -24,7 +24,7 @@ pub struct Serve {
     /// Address and port for clients [default: 127.0.0.1:8080].
     #[arg(long, value_name = "ADDR", value_parser = address::of_flag)]
     pub listen: Option<SocketAddr>,
-    /// The node's name on the internet: it gets a certificate by itself, and listens on ports 443 and 80.
+    /// The node's public domain name: it obtains a certificate automatically and listens on ports 443 and 80.
     #[arg(long, value_name = "NAME")]
     pub domain: Option<String>,
     /// File with the certificate for TLS, in PEM [default: none].
@@ -36,19 +36,19 @@ pub struct Serve {
     /// Address and port for health and metrics [default: 127.0.0.1:8081].
     #[arg(long, value_name = "ADDR", value_parser = address::of_flag)]
     pub admin_listen: Option<SocketAddr>,
-    /// Who may make an account [default: invite].
+    /// Who may create an account [default: invite].
     #[arg(long, value_enum)]
     pub registration: Option<Registration>,
-    /// Where everything is kept [default: sqlite, in the data directory].
+    /// Where data is stored [default: sqlite, in the data directory].
     #[arg(long, value_name = "URL")]
     pub store: Option<String>,
-    /// Milliseconds between two heartbeats of a client [default: 30000].
+    /// Milliseconds between a client's heartbeats [default: 30000].
     #[arg(long, value_name = "N")]
     pub heartbeat_ms: Option<u64>,
-    /// Seconds an access token is good for [default: 900].
+    /// Lifetime of an access token, in seconds [default: 900].
     #[arg(long, value_name = "SECONDS")]
     pub access_ttl: Option<u64>,
-    /// Whether clients are limited in how much they ask. Off is for tests only [default: on].
+    /// Whether clients are rate-limited. Off is for tests only [default: on].
     #[arg(long, value_enum)]
     pub rate_limits: Option<Switch>,
 }

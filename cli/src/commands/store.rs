@@ -31,9 +31,9 @@ use super::{bar::Bar, form::Form};
 pub enum StoreCommand {
     /// Move everything from the embedded store of a stopped node to a PostgreSQL database.
     Migrate(Migrate),
-    /// Bring a store of an earlier version to this program's format, as `serve` does when it starts.
+    /// Upgrade a store from an earlier version to the current format, as `serve` does at startup.
     Upgrade(Upgrade),
-    /// Let a stopped node use the store that `store.url` names, although it has moved away from it.
+    /// Let a stopped node use the store at `store.url` again after migrating away from it.
     Reuse(Form),
 }
 
@@ -47,13 +47,13 @@ pub enum From {
 /// Options of `store migrate`.
 #[derive(Debug, Args)]
 pub struct Migrate {
-    /// Where everything is now.
+    /// The store to migrate from.
     #[arg(long, value_enum)]
     pub from: From,
-    /// An empty database: postgres://USER:PASSWORD@HOST:PORT/DATABASE [default: that of `store.url`].
+    /// An empty database: postgres://USER:PASSWORD@HOST:PORT/DATABASE [default: `store.url`].
     #[arg(long, value_name = "URL", env = "HUBBUB_MIGRATE_TO", hide_env_values = true)]
     pub to: Option<String>,
-    /// Print what was moved as JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
 }
@@ -61,7 +61,7 @@ pub struct Migrate {
 /// Options of `store upgrade`.
 #[derive(Debug, Args)]
 pub struct Upgrade {
-    /// Keep no copy of the embedded store as it was, for a disk without room for one.
+    /// Do not keep a copy of the embedded store from before the upgrade; for a disk without enough space.
     #[arg(long)]
     pub no_copy: bool,
     /// Print JSON.
@@ -88,7 +88,7 @@ fn lock_embedded(data_dir: &Path) -> Result<DataDir, Failure> {
     if !embedded_file(data_dir).is_file() {
         let place = data_dir.display();
         return Err(Failure::NotFound(format!(
-            "there is no embedded store in {place}: name the node's directory with --data-dir"
+            "there is no embedded store in {place}: specify the node's directory with --data-dir"
         )));
     }
     DataDir::lock(data_dir)
@@ -102,14 +102,14 @@ impl Migrate {
             None => config().finish()?.store.url,
         };
         if url == EMBEDDED {
-            return Err(Failure::Usage("name the database to move to, with --to or `store.url`".to_owned()));
+            return Err(Failure::Usage("specify the destination database with --to or `store.url`".to_owned()));
         }
         let to = PostgresUrl::from_str(&url).map_err(Failure::Usage)?;
         let data = lock_embedded(data_dir)?;
         let moved_before = location::successor(data_dir, EMBEDDED).await?;
         let moved = match (copy_rows(&data, &to).await, &moved_before) {
             (Err(Failure::Conflict(not_empty)), Some(database)) => {
-                return Err(Failure::Conflict(format!("{not_empty}; this node has moved to {database} already")));
+                return Err(Failure::Conflict(format!("{not_empty}; this node has already moved to {database}")));
             }
             (moved, _) => moved?,
         };
@@ -119,7 +119,8 @@ impl Migrate {
         }
         if let Some(database) = moved_before {
             output::to_stderr(&format!(
-                "warning: this node had moved to {database} before: what was written there is not part of this move"
+                "warning: this node previously moved to {database}: data written there is not included in this \
+                 move"
             ));
         }
         if self.json {
@@ -128,12 +129,12 @@ impl Migrate {
             }));
         }
         output::line(&format!(
-            "moved {} rows, {} events of {} rooms among them, and compared each with its source",
+            "moved {} rows, including {} events in {} rooms, and verified each against its source",
             moved.rows, moved.events, moved.rooms
         ));
         output::line(&format!(
-            "start the node with the store {to} from now on (`store.url`); {} keeps the data of this moment, and is \
-             refused until `hubbub store reuse`",
+            "start the node with the store {to} from now on (`store.url`); {} keeps the data as of now, but cannot \
+             be used until you run `hubbub store reuse`",
             data.store().display()
         ));
         Ok(())
@@ -184,8 +185,8 @@ impl Upgrade {
         }
         if from > to {
             return Err(Failure::Damaged(format!(
-                "the store {name} was written by a newer version of Hubbub (schema {from}, this program knows {to}): \
-                 use that version"
+                "the store {name} was written by a newer version of Hubbub (schema {from}, this program supports \
+                 {to}): use that version"
             )));
         }
         let copy = match &data {
@@ -196,7 +197,7 @@ impl Upgrade {
             return output::json(&json!({"store": name, "from": from, "to": to, "copy": copy}));
         }
         output::line(&if from == to {
-            format!("the store {name} has schema {to} already")
+            format!("the store {name} already has schema {to}")
         } else {
             format!("upgraded the store {name} from schema {from} to {to}")
         });
@@ -209,7 +210,7 @@ async fn reuse(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), 
     if !DataDir::has_data(data_dir) && !file.is_file() {
         let place = data_dir.display();
         return Err(Failure::NotFound(format!(
-            "{place} has no data of a node: name its directory with --data-dir"
+            "there is no node data in {place}: specify the node's directory with --data-dir"
         )));
     }
     let _data = DataDir::lock(data_dir)?;
@@ -230,7 +231,9 @@ async fn reuse(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), 
         return output::json(&json!({"store": name, "left": left}));
     }
     output::line(&match left {
-        Some(left) => format!("the node uses the store {name} again; what was written to {left} since stays there"),
+        Some(left) => {
+            format!("the node uses the store {name} again; data written to {left} in the meantime stays there")
+        }
         None => format!("the node has not moved away from the store {name}: nothing was changed"),
     });
     Ok(())

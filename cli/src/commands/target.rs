@@ -36,13 +36,13 @@ const TOKEN_FILE_BYTES_MAX: u64 = 16 * 1024;
 /// A node elsewhere, instead of the one of the data directory.
 #[derive(Debug, Clone, Args)]
 pub struct NodeTarget {
-    /// A running node, such as `http://127.0.0.1:8080`, instead of the one of `--data-dir`.
+    /// The URL of a running node, such as `http://127.0.0.1:8080`, to use instead of the one in `--data-dir`.
     #[arg(long, global = true, value_name = "URL", env = "HUBBUB_URL", value_parser = parse_url)]
     pub url: Option<String>,
-    /// An access token, as `hubbub token` prints it.
+    /// An access token, as printed by `hubbub token`.
     #[arg(long, global = true, env = "HUBBUB_TOKEN", hide_env_values = true)]
     pub token: Option<String>,
-    /// A file with the access token, where others cannot see it.
+    /// A file containing the access token, which keeps it hidden from other users.
     #[arg(long, global = true, value_name = "FILE", conflicts_with = "token")]
     pub token_file: Option<PathBuf>,
 }
@@ -70,8 +70,8 @@ impl NodeTarget {
         }
         let missing = || {
             Failure::Usage(
-                "an access token is missing: give one with --token, --token-file or the variable HUBBUB_TOKEN; \
-                 `hubbub token NAME` makes one"
+                "an access token is missing: pass one with --token, --token-file or the variable HUBBUB_TOKEN; \
+                 create one with `hubbub token NAME`"
                     .to_owned(),
             )
         };
@@ -114,19 +114,19 @@ impl NodeTarget {
                 let here = clients_url(&link).await?;
                 let other = if is_named { None } else { described_elsewhere(&here, &config()).await };
                 if let Some(other) = &other {
-                    output::to_stderr(&format!("(asking the node at {other}, and not the one of {DATA_DIR})"));
+                    output::to_stderr(&format!("(using the node at {other}, not the one in {DATA_DIR})"));
                 }
                 return Ok(other.unwrap_or(here));
             }
             Ok(None) if is_named || data_dir.exists() => {
-                return Err(not_running(data_dir, "start it with `hubbub serve`, or name another with --url"));
+                return Err(not_running(data_dir, "start it with `hubbub serve`, or specify another with --url"));
             }
             Err(failure) if is_named => return Err(failure),
             Ok(None) | Err(_) => {}
         }
         let config = config().finish()?;
         let url = url_of(&config.listen.public.to_string(), config.listen.has_tls());
-        output::to_stderr(&format!("(no node runs over {}: asking the one at {url})", data_dir.display()));
+        output::to_stderr(&format!("(no node is running in {}: using the one at {url})", data_dir.display()));
         Ok(url)
     }
 
@@ -171,13 +171,17 @@ fn parse_url(text: &str) -> Result<String, String> {
     if known && !is_slip {
         Ok(url)
     } else {
-        Err("write the address of a node, such as http://127.0.0.1:8080".to_owned())
+        Err("expected the URL of a node, such as http://127.0.0.1:8080".to_owned())
     }
 }
 
 fn not_running(data_dir: &Path, instead: &str) -> Failure {
-    let other = if DataDir::has_data(data_dir) { "" } else { "; if it does, name its directory with --data-dir" };
-    Failure::NotRunning(format!("no node runs over {}: {instead}{other}", data_dir.display()))
+    let other = if DataDir::has_data(data_dir) {
+        ""
+    } else {
+        "; if it is running elsewhere, specify its directory with --data-dir"
+    };
+    Failure::NotRunning(format!("no node is running in {}: {instead}{other}", data_dir.display()))
 }
 
 /// Where clients reach the node of `link`.

@@ -54,16 +54,16 @@ pub struct TokenCommand {
 pub struct AccountToken {
     /// The account's name or id.
     pub name: String,
-    /// What the token is called in the lists.
+    /// The token's name, shown in token lists.
     #[arg(long, visible_alias = "name", default_value = "api")]
     pub device: String,
-    /// How long the token is good for, up to `365 days` [default: auth.access_ttl, 15min].
+    /// How long the token is valid, up to `365 days` [default: auth.access_ttl, 15min].
     #[arg(long, value_name = "TIME")]
     pub ttl: Option<String>,
-    /// The last day on which the token is good, such as 2027-03-31, or a time with its zone.
+    /// The last day on which the token is valid, such as 2027-03-31, or a time with its time zone.
     #[arg(long, value_name = "DATE", conflicts_with = "ttl")]
     pub until: Option<String>,
-    /// Print all of the sign-in as JSON: user, access token, refresh token, seconds to live.
+    /// Print the full sign-in response as JSON: user, access token, refresh token and lifetime in seconds.
     #[arg(long)]
     pub json: bool,
 }
@@ -71,26 +71,26 @@ pub struct AccountToken {
 /// What to do with tokens.
 #[derive(Debug, Subcommand)]
 pub enum TokensCommand {
-    /// Make a token that lets nodes join; it is printed once, and kept as a hash.
+    /// Create a join token for new nodes; it is printed once and stored as a hash.
     Create(Create),
-    /// List the tokens, without their secrets: those that let nodes join, and those of programs.
+    /// List join tokens and API tokens, without their secrets.
     List(listed::List),
-    /// Take back a token that lets nodes join.
+    /// Revoke a join token.
     Drop(Drop),
-    /// Revoke a token of a program: it is refused from the next request on.
+    /// Revoke an API token, effective from the next request.
     Revoke(Revoke),
 }
 
 /// Options of `token create`.
 #[derive(Debug, Args)]
 pub struct Create {
-    /// What the node may become: a worker serves, a voter also keeps the cluster together.
+    /// The role the node may take: a worker serves clients, a voter also takes part in cluster consensus.
     #[arg(long, value_enum, default_value = "worker")]
     pub role: TokenRole,
-    /// How long it is good for.
+    /// How long the token is valid.
     #[arg(long, default_value = "1h", value_name = "TIME")]
     pub ttl: String,
-    /// How many nodes it admits.
+    /// How many nodes may join with it.
     #[arg(long, default_value_t = 1, value_name = "N")]
     pub uses: u32,
     /// Print JSON.
@@ -101,7 +101,7 @@ pub struct Create {
 /// Options of `token drop`.
 #[derive(Debug, Args)]
 pub struct Drop {
-    /// Its id, as `token list` shows it; the whole token does too.
+    /// The token's id, as shown by `token list`, or the token itself.
     pub id: String,
     /// Print JSON.
     #[arg(long)]
@@ -111,7 +111,7 @@ pub struct Drop {
 /// Options of `token revoke`.
 #[derive(Debug, Args)]
 pub struct Revoke {
-    /// Its id, as `token list` shows it.
+    /// The token's id, as shown by `token list`.
     pub id: String,
     /// Print JSON.
     #[arg(long)]
@@ -137,7 +137,7 @@ impl TokenCommand {
             (Some(command), _) => command.run(&link.link).await,
             (None, Some(account)) => account.begin(&link.link).await,
             (None, None) => {
-                Err(Failure::Usage("name an account, or `create`, `list`, `drop` or `revoke`".to_owned()))
+                Err(Failure::Usage("specify an account, or `create`, `list`, `drop` or `revoke`".to_owned()))
             }
         };
         link.close(done).await
@@ -165,8 +165,12 @@ impl AccountToken {
             Some(end) => format!("until {end}"),
             None => format!("for {}", units::of_time(Duration::from_secs(signed.expires_in))),
         };
-        let more = if lasts { "`hubbub token revoke` ends it" } else { "`--ttl \"30 days\"` makes one that lasts" };
-        output::to_stderr(&format!("(good {life}; {more})"));
+        let more = if lasts {
+            "revoke it with `hubbub token revoke`"
+        } else {
+            "use `--ttl \"30 days\"` for a longer lifetime"
+        };
+        output::to_stderr(&format!("(valid {life}; {more})"));
         Ok(())
     }
 }
@@ -198,7 +202,7 @@ impl TokensCommand {
 /// Parses `--ttl` into milliseconds.
 fn millis(ttl: &str) -> Result<u64, Failure> {
     let time = units::time(ttl).and_then(|time| u64::try_from(time.as_millis()).ok());
-    time.ok_or_else(|| Failure::Usage(format!("--ttl `{ttl}` is no time such as `1h`, `30min` or `7 days`")))
+    time.ok_or_else(|| Failure::Usage(format!("--ttl `{ttl}` is not a duration such as `1h`, `30min` or `7 days`")))
 }
 
 /// Parses `--until`: a date, meaning the end of that day in UTC, or an exact time.
@@ -207,7 +211,7 @@ fn end_of(until: &str) -> Result<Timestamp, Failure> {
     let time = Timestamp::parse(&format!("{text}T23:59:59Z")).or_else(|_| Timestamp::parse(text));
     time.map_err(|_| {
         Failure::Usage(format!(
-            "--until `{until}` is no day such as `2027-03-31`, nor a time such as `2027-03-31T12:00:00Z`"
+            "--until `{until}` is not a date such as `2027-03-31` or a time such as `2027-03-31T12:00:00Z`"
         ))
     })
 }
@@ -226,12 +230,10 @@ async fn create(options: &Create, link: &AdminLink) -> Result<(), Failure> {
 async fn revoke(options: &Revoke, link: &AdminLink) -> Result<(), Failure> {
     let id = options.id.trim();
     if !id.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
-        return Err(Failure::Usage(format!("`{id}` is no id of a token: `hubbub token list` shows them")));
+        return Err(Failure::Usage(format!("`{id}` is not a token id: see `hubbub token list`")));
     }
     if id.parse::<DeviceId>().is_err() {
-        return Err(Failure::NotFound(format!(
-            "there is no token with the id `{id}`: `hubbub token list` shows them"
-        )));
+        return Err(Failure::NotFound(format!("there is no token with the id `{id}`: see `hubbub token list`")));
     }
     let revoked: rest::Token = link.post(&format!("/v1/admin/tokens/{id}/revoke"), &serde_json::json!({})).await?;
     if options.json {
@@ -252,6 +254,6 @@ async fn drop_token(options: &Drop, link: &AdminLink) -> Result<(), Failure> {
     if options.json {
         return output::json(&dropped);
     }
-    output::line(&format!("token {} admits nobody any more", dropped.id));
+    output::line(&format!("revoked the join token {}", dropped.id));
     Ok(())
 }

@@ -40,16 +40,16 @@ const INTERVAL_MAX: Duration = Duration::from_secs(60);
 /// Options of `top`.
 #[derive(Debug, Args)]
 pub struct Top {
-    /// Time between two looks, from 250ms to 1min.
+    /// Refresh interval, from 250ms to 1min.
     #[arg(long, default_value = "2s", value_name = "TIME")]
     pub interval: String,
-    /// Compare rooms by this at first.
+    /// The metric to sort rooms by initially.
     #[arg(long, value_enum, default_value_t)]
     pub by: HotBy,
-    /// Look twice, an interval apart, print what was seen, and end; so it is anyway where no terminal is.
+    /// Take two samples one interval apart, print the result and exit. Implied when there is no terminal.
     #[arg(long)]
     pub once: bool,
-    /// The same as JSON.
+    /// Like `--once`, but print JSON.
     #[arg(long)]
     pub json: bool,
     /// Which node is asked.
@@ -61,7 +61,7 @@ impl Top {
     fn interval(&self) -> Result<Duration, Failure> {
         let time = units::time(&self.interval).filter(|time| (INTERVAL_MIN..=INTERVAL_MAX).contains(time));
         time.ok_or_else(|| {
-            Failure::Usage(format!("--interval `{}` is no time from `250ms` to `1min`", self.interval))
+            Failure::Usage(format!("--interval `{}` is not a duration from `250ms` to `1min`", self.interval))
         })
     }
 

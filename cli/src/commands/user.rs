@@ -61,43 +61,43 @@ impl User {
 /// What to do with accounts.
 #[derive(Debug, Subcommand)]
 pub enum UserCommand {
-    /// Make an account.
+    /// Create an account.
     Create(Create),
     /// List the accounts.
     List(List),
     /// Disable an account: it cannot sign in again, and its sessions end at once.
     Disable(WithSuccessor),
-    /// Let the person of a disabled account sign in again.
+    /// Re-enable a disabled account.
     Enable(AccountName),
-    /// Make an account an owner of this installation: an operator.
+    /// Make an account an owner (operator) of this installation.
     Promote(AccountName),
-    /// Take this installation from one of its owners.
+    /// Remove an account from the owners of this installation.
     Demote(WithSuccessor),
-    /// Give an account another password, and end its sessions.
+    /// Reset an account's password, and end its sessions.
     ResetPassword(Reset),
     /// Remove the second factors of an account that has lost them, and end its sessions.
     ResetFactors(AccountName),
-    /// Make an API token of an account; the same as `hubbub token NAME`.
+    /// Create an API token for an account; the same as `hubbub token NAME`.
     Token(AccountToken),
-    /// Write everything that an account has written, uploaded and chosen into a zip file or a folder.
+    /// Export an account's messages, uploads and settings to a zip file or a folder.
     Export(ExportData),
-    /// Erase an account: its name, address, picture, settings and sessions. This cannot be undone.
+    /// Erase an account: its name, email address, picture, settings and sessions. This cannot be undone.
     Erase(Erase),
 }
 
 /// Options of `user create`.
 #[derive(Debug, Args)]
 pub struct Create {
-    /// 3 to 32 of a-z, 0-9, _, . and -.
+    /// 3 to 32 characters from a-z, 0-9, _, . and -.
     pub name: String,
-    /// File with the password on its only line; `-` reads standard input. Without it nobody can
-    /// sign in by password, only with tokens of `hubbub token`.
+    /// File with the password on its only line; `-` reads standard input. If omitted, the account has no password and
+    /// can only use tokens from `hubbub token`.
     #[arg(long, value_name = "FILE")]
     pub password_file: Option<PathBuf>,
-    /// The name that is shown, instead of NAME.
+    /// The display name, shown instead of NAME.
     #[arg(long)]
     pub display: Option<String>,
-    /// A mail address.
+    /// An email address.
     #[arg(long)]
     pub email: Option<String>,
     /// Make it an owner of this installation.
@@ -111,7 +111,7 @@ pub struct Create {
 /// Options of `user list`.
 #[derive(Debug, Args)]
 pub struct List {
-    /// List those too that stand for authors of an archive.
+    /// Include placeholder accounts for imported authors.
     #[arg(long)]
     pub all: bool,
     /// Print JSON.
@@ -156,7 +156,7 @@ async fn create(options: Create, link: &AdminLink) -> Result<(), Failure> {
     if options.json {
         return output::json(&made);
     }
-    output::line(&format!("made account {} ({})", made.user.name, made.user.id));
+    output::line(&format!("created account {} ({})", made.user.name, made.user.id));
     Ok(())
 }
 
@@ -198,7 +198,7 @@ async fn list(options: &List, link: &AdminLink) -> Result<(), Failure> {
         vec![text(&user.name), user.id.to_string(), text(state(account)), made, text(&user.display)]
     };
     let rows: Vec<_> = accounts.iter().map(row).collect();
-    let heads = ["NAME", "ID", "STATE", "MADE", "DISPLAY"];
+    let heads = ["NAME", "ID", "STATE", "CREATED", "DISPLAY"];
     output::line(&output::table(&heads, &rows));
     Ok(())
 }
@@ -220,7 +220,7 @@ mod tests {
             assert_eq!(password(&file).as_deref(), Ok("correct horse 1"), "{file:?}");
         }
         assert_eq!(password(b" two blanks  \n").as_deref(), Ok(" two blanks  "));
-        for (file, why) in [(&b"one\ntwo\n"[..], "several lines"), (b"caf\xe9", "UTF-8")] {
+        for (file, why) in [(&b"one\ntwo\n"[..], "a single line"), (b"caf\xe9", "UTF-8")] {
             assert!(password(file).expect_err("refused").contains(why), "{file:?}");
         }
     }

@@ -56,8 +56,8 @@ pub(super) async fn tell(cli: &Cli) {
     let Ok(Ok(here)) = timeout(WITHIN, clients_url(&link)).await else { return };
     if let Some(other) = described_elsewhere(&here, &PartialConfig::read(Some(file))).await {
         output::to_stderr(&format!(
-            "(this is about the node of {DATA_DIR}, at {here}; {} describes the one at {other}: name the directory of that \
-             with --data-dir)",
+            "(this applies to the node in {DATA_DIR}, at {here}; {} describes the one at {other}: specify that \
+             node's directory with --data-dir)",
             file.display()
         ));
     }

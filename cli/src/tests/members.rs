@@ -188,7 +188,7 @@ async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
     };
     let set = "set `store.url`, or type `export \
                HUBBUB__STORE__URL=postgres://USER:PASSWORD@HOST:PORT/DATABASE` before the command";
-    assert_eq!(node.refused(&["init"]).await, (4, sentence("found a cluster", set)));
+    assert_eq!(node.refused(&["init"]).await, (4, sentence("create a cluster", set)));
     let token = JoinToken::new([1; 32]).to_string();
     let join = ["join", "--token", &token, "--seed", "127.0.0.1:9"];
     assert_eq!(node.refused(&join).await, (4, sentence("join a cluster", set)));
@@ -201,7 +201,7 @@ async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
          postgres://USER:PASSWORD@HOST:PORT/DATABASE`, then set `store.url` to that",
         node.data().display()
     );
-    assert_eq!(node.refused(&["init"]).await, (4, sentence("found a cluster", &moved)));
+    assert_eq!(node.refused(&["init"]).await, (4, sentence("create a cluster", &moved)));
 }
 
 /// In a second terminal, without the variable that was exported in the first.
@@ -257,8 +257,8 @@ async fn what_a_joiner_got_wrong_is_told_before_anybody_is_asked() {
     assert_eq!(wrong, (2, sentence.to_owned()));
     let toml = format!("store.url = \"{}\"\ncluster.listen = \"0.0.0.0:7400\"\n", node.store());
     std::fs::write(node.file(), toml).expect("written");
-    let sentence = "`cluster.listen` is 0.0.0.0:7400, which no other node can dial: say where they reach this one with \
-                    --advertise HOST:7400";
+    let sentence = "`cluster.listen` is 0.0.0.0:7400, which other nodes cannot connect to: specify an address \
+                    they can reach with --advertise HOST:7400";
     assert_eq!(node.refused(&["init"]).await, (2, sentence.to_owned()));
     node.run(&["init", "--advertise", "chat-1.example:7400"]).await.expect("as the sentence says");
 }

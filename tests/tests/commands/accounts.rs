@@ -20,7 +20,7 @@ async fn tokens_are_made_listed_and_revoked_here_and_elsewhere() {
     };
     let (token, (exit, said)) = elsewhere(&["token", "ada", "--name", "backup", "--ttl", "30 days"]);
     assert_eq!(exit, Some(0), "{said}");
-    assert!(said.contains("good for 30 days") && said.contains("revoke"), "{said}");
+    assert!(said.contains("valid for 30 days") && said.contains("revoke"), "{said}");
     let me = async || ada.rest.with_token(token.trim()).get::<Value>("/v1/users/@me").await;
     assert_eq!(me().await.expect("it is good")["name"], "ada");
 
@@ -37,7 +37,7 @@ async fn tokens_are_made_listed_and_revoked_here_and_elsewhere() {
         (&["token", "revoke", id][..], 5, "revoked already"),
         (&["token", "ada", "--until", "2001-01-01"], 2, "is over already"),
         (&["token", "ada", "--until", "soon"], 2, "2027-03-31"),
-        (&["token", "revoke", "backup"], 5, "`hubbub token list` shows them"),
+        (&["token", "revoke", "backup"], 5, "see `hubbub token list`"),
         (&["token", "eve"], 5, "there is no account `eve`"),
         (&["token", "ada", "--name", "two\nlines"], 2, "line"),
     ] {

@@ -90,7 +90,7 @@ async fn what_has_a_name_goes_by_it_in_any_case_and_by_its_id() {
     run(&["chat", "send", "Lab/#general", "hi", "--token", &ada.signed.access_token]);
     for community in ["Lab", "lab", &lab] {
         assert!(run(&["export", "jsonl", "--community", community]).contains("\"hi\""), "{community}");
-        assert!(run(&["community", "hand-over", community, "--to", "@bob"]).contains("belongs to bob"));
+        assert!(run(&["community", "hand-over", community, "--to", "@bob"]).contains("is now owned by bob"));
     }
 }
 

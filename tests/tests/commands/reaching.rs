@@ -80,11 +80,11 @@ async fn a_token_tells_how_long_it_lasts_and_that_it_has_expired() {
         (String::from_utf8(output.stdout).expect("a token").trim().to_owned(), said)
     };
     let (_usual, said) = token(&[]);
-    assert!(said.contains("good for 15min") && said.contains("--ttl"), "{said}");
+    assert!(said.contains("valid for 15min") && said.contains("--ttl"), "{said}");
     let (short, said) = token(&["--ttl", "1s"]);
-    assert!(said.contains("good for 1s"), "{said}");
+    assert!(said.contains("valid for 1s"), "{said}");
     let (long, said) = token(&["--ttl", "90 days"]);
-    assert!(said.contains("good for 90 days"), "{said}");
+    assert!(said.contains("valid for 90 days"), "{said}");
     let rest = ada.rest.with_token(&short);
     while rest.get::<Value>("/v1/users/@me").await.is_ok() {
         tokio::task::yield_now().await;
@@ -164,7 +164,7 @@ fn the_data_of_another_user_is_told_as_theirs_and_a_backup_by_root_is_the_nodes(
     }
     let (exit, said) = ended(&list.output().expect("the program starts"));
     fs::set_permissions(&data, Permissions::from_mode(0o700)).expect("our own");
-    assert!(exit == Some(4) && said.contains("as the user whom the node runs as"), "{said}");
+    assert!(exit == Some(4) && said.contains("as the user that the node runs as"), "{said}");
 
     if is_root {
         chown(&data, Some(NOBODY), Some(NOBODY)).expect("root may");

@@ -119,7 +119,7 @@ async fn clients_of_a_restored_node_come_back_to_all_that_was_before_the_cut_and
     assert!(!at("nowhere").exists(), "a look at a backup makes no data directory");
     json(&at("second"), &["backup", "restore", &file, "--json"]);
     let (code, said) = refused(&at("second"), &["backup", "restore", &file]);
-    assert!(code == 6 && said.contains("there is a store already"), "{code} {said}");
+    assert!(code == 6 && said.contains("a store already exists"), "{code} {said}");
 
     let node = Node::over(&at("second"), node.port(), &[]);
     let head = until(&mut updates, &mut seen, |update, _| match update {

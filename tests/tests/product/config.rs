@@ -31,7 +31,7 @@ fn the_reference_is_the_example_file_and_can_be_used_as_it_is() {
     assert_eq!(said.exit, Some(0));
     assert!(said.out == fs::read_to_string(&example).expect("the example is there"), "write the example anew");
     let checked = config(&["check", "--config", &example.display().to_string()], &[]);
-    assert_eq!((checked.exit, checked.out.trim()), (Some(0), "the configuration can be used"));
+    assert_eq!((checked.exit, checked.out.trim()), (Some(0), "the configuration is valid"));
     let keys = json(&config(&["reference", "--json"], &[]));
     let heartbeat = keys["keys"].as_array().expect("keys").iter().find(|key| key["key"] == "edge.heartbeat");
     assert_eq!(heartbeat.expect("a key")["variable"], "HUBBUB__EDGE__HEARTBEAT");

@@ -22,7 +22,7 @@ fn health(data: &Path) -> (Option<i32>, String) {
 fn health_tells_whether_a_node_serves() {
     let mut node = Node::fresh(&[]);
     let (code, said) = health(node.folder());
-    assert_eq!((code, said.lines().next()), (Some(0), Some("the node serves")), "{said}");
+    assert_eq!((code, said.lines().next()), (Some(0), Some("the node is serving")), "{said}");
     assert_eq!(node.stop(), Some(0));
     let (code, said) = health(node.folder());
     assert_eq!(code, Some(3), "{said}");

@@ -22,7 +22,8 @@ pub(super) async fn create(link: &AdminLink, passphrase: Option<&Passphrase>) ->
     let last = follow(reports, &mut bar).await;
     bar.clear();
     last.unwrap_or_else(|| {
-        let why = "the node did not say how the backup ended: its log says why, and `hubbub backup list` whether it is there";
+        let why = "the node did not report the result of the backup: check its log, and run `hubbub backup list` \
+                   to see whether the backup exists";
         Err(Failure::Failed(why.to_owned()))
     })
 }

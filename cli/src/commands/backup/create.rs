@@ -53,7 +53,7 @@ impl Create {
             return output::json(&made);
         }
         let CreatedBackup { file, bytes, rows, events, .. } = made;
-        output::line(&format!("{file}: {rows} rows, {events} events among them, in {}", HumanBytes(bytes)));
+        output::line(&format!("{file}: {rows} rows, including {events} events, {}", HumanBytes(bytes)));
         Ok(())
     }
 }
@@ -136,7 +136,7 @@ impl Source {
         };
         if let Err(failure) = recorded {
             output::to_stderr(&format!(
-                "the backup is made, but the node's store could not record that: {failure}"
+                "the backup was created, but could not be recorded in the node's store: {failure}"
             ));
         }
         Ok(made)

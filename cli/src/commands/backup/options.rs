@@ -12,8 +12,7 @@ const VARIABLE: &str = "HUBBUB_BACKUP_PASSPHRASE";
 /// How a backup is sealed.
 #[derive(Debug, Args)]
 pub struct Sealing {
-    /// File with the passphrase on its first line; `-` is standard input. The variable HUBBUB_BACKUP_PASSPHRASE does as
-    /// well.
+    /// File with the passphrase on its first line; `-` is standard input. Alternatively, set HUBBUB_BACKUP_PASSPHRASE.
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
 }
@@ -23,10 +22,10 @@ pub struct Sealing {
 pub struct Verify {
     /// The backup.
     pub file: PathBuf,
-    /// If it is sealed.
+    /// The passphrase, if it is encrypted.
     #[command(flatten)]
     pub sealing: Sealing,
-    /// Print what was found as JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
 }

@@ -48,10 +48,10 @@ const SETTINGS: &str = "restored.toml";
 pub struct Restore {
     /// The backup.
     pub file: PathBuf,
-    /// If it is sealed.
+    /// The passphrase, if it is encrypted.
     #[command(flatten)]
     pub sealing: Sealing,
-    /// Print what was restored as JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
 }
@@ -88,8 +88,8 @@ async fn read_files(
 /// What is to be said of files that are missing, if any are.
 fn missing(FileReport { missing, missing_keys, .. }: &FileReport) -> Option<String> {
     (*missing > 0).then(|| format!(
-"{missing} uploaded files are missing or damaged, both in the backup and in the file storage, such as {}: give \
-             the `[files]` settings of the node that was backed up, or copy the files back",
+"{missing} uploaded files are missing or damaged, both in the backup and in the file storage, such as {}: use the \
+ `[files]` settings of the node that was backed up, or copy the files back",
 missing_keys.join(", ")
 ))
 }
@@ -119,9 +119,9 @@ pub(super) async fn verify(options: Verify, data_dir: &Path, config: &NodeConfig
     let (backup, for_files) = open_backup(&options.file, &options.sealing, config).await?;
     let parent = hubbub::scratch::folder(&[hubbub::scratch::named().as_deref().unwrap_or(data_dir), data_dir]);
     let elsewhere =
-        |why: String| Failure::Failed(format!("{why}; the variable TMPDIR names another folder, on a disk"));
+        |why: String| Failure::Failed(format!("{why}; to use another folder, set TMPDIR to one on a disk"));
     let scratch = Scratch::below(&parent)
-        .map_err(|error| elsewhere(format!("cannot make a scratch store in {}: {error}", parent.display())))?;
+        .map_err(|error| elsewhere(format!("cannot create a scratch store in {}: {error}", parent.display())))?;
     let restored = fill(&options.file, backup, RestoreTarget::File(&scratch.store()), None).await;
     let restored = restored.map_err(|failure| match failure {
         Failure::Failed(why) => elsewhere(why),
@@ -146,7 +146,7 @@ fn report(
         }));
     }
     output::line(&format!(
-        "{} {what}: {} rows, {} events of {} rooms among them, as they were at {}, each compared",
+        "{} {what}: verified {} rows, including {} events in {} rooms, as of {}",
         file.display(),
         moved.rows,
         moved.events,
@@ -187,8 +187,8 @@ async fn ensure_empty(data: &DataDir) -> Result<PathBuf, Failure> {
     }
     let existing = if file.exists() { file } else { journal };
     Err(Failure::Conflict(format!(
-        "there is a store already, {}: restore into an empty --data-dir, or move that file away with all whose names begin \
-         like it",
+        "a store already exists at {}: restore into an empty --data-dir, or move away that file and all files \
+         whose names start with its name",
         existing.display()
     )))
 }
@@ -199,7 +199,8 @@ impl Restore {
         let (bits, wanted) = (config.store.shard_bits, backup.header.shard_bits);
         if bits != wanted {
             return Err(Failure::Usage(format!(
-                "{} is of a store with `store.shard_bits = {wanted}`, and it is {bits} here: set it, for good",
+                "{} was taken from a store with `store.shard_bits = {wanted}`, but the value here is {bits}: \
+                 change the setting permanently to match",
                 self.file.display()
             )));
         }
@@ -226,18 +227,18 @@ impl Restore {
             &self.file,
             &restored,
             &files,
-            &format!("is restored into {}", urls::display_url(&config.store.url)),
+            &format!("was restored into {}", urls::display_url(&config.store.url)),
             self.json,
         )?;
         missing(&files).inspect(|missing| output::to_stderr(missing));
         if let Err(error) = written {
             output::to_stderr(&format!(
-                "cannot write the settings of that node to {}: {error}",
+                "cannot write the backed-up node's settings to {}: {error}",
                 settings_file.display()
             ));
         } else if !self.json {
             output::line(&format!(
-                "{} has the settings of that node; `hubbub serve` starts this one",
+                "the backed-up node's settings are in {}; start this node with `hubbub serve`",
                 settings_file.display()
             ));
         }

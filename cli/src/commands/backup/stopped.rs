@@ -58,7 +58,7 @@ impl StoppedStore {
             if !file.is_file() {
                 location::check(data_dir, &config.store).await?;
                 return Err(Failure::NotFound(format!(
-                    "there is no store in {}: name the node's directory with --data-dir",
+                    "there is no store in {}: specify the node's directory with --data-dir",
                     data_dir.display()
                 )));
             }

@@ -9,7 +9,7 @@ pub(super) fn failed(error: &RestError) -> Failure {
         RestError::Refused(refusal) => Failure::from(refusal.clone()),
         RestError::Transport { .. } => Failure::unreachable(ErrorChain(error).to_string(), error),
         RestError::Unreadable { status, .. } => Failure::Failed(format!(
-            "what answers there (with status {status}) is no node, or not where its clients connect: check --url"
+            "the server (status {status}) is not a node, or this is not its client port: check --url"
         )),
     }
 }
@@ -19,7 +19,8 @@ pub(super) fn refused(error: &RequestError) -> Failure {
         RequestError::Refused(refusal) => Failure::from(refusal.clone()),
         RequestError::Ended(_) => Failure::Refused(error.to_string()),
         RequestError::Late => Failure::Failed(format!(
-            "{error}, and what was asked for may still be done: look before you repeat it; `hubbub doctor` says what is wrong"
+            "{error}; the request may still take effect, so check before you repeat it; run `hubbub doctor` to \
+             find the cause"
         )),
         _ => Failure::Failed(error.to_string()),
     }

@@ -18,7 +18,7 @@ pub(super) async fn upload_all(
 ) -> Result<Vec<String>, Failure> {
     if paths.len() > FILES_MAX || descriptions.len() > paths.len() {
         return Err(Failure::Usage(format!(
-            "a message has at most {FILES_MAX} files, and each at most one description"
+            "a message can have at most {FILES_MAX} files, with at most one description each"
         )));
     }
     // Before anything is uploaded.
@@ -26,7 +26,7 @@ pub(super) async fn upload_all(
         let about = std::fs::metadata(path).map_err(|error| Failure::unread(path, &error))?;
         if !about.is_file() {
             return Err(Failure::Usage(format!(
-                "{} is no file: pack a folder into an archive, and save a pipe first",
+                "{} is not a regular file: pack a folder into an archive, or save a pipe's output to a file first",
                 path.display()
             )));
         }

@@ -62,8 +62,8 @@ fn choose(rooms: &[KnownRoom], text: &str) -> Result<RoomId, Failure> {
     }
     match meant[..] {
         [(_, room)] => Ok(room.id),
-        [] => Err(Failure::NotFound(format!("there is no room `{text}` among yours: see `hubbub chat rooms`"))),
-        _ => Err(Failure::Usage(format!("several rooms are called `{text}`: say {}", choices(&meant)))),
+        [] => Err(Failure::NotFound(format!("you have no room `{text}`: see `hubbub chat rooms`"))),
+        _ => Err(Failure::Usage(format!("several rooms are called `{text}`: use {}", choices(&meant)))),
     }
 }
 
@@ -133,7 +133,7 @@ mod tests {
         let refused = choose(&rooms, "#general").expect_err("three");
         assert_eq!(refused.exit_code(), 2);
         let wanted = format!(
-            "several rooms are called `#general`: say `Lab/general` or `{}` (Sea/general) or `{}` (Sea/general)",
+            "several rooms are called `#general`: use `Lab/general` or `{}` (Sea/general) or `{}` (Sea/general)",
             RoomId::from_raw(2),
             RoomId::from_raw(3)
         );

@@ -12,11 +12,11 @@ use super::{failures::failed, printable::with_files, rooms::all_rooms};
 /// Options of `chat search`.
 #[derive(Debug, Args)]
 pub struct Search {
-    /// Words, "phrases" in quotes of their own, and filters: from:ana in:#general has:link after:monday. A word to leave
-    /// out stands in quotes with others: 'boats -ferry'.
+    /// Words, quoted "phrases" and filters: from:ana in:#general has:link after:monday. To exclude a word, quote the
+    /// whole query: 'boats -ferry'.
     #[arg(required = true, num_args = 1.., value_name = "TEXT")]
     pub text: Vec<String>,
-    /// The newest first, and not the best.
+    /// Sort by newest first instead of by relevance.
     #[arg(long)]
     pub newest: bool,
     /// How many, 1 to 100.
@@ -40,13 +40,13 @@ impl Search {
         }
         for correction in &answer.corrections {
             let instead = correction.instead.join(", ");
-            output::to_stderr(&format!("(no message has `{}`; searched for {instead})", correction.word));
+            output::to_stderr(&format!("(no message contains `{}`; searched for {instead})", correction.word));
         }
         for hint in &answer.hints {
             output::to_stderr(&format!("({})", hint.message));
         }
         if !answer.complete {
-            output::to_stderr("(messages are still being indexed: there may be more)");
+            output::to_stderr("(messages are still being indexed: results may be incomplete)");
         }
         let mut places: HashMap<RoomId, String> = all_rooms(rest)
             .await?

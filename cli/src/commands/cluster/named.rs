@@ -49,17 +49,18 @@ pub(super) fn member(view: &ClusterView, text: &str) -> Result<MemberName, Failu
     };
     match (by_name, numbered(text)) {
         (Some(named), Some(numbered)) if named.node != numbered.node => Err(Failure::Usage(format!(
-            "`{text}` is the name of node {} and the number of {}: call the first one by its number, and the second by \
-             its name",
+            "`{text}` is both the name of node {} and the number of {}: specify the first by its number, or the \
+             second by its name",
             named.node,
             MemberName::from(numbered)
         ))),
         (Some(found), _) | (None, Some(found)) => Ok(found.into()),
         (None, None) => match text.strip_prefix(['n', 'N']).and_then(numbered) {
             Some(found) => Ok(found.into()),
-            None => {
-                Err(Failure::NotFound(format!("there is no node `{text}`; there are {}", describe_members(view))))
-            }
+            None => Err(Failure::NotFound(format!(
+                "there is no node `{text}`; the members are {}",
+                describe_members(view)
+            ))),
         },
     }
 }
@@ -98,7 +99,7 @@ mod tests {
         let (exit, said) = found(names, "rome").expect_err("nobody's");
         assert_eq!(
             (exit, said.as_str()),
-            (5, "there is no node `rome`; there are node 1 `berlin`, node 2 `paris`, node 3 `n1`")
+            (5, "there is no node `rome`; the members are node 1 `berlin`, node 2 `paris`, node 3 `n1`")
         );
     }
 

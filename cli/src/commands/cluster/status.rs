@@ -61,9 +61,7 @@ async fn print_single_node(link: &AdminLink, as_json: bool) -> Result<(), Failur
             "cluster": null, "members": [], "release": version, "listen": listen, "store": store,
         }));
     }
-    output::line(&format!(
-        "one node, running on its own: Hubbub {version}, listening on {listen}, over the store {store}"
-    ));
+    output::line(&format!("standalone node: Hubbub {version}, listening on {listen}, using the store {store}"));
     Ok(())
 }
 
@@ -72,20 +70,20 @@ fn pluralize(number: usize, one: &str, more: &str) -> String {
 }
 
 fn print_cluster(view: &ClusterView) {
-    let leader = view.leader.map_or_else(|| "nobody leads".to_owned(), |leader| format!("node {leader} leads"));
+    let leader = view.leader.map_or_else(|| "no leader".to_owned(), |leader| format!("leader: node {leader}"));
     output::line(&format!(
-        "cluster {}: {}, {}, {leader}; {} shards, {} on their way; format {}",
+        "cluster {}: {}, {}, {leader}; {} shards, {} moving; format {}",
         view.cluster,
         pluralize(view.members.len(), "node", "nodes"),
-        pluralize(view.voters.len(), "votes", "vote"),
+        pluralize(view.voters.len(), "voter", "voters"),
         view.shards,
         view.moving,
         view.version
     ));
     if view.superseded {
-        output::line("this node was removed, or another process runs under its number: stop one of them");
+        output::line("this node was removed, or another process is using its node number: stop one of them");
     } else if let Some(waits_for) = &view.waits_for {
-        output::line(&format!("nothing is decided at the moment: {waits_for}"));
+        output::line(&format!("cluster changes are on hold: {waits_for}"));
     }
     output::line(&table(view));
 }

@@ -15,14 +15,14 @@ pub(super) async fn view(link: &AdminLink) -> Result<ClusterView, Failure> {
 
 pub(super) fn row(member: &MemberView, leader: Option<NodeId>) -> Vec<String> {
     let part = match (leader == Some(member.node), member.votes) {
-        (true, _) => "leads",
-        (_, true) => "votes",
-        _ if member.stands_by => "stands by",
+        (true, _) => "leader",
+        (_, true) => "voter",
+        _ if member.stands_by => "standby",
         _ => "",
     };
     let trouble = match (&member.fault, member.storage_ok) {
         (Some(fault), _) => fault.clone(),
-        (None, Some(false)) => "its store takes no writes".to_owned(),
+        (None, Some(false)) => "cannot write to the store".to_owned(),
         _ => String::new(),
     };
     let shards = member.shards.to_string();
@@ -39,7 +39,7 @@ pub(super) fn row(member: &MemberView, leader: Option<NodeId>) -> Vec<String> {
     ]
 }
 
-const HEADS: [&str; 8] = ["NODE", "NAME", "STATE", "PART", "SHARDS", "ZONE", "ADDRESS", "TROUBLE"];
+const HEADS: [&str; 8] = ["NODE", "NAME", "STATE", "ROLE", "SHARDS", "ZONE", "ADDRESS", "PROBLEM"];
 
 pub(super) fn table(view: &ClusterView) -> String {
     let rows: Vec<_> = view.members.iter().map(|member| row(member, view.leader)).collect();

@@ -15,7 +15,7 @@ use crate::{admin_link::AdminLink, commands::interrupted::interrupted};
 async fn unless_interrupted(work: impl Future<Output = Result<(), Failure>>) -> Result<(), Failure> {
     tokio::select! {
         done = work => done,
-        () = interrupted() => Err(Failure::Failed("interrupted: the archive is not whole".to_owned())),
+        () = interrupted() => Err(Failure::Failed("interrupted: the archive is incomplete".to_owned())),
     }
 }
 
@@ -38,7 +38,7 @@ pub(crate) async fn to_zip_or_folder(link: &AdminLink, path: &str, output: &Path
     }
     if output.exists() && !std::fs::read_dir(output).is_ok_and(|mut entries| entries.next().is_none()) {
         return Err(Failure::Conflict(format!(
-            "{} is in use: name a new folder, or a file that ends with `.zip`",
+            "{} is in use: specify a new folder, or a file name ending in `.zip`",
             output.display()
         )));
     }
@@ -60,8 +60,11 @@ pub(crate) async fn to_zip_or_folder(link: &AdminLink, path: &str, output: &Path
 async fn copy(lines: Body, mut out: impl AsyncWrite + Unpin) -> Result<(), Failure> {
     let mut chunks = lines.into_data_stream();
     while let Some(chunk) = chunks.next().await {
-        let cut =
-            |_| Failure::Failed("the node could not go on, its log says why: the archive is not whole".to_owned());
+        let cut = |_| {
+            Failure::Failed(
+                "the export failed on the node, so the archive is incomplete: see the node's log".to_owned(),
+            )
+        };
         let chunk = chunk.map_err(cut)?;
         if !has_reader(out.write_all(&chunk).await)? {
             return Ok(());

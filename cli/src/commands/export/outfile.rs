@@ -60,9 +60,11 @@ enum WriteMode {
 fn unwritten(path: &Path, error: &io::Error) -> Failure {
     let (file, folder) = (path.display(), folder_of(path).display());
     Failure::Failed(match error.kind() {
-        io::ErrorKind::NotFound => format!("{file}: there is no folder {folder}: make it, or name another file"),
+        io::ErrorKind::NotFound => {
+            format!("{file}: there is no folder {folder}: create it, or choose another file")
+        }
         io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem => {
-            format!("{file} cannot be written by this user: name another file, or make {folder} writable")
+            format!("{file} cannot be written by this user: choose another file, or make {folder} writable")
         }
         _ => format!("{file}: {error}"),
     })
@@ -150,7 +152,7 @@ async fn pipe(path: &Path) -> Result<File, Failure> {
             }
             Err(_) if Instant::now() >= until => {
                 let pipe = path.display();
-                return Err(Failure::Failed(format!("nobody reads the pipe {pipe}: start its reader first")));
+                return Err(Failure::Failed(format!("the pipe {pipe} has no reader: start its reader first")));
             }
             Err(_) => {}
         }
@@ -183,7 +185,7 @@ fn link_target(path: &Path) -> io::Result<PathBuf> {
             Err(_) => return Ok(to),
         }
     }
-    Err(io::Error::other("too many links that lead to each other"))
+    Err(io::Error::other("too many levels of symbolic links"))
 }
 
 fn folder_of(file: &Path) -> &Path {

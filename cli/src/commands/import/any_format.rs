@@ -38,32 +38,32 @@ use crate::{
 /// Options of `import`.
 #[derive(Debug, Args)]
 pub struct AnyFormat {
-    /// An export of Slack, DiscordChatExporter, Mattermost, Zulip, Rocket.Chat, Gitter, Element or Hubbub, or IRC logs:
-    /// a file, a folder, or a zip or tar file. What has been imported before is skipped.
+    /// An export from Slack, DiscordChatExporter, Mattermost, Zulip, Rocket.Chat, Gitter, Element or Hubbub, or IRC
+    /// logs: a file, a folder, or a zip or tar file. Anything already imported is skipped.
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// Name of the community; made when there is none. By default, the name in the export.
+    /// Name of the community, which is created if it does not exist. By default, the name in the export.
     #[arg(long, value_name = "NAME")]
     pub community: Option<String>,
-    /// Only show what would be imported. This needs no node.
+    /// Only show what would be imported. No node is needed.
     #[arg(long, alias = "dry-run")]
     pub preview: bool,
-    /// Do not ask after the preview. Without a terminal nothing is asked anyway.
+    /// Do not ask for confirmation after the preview. Implied when there is no terminal.
     #[arg(short, long)]
     pub yes: bool,
-    /// Make this room or category private, for those who wrote there; `*` for all. May be repeated.
+    /// Make this room or category private to those who wrote in it; `*` for all. May be repeated.
     #[arg(long, value_name = "ROOM")]
     pub private: Vec<String>,
-    /// The first day of an IRC log that has no date in its lines or its name, as 2024-03-30.
+    /// The first day of an IRC log that has no date in its lines or file name, such as 2024-03-30.
     #[arg(long, value_name = "DAY")]
     pub date: Option<String>,
-    /// Accepted as `import jsonl` has it: this form always stores messages directly.
+    /// Accepted for consistency with `import jsonl`; this form always stores messages directly.
     #[arg(long, hide = true)]
     pub direct: bool,
     /// Which node.
     #[command(flatten)]
     pub reach: NodeTarget,
-    /// Print the preview and what was done as JSON, a line for each file.
+    /// Print the preview and the result as JSON, one line per file.
     #[arg(long)]
     pub json: bool,
 }
@@ -138,11 +138,11 @@ impl AnyFormat {
         } else if let Some(Progress { messages, changed, skipped, rooms, users, threads, left_out, .. }) = progress
         {
             for LeftOut { why, count, .. } in left_out {
-                output::line(&format!("not taken over ({count}): {why}"));
+                output::line(&format!("not imported ({count}): {why}"));
             }
             output::line(&format!(
-                "{community}: {messages} messages stored, {changed} changed, {skipped} were there already; \
-                 {rooms} rooms, {users} people and {threads} threads new"
+                "{community}: {messages} messages stored, {changed} changed, {skipped} already present; {rooms} \
+                 rooms, {users} people and {threads} threads added"
             ));
         }
         Ok(())

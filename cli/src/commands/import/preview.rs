@@ -30,7 +30,7 @@ pub(super) fn in_words(file: &str, preview: &Preview) -> String {
     lines.extend(
         (preview.rooms.len() > ROOMS_MAX).then(|| format!("  and {} more", preview.rooms.len() - ROOMS_MAX)),
     );
-    lines.extend((!preview.left_out.is_empty()).then(|| "Will not come along:".to_owned()));
+    lines.extend((!preview.left_out.is_empty()).then(|| "Will not be imported:".to_owned()));
     for omission in &preview.left_out {
         lines.push(format!("  {:>8}  {}", omission.count, omission.why));
         lines.push(format!("            such as {}", omission.places.join("; ")));

@@ -47,7 +47,8 @@ impl ReplayLink {
 #[async_trait]
 impl ReplayNode for ReplayLink {
     async fn look_up(&self, lines: &[ReplayLine]) -> Result<ReplayAnswer, ReplayError> {
-        let unreadable = |error: &dyn std::fmt::Display| Failure::Failed(format!("the node's answer: {error}"));
+        let unreadable =
+            |error: &dyn std::fmt::Display| Failure::Failed(format!("cannot read the node's response: {error}"));
         let response = self.post_lines("known", lines).await?;
         let response = to_bytes(response, RESPONSE_BYTES_MAX).await.map_err(|error| unreadable(&error))?;
         Ok(serde_json::from_slice(&response).map_err(|error| unreadable(&error))?)

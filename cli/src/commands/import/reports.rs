@@ -16,8 +16,9 @@ pub(super) fn import_path(community: &str) -> String {
 
 /// Reads an import's reports until the final one.
 pub(super) async fn follow(answer: Body, mut show: impl FnMut(&Progress)) -> Result<Progress, Failure> {
-    let cut =
-        || Failure::Failed("the node went away before the end: import again, and it goes on there".to_owned());
+    let cut = || {
+        Failure::Failed("the connection to the node was lost during the import: run it again to resume".to_owned())
+    };
     let mut chunks = answer.into_data_stream();
     let mut text: Vec<u8> = Vec::new();
     loop {
@@ -77,6 +78,6 @@ mod tests {
         assert_eq!(done.expect("the end").lines, 3_000);
         assert_eq!(shown, [2_000]);
         let cut = follow(Body::from(text[..20].to_vec()), |_| ()).await.expect_err("cut off");
-        assert!(cut.to_string().contains("import again"), "{cut}");
+        assert!(cut.to_string().contains("run it again"), "{cut}");
     }
 }

@@ -19,14 +19,14 @@ use hubbub_cluster::control::{NewMember, Role};
 /// How a node appears to the others. Each goes ahead of its key in the configuration.
 #[derive(Debug, Clone, Args)]
 pub struct Appearance {
-    /// The node's name among the members [default: the name of this machine, with a number if that is taken].
+    /// The node's name in the cluster [default: this machine's host name, with a number added if it is taken].
     #[arg(long)]
     pub name: Option<String>,
-    /// What fails together with this node: a rack, a zone.
+    /// The node's failure domain, such as a rack or an availability zone.
     #[arg(long)]
     pub zone: Option<String>,
-    /// Where other nodes reach this one, as HOST:PORT [default: as this machine is seen by the database of `init`, and
-    /// by the seed of `join`].
+    /// The address at which other nodes reach this one, as HOST:PORT [default: the local address used to reach the
+    /// database (`init`) or the seed (`join`)].
     #[arg(long, value_name = "HOST:PORT")]
     pub advertise: Option<String>,
 }
@@ -69,7 +69,7 @@ impl Appearance {
             data_dir: 0,
         };
         match about.invalid_field() {
-            Some(fault) => Err(Failure::Usage(format!("the {fault} of this node cannot be used: see --help"))),
+            Some(fault) => Err(Failure::Usage(format!("the {fault} of this node is invalid: see --help"))),
             None => Ok(about),
         }
     }
@@ -83,8 +83,8 @@ fn check_advertised(advertise: &str) -> Result<String, Failure> {
         return Ok(address);
     }
     Err(Failure::Usage(format!(
-        "--advertise: {address} stands for all addresses of a machine, and no other node can dial it: write how they \
-         reach this one, such as chat-1.internal:{}",
+        "--advertise: {address} is a wildcard address, which other nodes cannot connect to: specify an address \
+         they can reach, such as chat-1.internal:{}",
         peer_address::PORT
     )))
 }
@@ -107,8 +107,8 @@ async fn detect_address(listen: PeerListen, others: &[String]) -> Result<String,
             Ok(SocketAddr::new(seen, listen.port()).to_string())
         }
         (PeerListen::At(listen), _) => Err(Failure::Usage(format!(
-            "`cluster.listen` is {listen}, which no other node can dial: say where they reach this one with \
-             --advertise HOST:{}",
+            "`cluster.listen` is {listen}, which other nodes cannot connect to: specify an address they can reach \
+             with --advertise HOST:{}",
             listen.port()
         ))),
         (PeerListen::Auto, seen) => {
@@ -134,13 +134,13 @@ pub(super) fn address_conflict(config: &ClusterSettings, address: &str, seeds: &
     let abroad = seeds.iter().any(|seed| reachability(seed) == Reachability::Others);
     match (reachability(address), config.listen) {
         (Reachability::ThisMachine, _) if abroad => Some(format!(
-            "other machines do not reach this node at {address}: set `cluster.advertise` to how they do, such as \
-             chat-2.internal:{}, before you start it",
+            "other machines cannot reach this node at {address}: before you start it, set `cluster.advertise` to \
+             an address they can reach, such as chat-2.internal:{}",
             peer_address::PORT
         )),
         (Reachability::Others, PeerListen::At(listen)) if listen.ip().is_loopback() => Some(format!(
-            "others are address {address}, and `cluster.listen` is {listen}, where only this machine reaches it: take \
-             `cluster.listen` out, or set it to 0.0.0.0:{}",
+            "this node advertises {address}, but `cluster.listen` is {listen}, which only this machine can reach: \
+             remove `cluster.listen`, or set it to 0.0.0.0:{}",
             listen.port()
         )),
         _ => None,

@@ -125,7 +125,7 @@ impl NewCluster<'_> {
     #[must_use]
     pub(super) fn next(&self, free: impl Fn(SocketAddr) -> bool + Copy) -> String {
         let here = format!("Start this node:\n\n  {}\n\n", self.paths.serve(self.config, self.address, free));
-        let more = "Then add two or more, since three go on when one fails.";
+        let more = "Then add two or more nodes: a cluster of three survives the failure of one.";
         let next = match reachability(self.address) {
             Reachability::Others => self.on_other_machines(),
             Reachability::Nobody | Reachability::ThisMachine => self.on_this_machine(free),
@@ -133,7 +133,7 @@ impl NewCluster<'_> {
         let password = if masked(&self.config.store.url) == self.config.store.url {
             ""
         } else {
-            "\nPASSWORD stands for that of the database."
+            "\nReplace PASSWORD with the database password."
         };
         format!("{here}{more} {next}{password}")
     }
@@ -163,7 +163,8 @@ impl NewCluster<'_> {
         let moved = if store == self.store(None) {
             ""
         } else {
-            "\nThe database is on this machine: its server has to let the others in (`listen_addresses`, `pg_hba.conf`)."
+            "\nThe database is on this machine: it must accept connections from the others (`listen_addresses`, \
+             `pg_hba.conf`)."
         };
         format!("On each of the other machines:\n\n{store}{}\n  {serve}\n{moved}", self.join("hubbub"))
     }
@@ -173,7 +174,7 @@ impl NewCluster<'_> {
         let (host, port) = self.address.rsplit_once(':').unwrap_or((self.address, "7400"));
         let port: u16 = port.parse().unwrap_or(peer_address::PORT);
         let mut ports = Ports::after(self.config, free);
-        let mut text = "On this machine, each in a terminal of its own:\n".to_owned();
+        let mut text = "On this machine, each in its own terminal:\n".to_owned();
         for (number, port) in (2..4).zip(port.saturating_add(1)..) {
             let data_dir = PathBuf::from(format!("{}-{number}", self.paths.data_dir.display()));
             let hubbub = NodePaths { data_dir: &data_dir, file: None }.hubbub();
@@ -185,8 +186,8 @@ impl NewCluster<'_> {
             );
         }
         format!(
-            "{text}\nOther machines do not reach this node at {}. To have nodes there, set {}=HOST:{port} before you \
-             start it, HOST being how they reach this machine, and name that as --seed.",
+            "{text}\nOther machines cannot reach this node at {}. To run nodes on them, set {}=HOST:{port} before \
+             you start it, where HOST is an address they can reach, and pass that address as --seed.",
             self.address,
             variable("cluster.advertise"),
         )
@@ -227,7 +228,7 @@ mod tests {
             "hubbub serve --listen 0.0.0.0:8080",
         ];
         assert_eq!(commands(&text), wanted);
-        assert!(!text.contains("s3cret") && text.contains("PASSWORD stands for"), "{text}");
+        assert!(!text.contains("s3cret") && text.contains("Replace PASSWORD"), "{text}");
     }
 
     #[test]

@@ -90,7 +90,7 @@ pub(super) fn one_of(name: &str, mut found: Vec<NamedRoom>, community: Option<&s
             let choices: Vec<String> =
                 choices.map(|room| format!("{} in `{}`", room.room, room.community_name)).collect();
             Err(Failure::Usage(format!(
-                "{more} rooms are called #{name}: name one by its id, or its community with --community: {}",
+                "{more} rooms are called #{name}: specify one by its id, or its community with --community: {}",
                 choices.join(", ")
             )))
         }

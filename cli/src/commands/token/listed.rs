@@ -12,12 +12,12 @@ const PAGE: usize = 100;
 /// Options of `token list`.
 #[derive(Debug, Args)]
 pub struct List {
-    /// Only the tokens that programs have of this account, by name or id.
+    /// Only the API tokens of this account, by name or id.
     pub name: Option<String>,
-    /// Only the tokens of programs.
+    /// Only API tokens.
     #[arg(long)]
     pub programs: bool,
-    /// Print JSON: the tokens that let nodes join, or with NAME or `--programs` those of programs.
+    /// Print JSON: the join tokens, or the API tokens if NAME or `--programs` is given.
     #[arg(long)]
     pub json: bool,
 }
@@ -36,7 +36,7 @@ impl List {
         if self.is_for_the_cluster() {
             let tokens = join_tokens(link).await.map_err(|failure| match failure {
                 Failure::Conflict(alone) => {
-                    Failure::Conflict(format!("{alone}; `--programs` lists the tokens of programs"))
+                    Failure::Conflict(format!("{alone}; `--programs` lists the API tokens"))
                 }
                 other => other,
             });
@@ -49,9 +49,9 @@ impl List {
         if !only_programs {
             match join_tokens(link).await {
                 Ok(joining) => {
-                    output::line("Tokens that let nodes join:");
+                    output::line("Join tokens:");
                     output::line(&join_table(&joining));
-                    output::line("\nTokens of programs:");
+                    output::line("\nAPI tokens:");
                 }
                 // The node is not in a cluster.
                 Err(Failure::Conflict(_)) => {}

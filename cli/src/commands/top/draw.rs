@@ -17,7 +17,7 @@ use super::{
 /// The text columns of the node and room tables; the rest are numbers, aligned right.
 const NODE_WORDS: [usize; 3] = [1, 2, 3];
 const ROOM_WORDS: [usize; 2] = [0, 1];
-const KEYS: &str = "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space look now";
+const KEYS: &str = "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space refresh";
 
 const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
 const ALERT: Style = Style::new().fg(Color::Red);
@@ -31,7 +31,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, view: &View) {
             frame.render_widget(Paragraph::new(words::summary(picture)).style(BOLD), top);
             body(frame, middle, view, picture);
         }
-        None => frame.render_widget(Paragraph::new("looking …").style(BOLD), top),
+        None => frame.render_widget(Paragraph::new("loading …").style(BOLD), top),
     }
     let foot = match &view.error {
         Some(trouble) => Line::styled(trouble.clone(), ALERT),
@@ -62,7 +62,7 @@ fn body(frame: &mut Frame<'_>, area: Rect, view: &View, picture: &Picture) {
     frame.render_widget(Paragraph::new(words::about(&picture.hot)).style(BOLD), about);
     let hot = &picture.hot;
     if hot.rooms.is_empty() {
-        frame.render_widget(Paragraph::new("no room has done anything"), rooms);
+        frame.render_widget(Paragraph::new("no room activity"), rooms);
         return;
     }
     let cells: Vec<Vec<String>> = hot.rooms.iter().map(|room| words::room(room, hot)).collect();
@@ -156,14 +156,14 @@ mod tests {
         view.marked = 1;
         let (lines, terminal) = drawn(&view, 112, 16);
         let wanted = [
-            "cluster lab · 2 of 3 nodes up · node 1 leads · 256 shards, 4 on their way · 250 events/s · 80.0k deliveries/s",
+            "cluster lab · 2 of 3 nodes up · leader: node 1 · 256 shards, 4 moving · 250 events/s · 80.0k deliveries/s",
             "node 2: does not answer",
             "node 3: cut off",
             "",
-            "NODE  NAME    STATE  PART   SHARDS  CONNS  SESSIONS  EVENTS/s  DELIV/s  WAITING   CPU     MEMORY",
-            "   1  node-1  up     leads      85   1200      1500       250    80.0k        3  80 %  144.0 MiB",
-            "   2  node-2  up     votes      85      -         -         -        -        -     -          -",
-            "   3  node-3  down   votes      85      -         -         -        -        -     -          -",
+            "NODE  NAME    STATE  ROLE    SHARDS  CONNS  SESSIONS  EVENTS/s  DELIV/s  WAITING   CPU     MEMORY",
+            "   1  node-1  up     leader      85   1200      1500       250    80.0k        3  80 %  144.0 MiB",
+            "   2  node-2  up     voter       85      -         -         -        -        -     -          -",
+            "   3  node-3  down   voter       85      -         -         -        -        -     -          -",
             "",
             "Hot rooms by measured CPU (all rooms: 100 %), last 42 s",
             "ROOM           NAME     OWNER    CPU  DELIV/s   BYTES/s  EVENTS/s  SHARE",
@@ -171,7 +171,7 @@ mod tests {
             "0000000000002  so what      1   12 %    19.2k   3.4 MiB       2.5  ~12 %",
             "0000000000003               1  0.0 %      6.4   1.2 KiB       2.5    0 %",
             "",
-            "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space look now · every 2s",
+            "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space refresh · every 2s",
         ];
         assert_eq!(lines, wanted);
         let styled = |x: u16, y: u16| terminal.backend().buffer()[(x, y)].style();
@@ -190,7 +190,7 @@ mod tests {
         view.marked = 2;
         let (lines, _) = drawn(&view, 80, 12);
         assert!(lines.contains(
-            &"NODE  NAME    STATE  PART   SHARDS  CONNS  SESSIONS  EVENTS/s  DELIV/s  WAITING".to_owned()
+            &"NODE  NAME    STATE  ROLE    SHARDS  CONNS  SESSIONS  EVENTS/s  DELIV/s  WAITING".to_owned()
         ));
         assert!(lines.iter().any(|line| line.starts_with("0000000000003")), "the marked room is seen: {lines:#?}");
     }
@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn before_the_first_look_and_after_one_that_failed_it_says_so() {
         let mut view = View::new(HotBy::Bytes, "1s".to_owned());
-        assert_eq!(drawn(&view, 40, 4).0[0], "looking …");
+        assert_eq!(drawn(&view, 40, 4).0[0], "loading …");
         view.update(Err("no node runs there".to_owned()));
         let (lines, _) = drawn(&view, 40, 4);
         assert_eq!(lines[3], "no node runs there");

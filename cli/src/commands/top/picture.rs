@@ -96,7 +96,7 @@ impl Rates {
 fn problem(member: Option<&MemberView>, silent: bool) -> Option<String> {
     let link = member.and_then(|member| member.fault.clone());
     let store = member.and_then(|member| member.storage_ok).is_some_and(|takes_writes| !takes_writes);
-    link.or_else(|| store.then(|| "its store takes no writes".to_owned()))
+    link.or_else(|| store.then(|| "cannot write to the store".to_owned()))
         .or_else(|| silent.then(|| "does not answer".to_owned()))
 }
 

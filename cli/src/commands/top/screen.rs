@@ -41,7 +41,7 @@ impl Drop for RestoreTerminal {
 }
 
 fn failed(error: io::Error) -> Failure {
-    Failure::Failed(format!("the terminal cannot be used: {error}; `hubbub top --once` needs none"))
+    Failure::Failed(format!("the terminal cannot be used: {error}; `hubbub top --once` works without one"))
 }
 
 /// Reads keys until the receiver is gone.

@@ -9,7 +9,7 @@ use super::picture::{NodePicture, Picture};
 
 /// Headers of the node table; [`draw`](super::draw) decides the alignment.
 pub(super) const NODE_HEADS: [&str; 12] = [
-    "NODE", "NAME", "STATE", "PART", "SHARDS", "CONNS", "SESSIONS", "EVENTS/s", "DELIV/s", "WAITING", "CPU",
+    "NODE", "NAME", "STATE", "ROLE", "SHARDS", "CONNS", "SESSIONS", "EVENTS/s", "DELIV/s", "WAITING", "CPU",
     "MEMORY",
 ];
 /// Headers of the hot room table.
@@ -62,9 +62,9 @@ fn count(count: u64) -> String {
 #[expect(clippy::cast_precision_loss, reason = "a figure for people: 53 bits are enough")]
 pub(super) fn node(seen: &NodePicture) -> Vec<String> {
     let part = match (seen.leads, seen.votes) {
-        (true, _) => "leads",
-        (_, true) => "votes",
-        _ if seen.stands_by => "stands by",
+        (true, _) => "leader",
+        (_, true) => "voter",
+        _ if seen.stands_by => "standby",
         _ => "",
     };
     let nothing = || "-".to_owned();
@@ -110,8 +110,8 @@ pub(super) fn summary(picture: &Picture) -> String {
     if picture.cluster.is_some() {
         let up = picture.nodes.iter().filter(|node| node.state == "up").count();
         parts.push(format!("{up} of {} nodes up", picture.nodes.len()));
-        parts.push(picture.leader.map_or("nobody leads".to_owned(), |leader| format!("node {leader} leads")));
-        parts.push(format!("{} shards, {} on their way", picture.shards, picture.moving));
+        parts.push(picture.leader.map_or("no leader".to_owned(), |leader| format!("leader: node {leader}")));
+        parts.push(format!("{} shards, {} moving", picture.shards, picture.moving));
     }
     if let Some(rates) = picture.rates {
         parts.push(format!("{} events/s", number(rates.events_per_s)));
@@ -140,8 +140,7 @@ pub(super) fn problems(picture: &Picture) -> Vec<String> {
 /// The hot rooms as text.
 pub(super) fn rooms(hot: &HotRooms) -> String {
     let rows: Vec<_> = hot.rooms.iter().map(|dear| room(dear, hot)).collect();
-    let table =
-        if rows.is_empty() { "no room has done anything".to_owned() } else { output::table(&ROOM_HEADS, &rows) };
+    let table = if rows.is_empty() { "no room activity".to_owned() } else { output::table(&ROOM_HEADS, &rows) };
     format!("{}\n{table}", about(hot))
 }
 
@@ -175,14 +174,14 @@ mod tests {
         let picture = Picture::of(Some(&sample(1_000, 100, 5_000)), &sample(3_000, 600, 165_000));
         let page = page(&picture);
         let wanted = "\
-cluster lab · 2 of 3 nodes up · node 1 leads · 256 shards, 4 on their way · 250 events/s · 80.0k deliveries/s
+cluster lab · 2 of 3 nodes up · leader: node 1 · 256 shards, 4 moving · 250 events/s · 80.0k deliveries/s
 node 2: does not answer
 node 3: cut off
 
-NODE  NAME    STATE  PART   SHARDS  CONNS  SESSIONS  EVENTS/s  DELIV/s  WAITING  CPU   MEMORY
-1     node-1  up     leads  85      1200   1500      250       80.0k    3        80 %  144.0 MiB
-2     node-2  up     votes  85      -      -         -         -        -        -     -
-3     node-3  down   votes  85      -      -         -         -        -        -     -
+NODE  NAME    STATE  ROLE    SHARDS  CONNS  SESSIONS  EVENTS/s  DELIV/s  WAITING  CPU   MEMORY
+1     node-1  up     leader  85      1200   1500      250       80.0k    3        80 %  144.0 MiB
+2     node-2  up     voter   85      -      -         -         -        -        -     -
+3     node-3  down   voter   85      -      -         -         -        -        -     -
 
 Hot rooms by measured CPU (all rooms: 100 %), last 42 s
 ROOM           NAME     OWNER  CPU    DELIV/s  BYTES/s   EVENTS/s  SHARE

@@ -32,7 +32,7 @@ pub struct WithSuccessor {
     /// The account.
     #[command(flatten)]
     pub account: AccountName,
-    /// Who is next, by name or id: owner of the account's communities, and of the installation if nobody else is.
+    /// The new owner of the account's communities, by name or id; also of the installation, if it has no other owner.
     #[arg(long, value_name = "NAME")]
     pub successor: Option<String>,
 }
@@ -43,8 +43,8 @@ pub struct Reset {
     /// The account.
     #[command(flatten)]
     pub account: AccountName,
-    /// File with the new password on its only line; `-` reads standard input. Without it a password is made that is good
-    /// once, within a day, for choosing the next one.
+    /// File with the new password on its only line; `-` reads standard input. If omitted, a one-time password is
+    /// generated, valid for one day, with which the user chooses a new one.
     #[arg(long, value_name = "FILE")]
     pub password_file: Option<PathBuf>,
 }
@@ -107,7 +107,7 @@ pub(super) async fn reset_password(options: Reset, link: &AdminLink) -> Result<(
         return Ok(());
     };
     output::line(once);
-    output::to_stderr(&format!("(good once, until {until}, for {name} to choose a new password; as a link:"));
+    output::to_stderr(&format!("(valid once, until {until}, for {name} to choose a new password; as a link:"));
     output::to_stderr(&format!("{}{page} )", clients_url(link).await?));
     Ok(())
 }

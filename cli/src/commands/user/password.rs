@@ -30,7 +30,7 @@ pub(super) fn password(file: &[u8]) -> Result<String, String> {
     let text = textfile::decode(file).map_err(|error| error.to_string())?;
     let line = text.trim_matches('\n');
     match line.contains('\n') {
-        true => Err("there are several lines, and a password is one: leave the others out".to_owned()),
+        true => Err("the password must be a single line: remove the other lines".to_owned()),
         false => Ok(line.to_owned()),
     }
 }

@@ -16,7 +16,7 @@ use crate::{admin_link::AdminLink, commands::export::download::to_zip_or_folder}
 pub struct ExportData {
     /// The account's name or id.
     pub name: String,
-    /// A name that ends with `.zip`, or a new folder.
+    /// A file name ending in `.zip`, or a new folder.
     #[arg(short, long, value_name = "FILE")]
     pub output: PathBuf,
 }
@@ -26,7 +26,7 @@ pub struct ExportData {
 pub struct Erase {
     /// The account's name or id.
     pub name: String,
-    /// Delete its messages too. Otherwise they stay, by "Former member".
+    /// Delete its messages too. Otherwise they remain, attributed to "Former member".
     #[arg(long)]
     pub messages: bool,
     /// Print JSON.

@@ -140,7 +140,7 @@ fn init_is_refused_while_a_node_runs_over_the_database() {
 fn status_describes_a_node_that_is_in_no_cluster() {
     let node = Node::fresh(&[]);
     let said = run(0, node.folder(), "sqlite", &["status"]);
-    assert!(said.contains("on its own") && said.contains(&node.port().to_string()), "{said}");
+    assert!(said.contains("standalone node") && said.contains(&node.port().to_string()), "{said}");
     let status: Value =
         serde_json::from_str(&run(0, node.folder(), "sqlite", &["status", "--json"])).expect("JSON");
     assert!(status["cluster"].is_null() && status["store"] == "sqlite", "{status}");
