@@ -2,7 +2,7 @@
 
 import type { ApiOptions } from "./api.ts";
 import type { Readable } from "./cell.ts";
-import type { Socket } from "./connection.ts";
+import type { Socket } from "./connection-options.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Storage } from "./storage.ts";
 import type { Timers } from "./timers.ts";

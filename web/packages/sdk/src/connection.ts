@@ -12,22 +12,11 @@
  */
 
 import { backoffMs } from "./backoff.ts";
+import type { ConnectionOptions, Socket } from "./connection-options.ts";
 import { decode, encode } from "./encode.ts";
 import { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
-import { plainTimers, type Timer, type Timers } from "./timers.ts";
-import type {
-    AnswerOf,
-    FieldsOf,
-    Hello,
-    Identified,
-    Op,
-    Push,
-    Resumed,
-    RoomId,
-    Seq,
-    Synced,
-    Timestamp,
-} from "./types.ts";
+import { plainTimers, type Timer } from "./timers.ts";
+import type { AnswerOf, FieldsOf, Op, Push, Synced } from "./types.ts";
 
 /** The longest wait from starting to connect until the server's `hello`. */
 const HELLO_MS_MAX = 20_000;
@@ -50,45 +39,6 @@ const CLOSING = 2;
 const INTENTS = ["messages", "reactions", "members", "typing", "presence", "unread", "sync"] as const;
 const HEARTBEAT_MS = 30_000;
 const FRAME_BYTES_MAX = 131_072;
-
-export type Phase = "connecting" | "ready" | "waiting" | "ended";
-
-/** Anything with the shape of a browser's `WebSocket`. */
-export interface Socket {
-    onmessage: ((event: { data: unknown }) => void) | null;
-    onclose: ((event: { code: number }) => void) | null;
-    onerror?: ((event: unknown) => void) | null;
-    readonly readyState?: number;
-    send(text: string): void;
-    close(code?: number): void;
-}
-
-export interface ConnectionEvents {
-    phase(phase: Phase, retryInMs?: number): void;
-    hello(hello: Hello): void;
-    /** The server's time, with each heartbeat. */
-    time?(time: Timestamp): void;
-    identified(answer: Identified, synced: Synced): void;
-    resumed(answer: Resumed, synced: Synced): void;
-    push(push: Push): void;
-    /** The session is over: sign in again. */
-    ended(refusal: Refusal): void;
-}
-
-export interface ConnectionOptions {
-    url: string;
-    token(renew: boolean): Promise<string>;
-    tokenLeftMs(): number;
-    /** The last handled seq of each room in `live` mode. */
-    cursors(): Record<RoomId, Seq>;
-    /** The fields of a `sync` request. */
-    sync(): FieldsOf<"sync">;
-    on: ConnectionEvents;
-    device?: string;
-    makeSocket?: (url: string) => Socket;
-    random?: () => number;
-    timers?: Timers;
-}
 
 interface Request {
     op: Op;

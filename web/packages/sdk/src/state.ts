@@ -2,7 +2,7 @@
 
 import { Cell, Cells, Notifications } from "./cell.ts";
 import type { RefusedChange } from "./change.ts";
-import type { Phase } from "./connection.ts";
+import type { Phase } from "./connection-options.ts";
 import type { Category, Role } from "./gen/server.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RoomEntry } from "./rooms.ts";

@@ -1,6 +1,6 @@
 /** A clock that is moved by hand, and a server that says what a test has it say. */
 
-import type { Socket } from "../src/connection.ts";
+import type { Socket } from "../src/connection-options.ts";
 import type { Timers } from "../src/timers.ts";
 
 export class MovedTimers implements Timers {
