@@ -25,7 +25,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     time::Timestamp,
 };
-use hubbub_storage::facts::{Member, Policy};
+use hubbub_storage::metadata::{Member, Policy};
 use serde::{Deserialize, Serialize};
 
 pub use self::{
@@ -34,7 +34,7 @@ pub use self::{
 };
 
 /// Members with this right could switch the rules off, so the rules do not apply to them.
-pub const EXEMPTING_RIGHT: Permissions = Permissions::MANAGE_COMMUNITY;
+pub const EXEMPTING_PERMISSION: Permissions = Permissions::MANAGE_COMMUNITY;
 /// How much of a text a report or a trial shows, in characters.
 const EXCERPT_CHARS: usize = 300;
 

@@ -1,7 +1,7 @@
 //! Users and communities in the short form that clients get.
 
 use hubbub_protocol::{permissions::Permissions, rest, sync::CommunityDetails};
-use hubbub_storage::facts::{Community, User};
+use hubbub_storage::metadata::{Community, User};
 
 /// An account as others see it.
 #[must_use]

@@ -10,9 +10,9 @@ use std::{
 
 use futures_util::future::join_all;
 use hubbub_protocol::{ids::UserId, message::MessageState};
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 
-use crate::{directory::Directory, room::request::Change};
+use crate::{metadata_cache::MetadataCache, room::request::Change};
 
 /// Accounts that are looked up at once.
 const READS_AT_ONCE: usize = 500;
@@ -23,22 +23,22 @@ pub struct Claims(HashMap<UserId, UserId>);
 
 impl Claims {
     /// The claims among `people`. An account that cannot be read now counts as unclaimed.
-    pub async fn of(directory: &Directory, people: impl IntoIterator<Item = UserId>) -> Self {
-        let accounts = accounts(directory, people.into_iter().collect()).await;
+    pub async fn of(metadata_cache: &MetadataCache, people: impl IntoIterator<Item = UserId>) -> Self {
+        let accounts = accounts(metadata_cache, people.into_iter().collect()).await;
         Self(accounts.iter().filter_map(|user| Some((user.id, user.claimed_by?))).collect())
     }
 
     /// The claims among those who wrote these messages, are mentioned in them, or reacted to them.
-    pub async fn in_messages(directory: &Directory, messages: &[MessageState]) -> Self {
+    pub async fn in_messages(metadata_cache: &MetadataCache, messages: &[MessageState]) -> Self {
         let named = messages.iter().flat_map(|message| message.mentions.users.iter().copied().chain([message.by]));
-        let named = accounts(directory, named.collect()).await;
+        let named = accounts(metadata_cache, named.collect()).await;
         // Imported people have reacted only to each other's messages.
         let imported: BTreeSet<UserId> = named.iter().filter(|user| user.imported).map(|user| user.id).collect();
         let reactions =
             messages.iter().filter(|message| imported.contains(&message.by)).flat_map(|message| &message.reactions);
         let people: BTreeSet<UserId> =
             reactions.flat_map(|reacted| &reacted.users).chain(&imported).copied().collect();
-        Self::of(directory, people).await
+        Self::of(metadata_cache, people).await
     }
 
     /// Who is shown for `user`.
@@ -80,10 +80,10 @@ impl Claims {
     }
 }
 
-async fn accounts(directory: &Directory, people: BTreeSet<UserId>) -> Vec<Arc<User>> {
+async fn accounts(metadata_cache: &MetadataCache, people: BTreeSet<UserId>) -> Vec<Arc<User>> {
     let (people, mut found): (Vec<UserId>, _) = (people.into_iter().collect(), Vec::new());
     for some in people.chunks(READS_AT_ONCE) {
-        let reads: Vec<_> = some.iter().map(|user| directory.user(*user)).collect();
+        let reads: Vec<_> = some.iter().map(|user| metadata_cache.user(*user)).collect();
         found.extend(join_all(reads).await.into_iter().flatten().flatten());
     }
     found

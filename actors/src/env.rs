@@ -126,7 +126,7 @@ impl Counters {
 
 /// What every part of a node is given: the store, the ports and the settings, and what it counts and measures.
 pub struct Env {
-    /// The log and the facts.
+    /// The log and the metadata.
     pub store: Arc<dyn Store>,
     /// The outside world.
     pub ports: Ports,

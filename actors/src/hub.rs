@@ -5,6 +5,7 @@ mod observing;
 mod old_titles;
 mod parts;
 mod placing;
+mod subjects;
 
 use std::{sync::Arc, time::Duration};
 
@@ -23,12 +24,12 @@ use tokio::task::JoinHandle;
 
 use self::parts::Parts;
 use crate::{
-    communities::Communities,
-    directory::Directory,
+    communities::{self, Moderation},
     env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
+    metadata_cache::MetadataCache,
     meter::Meters,
     notifications::Notifications,
-    peers::{Fact, HubInbox},
+    peers::{HubInbox, MetadataChange},
     people::{PeopleActor, PeopleState},
     personal::Personal,
     room::Rooms,
@@ -47,7 +48,7 @@ const DRAIN_WAIT: Duration = Duration::from_secs(10);
 pub struct Hub {
     parts: Arc<Parts>,
     sessions: Sessions,
-    communities: Communities,
+    communities: Arc<communities::Shared>,
     notifications: Notifications,
     /// Background tasks, including write-behind and budget enforcement.
     keepers: Arc<Mutex<Vec<JoinHandle<()>>>>,
@@ -121,7 +122,7 @@ impl Hub {
             let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
             let more = [
                 tokio::spawn(parts.invalidator.clone().run()),
-                tokio::spawn(parts.directory.heads.clone().run()),
+                tokio::spawn(parts.metadata_cache.heads.clone().run()),
                 tokio::spawn(parts.syncer.clone().run()),
                 tokio::spawn(put_hints(parts.clone())),
                 tokio::spawn(parts.member_lists.clone().run()),
@@ -153,11 +154,9 @@ impl Hub {
     pub fn register_jobs(&self, runner: &mut Runner) {
         self.notifications.register_jobs(runner);
         self.personal().register_jobs(runner);
-        runner.queue(&self.communities, Communities::enforce_automod);
-        runner.queue(&self.communities, Communities::purge);
-        runner.queue(&self.communities, |communities, job| async move {
-            communities.remove_messages(job).await.map(drop)
-        });
+        runner.queue(&self.moderation(), Moderation::enforce_automod);
+        runner.queue(&self.moderation(), Moderation::purge);
+        runner.queue(&self.personal_data(), |data, job| async move { data.remove_messages(job).await.map(drop) });
     }
 
     /// The cache of hints.
@@ -195,12 +194,6 @@ impl Hub {
         parts::budget(&self.parts).sweep()
     }
 
-    /// The communities.
-    #[must_use]
-    pub fn communities(&self) -> Communities {
-        self.communities.clone()
-    }
-
     /// Notifications and their settings.
     #[must_use]
     pub const fn notifications(&self) -> &Notifications {
@@ -219,10 +212,10 @@ impl Hub {
         self.sessions.clone()
     }
 
-    /// Facts and rights.
+    /// Metadata and permissions.
     #[must_use]
-    pub fn directory(&self) -> &Directory {
-        &self.parts.directory
+    pub fn metadata_cache(&self) -> &MetadataCache {
+        &self.parts.metadata_cache
     }
 
     /// Sends `push` to every device of a user, on any node.
@@ -235,11 +228,11 @@ impl Hub {
         self.parts.notifier.push(users, push, None);
     }
 
-    /// Call after changing facts in the store. Invalidates them on every node and notifies users of rooms that are
-    /// new to them. Returns once the old facts are no longer in use.
-    pub async fn changed(&self, facts: Vec<Fact>) {
-        self.parts.invalidator.facts_changed(facts.clone()).await;
-        self.communities().push_rooms_of(&facts).await;
+    /// Call after changing metadata in the store. Invalidates them on every node and notifies users of rooms that are
+    /// new to them. Returns once the old metadata is no longer in use.
+    pub async fn changed(&self, metadata: Vec<MetadataChange>) {
+        self.parts.invalidator.metadata_changed(metadata.clone()).await;
+        self.communities.push_rooms_of(&metadata).await;
     }
 
     /// Registers `hear` to be called when a device is signed out through another node. Only the first registration

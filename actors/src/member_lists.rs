@@ -21,7 +21,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use self::rosters::Rosters;
-use crate::{connection::Connection, directory::Directory, env::Env, peers::wire::Fact};
+use crate::{connection::Connection, env::Env, metadata_cache::MetadataCache, peers::wire::MetadataChange};
 
 /// A list of members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -64,7 +64,7 @@ struct Watched {
 #[derive(Debug)]
 pub(crate) struct MemberLists {
     env: Arc<Env>,
-    directory: Arc<Directory>,
+    metadata_cache: Arc<MetadataCache>,
     watched: Mutex<Watched>,
     news: Notify,
     /// All members of communities, with their roles.
@@ -72,11 +72,11 @@ pub(crate) struct MemberLists {
 }
 
 impl MemberLists {
-    pub(crate) fn new(env: Arc<Env>, directory: Arc<Directory>) -> Self {
+    pub(crate) fn new(env: Arc<Env>, metadata_cache: Arc<MetadataCache>) -> Self {
         Self {
             rosters: Rosters::new(env.store.clone()),
             env,
-            directory,
+            metadata_cache,
             watched: Mutex::default(),
             news: Notify::new(),
         }
@@ -121,20 +121,23 @@ impl MemberLists {
         found.into_iter().map(|(session, watcher)| (*session, watcher.room)).collect()
     }
 
-    /// Takes note of who came or went, as changed facts say.
-    pub(crate) fn facts_changed(&self, facts: &[Fact]) {
-        for fact in facts {
-            match fact {
-                Fact::Member { community, user } => {
+    /// Takes note of who came or went, as changed metadata say.
+    pub(crate) fn metadata_changed(&self, metadata: &[MetadataChange]) {
+        for changed_item in metadata {
+            match changed_item {
+                MetadataChange::Member { community, user } => {
                     self.rosters.note(Some(*community), *user);
                     self.note(MemberList::Community(*community), *user);
                 }
-                Fact::RoomsOfMember { rooms, user } if rooms.is_empty() => self.rosters.note(None, *user),
-                Fact::RoomMember { room, user } => self.note(MemberList::Room(*room), *user),
-                Fact::RoomsOfMember { rooms, user } => {
+                MetadataChange::RoomsOfMember { rooms, user } if rooms.is_empty() => self.rosters.note(None, *user),
+                MetadataChange::RoomMember { room, user } => self.note(MemberList::Room(*room), *user),
+                MetadataChange::RoomsOfMember { rooms, user } => {
                     rooms.iter().for_each(|room| self.note(MemberList::Room(*room), *user));
                 }
-                Fact::Room { .. } | Fact::Rules { .. } | Fact::Community(_) | Fact::User(_) => {}
+                MetadataChange::Room { .. }
+                | MetadataChange::Rules { .. }
+                | MetadataChange::Community(_)
+                | MetadataChange::User(_) => {}
             }
         }
     }

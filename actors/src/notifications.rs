@@ -12,7 +12,7 @@
 //! * The events about one message are decided in order; a deferred event holds up no others.
 //! * Decisions are stored before the position that covers them, and making one twice changes nothing, so a crash or a
 //!   move of a shard neither loses nor repeats a notification.
-//! * Rights are checked when a decision is made, and again when it is shown or pushed.
+//! * Permissions are checked when a decision is made, and again when it is shown or pushed.
 
 mod backlog;
 mod batch;

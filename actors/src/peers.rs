@@ -6,7 +6,7 @@
 //!   it waits.
 //! * [`room_links`] what a room's owner and the nodes that subscribe to the room send each other.
 //! * [`tree`] who sends events on to whom, when very many nodes subscribe to a room.
-//! * [`invalidator`] makes every node forget changed facts and enforce lost rights before a change is answered.
+//! * [`invalidator`] makes every node forget changed metadata and enforce lost permissions before a change is answered.
 //! * [`homes`] where each user has a home, and which nodes have sessions of whom.
 //! * [`reports`] what homes and the nodes that have their users tell each other, by way of an [`outbox`].
 //! * [`notifier`] sends to users, wherever they are.
@@ -15,7 +15,7 @@
 //!
 //! # Invariants
 //!
-//! * Nothing here is needed for the truth: the log and the facts are in the store, and whoever missed a message of
+//! * Nothing here is needed for the truth: the log and the metadata is in the store, and whoever missed a message of
 //!   another node's reads them there.
 
 pub(crate) mod first_markers;
@@ -45,7 +45,7 @@ use hubbub_protocol::{
 
 use self::wire::{ConnectedUsers, GetConnectedUsers};
 pub use self::{
-    inbox::HubInbox, invalidator::Invalidator, notifier::Notifier, reachability::Reachability, wire::Fact,
+    inbox::HubInbox, invalidator::Invalidator, notifier::Notifier, reachability::Reachability, wire::MetadataChange,
 };
 
 /// How long a question to every node waits for the slowest. A node that is gone is known as down after about 2 s; one

@@ -21,8 +21,8 @@ use hubbub_storage::jobs::{Lease, REMINDER, SCHEDULED_MESSAGE};
 
 use crate::{
     answer::OrUnavailable,
-    directory::{Access, Directory},
     env::Env,
+    metadata_cache::{Access, MetadataCache},
     peers::Notifier,
     room::Rooms,
     user_locks::UserLocks,
@@ -40,7 +40,7 @@ const AHEAD_MS_MAX: i64 = 366 * 24 * 3_600 * 1_000;
 #[derive(Debug, Clone)]
 pub struct Personal {
     pub(crate) env: Arc<Env>,
-    pub(crate) directory: Arc<Directory>,
+    pub(crate) metadata_cache: Arc<MetadataCache>,
     pub(crate) user_locks: Arc<UserLocks>,
     pub(crate) notifier: Arc<Notifier>,
     pub(crate) rooms: Rooms,
@@ -60,7 +60,7 @@ impl Personal {
     }
 
     async fn access(&self, user: UserId, room: RoomId) -> Result<Access, Refusal> {
-        let access = self.directory.access(user, room).await?;
+        let access = self.metadata_cache.access(user, room).await?;
         if access.room.kind == RoomKind::Community { Err(Refusal::not_found("room")) } else { Ok(access) }
     }
 

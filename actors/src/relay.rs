@@ -13,7 +13,7 @@
 //! * The answer to `subscribe` goes ahead of the first event, and events from the log ahead of live
 //!   ones.
 //! * After [`RelayMessage::Revoke`] is answered, nothing more reaches that user from here: a follower
-//!   is judged when it arrives, and whoever takes a right away changes the facts before it revokes.
+//!   is judged when it arrives, and whoever takes a right away changes the metadata before it revokes.
 //! * The event that tells of a member's removal is the last of the room that reaches the member.
 
 mod delivery;
@@ -40,10 +40,10 @@ use ractor::{Actor, ActorProcessingErr, ActorRef, ActorRuntime};
 
 use self::news::{News, UnreadFollower};
 use crate::{
-    directory::Directory,
     env::{Counters, Env},
     hot::{CostCounter, HotRooms},
     markers::Markers,
+    metadata_cache::MetadataCache,
     peers::{Invalidator, room_links::RoomLinks},
     permit::{Full, Permit},
     room::Rooms,
@@ -91,15 +91,15 @@ pub struct Dependencies {
     pub supervisors: Arc<Supervisors>,
     /// Which rooms and relays are in memory.
     pub slots: Arc<Slots>,
-    /// Facts and rights.
-    pub directory: Arc<Directory>,
+    /// Metadata and permissions.
+    pub metadata_cache: Arc<MetadataCache>,
     /// How far those who are here have read.
     pub markers: Arc<Markers>,
     /// What rooms cost.
     pub hot: Arc<HotRooms>,
     /// The way to the owners of rooms on other nodes.
     pub links: Arc<RoomLinks>,
-    /// Checks followers again when facts may have changed.
+    /// Checks followers again when metadata may have changed.
     pub invalidator: Arc<Invalidator>,
     /// The rooms, which send their events.
     pub rooms: Rooms,

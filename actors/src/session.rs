@@ -32,10 +32,10 @@ use std::sync::Arc;
 
 use self::{preferences::PreferenceLoader, snapshots::Snapshots};
 use crate::{
-    directory::Directory,
     env::{Callbacks, Env},
     markers::Markers,
     member_lists::MemberLists,
+    metadata_cache::MetadataCache,
     peers::{Invalidator, Peers, notifier::Notifier},
     relay::Relays,
     room::Rooms,
@@ -63,8 +63,8 @@ pub struct Dependencies {
     pub(crate) registry: Arc<SessionRegistry>,
     /// What is written of them.
     pub(crate) snapshots: Arc<Snapshots>,
-    /// Facts and rights.
-    pub(crate) directory: Arc<Directory>,
+    /// Metadata and permissions.
+    pub(crate) metadata_cache: Arc<MetadataCache>,
     /// How far their users have read.
     pub(crate) markers: Arc<Markers>,
     /// Their room lists and badges.
@@ -85,6 +85,6 @@ pub struct Dependencies {
     pub(crate) peers: Peers,
     /// What searches.
     pub(crate) callbacks: Arc<Callbacks>,
-    /// Propagates changed facts to every node.
+    /// Propagates changed metadata to every node.
     pub(crate) invalidator: Arc<Invalidator>,
 }

@@ -23,8 +23,8 @@ use ractor::{Actor, ActorProcessingErr, ActorRef, RpcReplyPort, SupervisionEvent
 
 use crate::{
     connection::Connection,
-    directory::Directory,
     env::{Counters, Env},
+    metadata_cache::MetadataCache,
     relay::{Follower, Relays},
     room::{
         Rooms,
@@ -74,7 +74,7 @@ pub struct Dependencies {
     pub(crate) env: Arc<Env>,
     pub(crate) supervisors: Arc<Supervisors>,
     pub(crate) slots: Arc<Slots>,
-    pub(crate) directory: Arc<Directory>,
+    pub(crate) metadata_cache: Arc<MetadataCache>,
     pub(crate) rooms: Rooms,
     pub(crate) relays: Relays,
 }
@@ -192,10 +192,10 @@ impl ShardState {
     }
 }
 
-/// Hands one follower on, whose rights are read anew: it may have lost them while it had no relay.
+/// Hands one follower on, whose permissions are read anew: it may have lost them while it had no relay.
 async fn follow_again(deps: &Dependencies, room: RoomId, head: Seq, mut follower: Box<Follower>) {
     let unserved = Unserved(Some(follower.connection.clone()));
-    match deps.directory.access(follower.user, room).await {
+    match deps.metadata_cache.access(follower.user, room).await {
         Ok(access) => follower.access = access,
         Err(refusal) if refusal.code == ErrorCode::Unavailable => return,
         Err(_) => {

@@ -1,16 +1,16 @@
 //! Keeps the room lists and badges of sessions up to date, for those that have sent `sync`.
 //!
-//! Each node serves its own sessions from what it has in memory: cached facts, heads and markers. Nothing is
+//! Each node serves its own sessions from what it has in memory: cached metadata, heads and markers. Nothing is
 //! subscribed room by room, and nothing is stored.
 //!
 //! * `view` and `views`: a list as a member sees it, and its cursor.
-//! * `lists`: the answer to `sync`, and pushes after facts have changed.
+//! * `lists`: the answer to `sync`, and pushes after metadata has changed.
 //! * `badges` and `pushing`: whose badges a commit or a marker changes, and the task that pushes them.
 //! * `lookups`: reads of the store on their behalf.
 //!
 //! # Invariants
 //!
-//! * Once [`Syncer::facts_changed`] has returned, nothing is pushed on the strength of the old facts: those whom they
+//! * Once [`Syncer::metadata_changed`] has returned, nothing is pushed on the strength of the old metadata: those whom they
 //!   concern are *stale*, and get nothing until their views have been built anew.
 //! * What a follower was told is recorded only when its connection has taken the frame, so no change is lost.
 //!
@@ -44,10 +44,10 @@ pub(crate) use self::{follower::Client, lists::Question, view::cursor_of};
 use self::{follower::Urgency, state::Shared, views::Views};
 use crate::{
     badge_changes::BadgeChanges,
-    directory::Directory,
     env::{Counters, Env},
     markers::Markers,
-    peers::wire::Fact,
+    metadata_cache::MetadataCache,
+    peers::wire::MetadataChange,
 };
 
 /// See the module.
@@ -57,15 +57,15 @@ pub struct Syncer(Shared);
 impl Syncer {
     pub(crate) fn new(
         env: Arc<Env>,
-        directory: Arc<Directory>,
+        metadata_cache: Arc<MetadataCache>,
         markers: Arc<Markers>,
         changes: Arc<BadgeChanges>,
     ) -> Self {
         Self(Shared {
             env,
-            views: Views::new(directory.clone()),
-            heads: directory.heads.clone(),
-            directory,
+            views: Views::new(metadata_cache.clone()),
+            heads: metadata_cache.heads.clone(),
+            metadata_cache,
             markers,
             changes,
             state: Mutex::default(),
@@ -123,11 +123,11 @@ impl Syncer {
         }
     }
 
-    /// To be called after the directory has forgotten these facts.
-    pub(crate) fn facts_changed(&self, facts: &[Fact]) {
+    /// To be called after the metadata cache has dropped this metadata.
+    pub(crate) fn metadata_changed(&self, metadata: &[MetadataChange]) {
         let mut state = self.0.state.lock();
-        facts.iter().for_each(|fact| state.fact_changed(fact));
-        if !state.lookups.facts.is_empty() {
+        metadata.iter().for_each(|changed_item| state.changed_metadata(changed_item));
+        if !state.lookups.metadata.is_empty() {
             self.0.has_lookups.notify_one();
         }
         if !state.followers.stale.is_empty() {
@@ -141,7 +141,7 @@ impl Syncer {
         self.everything_changed();
     }
 
-    /// To be called after the directory has forgotten everything.
+    /// To be called after the metadata cache has dropped everything.
     pub(crate) fn everything_changed(&self) {
         let mut state = self.0.state.lock();
         state.invalidations.note_everything();

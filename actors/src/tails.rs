@@ -11,7 +11,7 @@
 //!
 //! * What [`read`] gives is the log as the store has it at that moment, up to its head. A tail that is missing, old,
 //!   frozen, or another room's changes what is read from the store, not what comes out.
-//! * Rights are judged before, by facts, and nothing here knows of them.
+//! * Permissions are judged before, by metadata, and nothing here knows of them.
 //! * Without a cache nothing is kept in memory.
 
 pub mod page;

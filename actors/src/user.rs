@@ -91,7 +91,7 @@ impl Users {
     /// sent what is pushed.
     pub(crate) async fn expect(&self, user: UserId, session: SessionId) {
         // The user's actor finds the account in the cache then, and so knows whether to stay invisible.
-        let _ = self.0.directory.user(user).await;
+        let _ = self.0.metadata_cache.user(user).await;
         if self.0.homes.is_local(user) {
             return;
         }

@@ -77,10 +77,10 @@ fn rss_kib() -> Result<f64> {
 /// Prints each step when it is over, so that a run that hits a limit shows how far it got.
 pub(crate) async fn measure(args: CrowdArgs) -> Result<()> {
     let world = World::with(args.members as usize).await?;
-    let (communities, mut rooms) = (world.hub.communities(), vec![world.room]);
+    let (room_manager, mut rooms) = (world.hub.room_manager(), vec![world.room]);
     for room in 1..args.rooms {
         let wanted: CreateRoom = serde_json::from_value(serde_json::json!({"name": format!("room-{room}")}))?;
-        rooms.push(communities.create_room(world.owner, world.community, wanted).await?.id);
+        rooms.push(room_manager.create_room(world.owner, world.community, wanted).await?.id);
     }
     output::note("the community is filled");
 
@@ -105,7 +105,7 @@ pub(crate) async fn measure(args: CrowdArgs) -> Result<()> {
 
     let owner = crowd.world.owner;
     let change = UpdateRoom { name: Some("renamed".to_owned()), ..UpdateRoom::default() };
-    let rename = async { Ok(communities.update_room(owner, rooms[RENAMED_ROOM], change).await.map(drop)?) };
+    let rename = async { Ok(room_manager.update_room(owner, rooms[RENAMED_ROOM], change).await.map(drop)?) };
     crowd.tell("rename", &crowd.totals.rename, rename).await?;
     let post = NewPost::of(MessageKey(Uuid::now_v7()), "@everyone high tide".to_owned());
     let mention = async { Ok(crowd.world.hub.rooms().post(owner, rooms[0], post).await.map(drop)?) };

@@ -11,7 +11,7 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 
-use crate::{StoredEvent, error::StoreError, facts::User};
+use crate::{StoredEvent, error::StoreError, metadata::User};
 
 /// Accounts and their passwords.
 #[async_trait]

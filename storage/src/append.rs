@@ -65,7 +65,7 @@ pub struct ShardAppend {
     pub old_head: ShardSeq,
     /// The events, in `shard_seq` order, dense from `old_head + 1`.
     pub events: Vec<NewEvent>,
-    /// Changes of facts that commit with the events, in order.
+    /// Changes of metadata that commit with the events, in order.
     pub effects: Vec<Effect>,
 }
 

@@ -1,6 +1,6 @@
 //! Batches reads by key: keys requested while a read is running are read together by the next one.
 //!
-//! When a node dies, thousands of clients reach another one within seconds, and each needs the same few kinds of facts.
+//! When a node dies, thousands of clients reach another one within seconds, and each needs the same few kinds of metadata.
 //! One statement for each of them would overload the database; in batches, a few statements serve them all.
 //!
 //! # Invariants

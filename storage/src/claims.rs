@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     error::StoreError,
-    facts::{Member, User},
+    metadata::{Member, User},
 };
 
 /// An imported person whom a member has claimed, with what is needed to undo that.

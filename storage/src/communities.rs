@@ -7,7 +7,7 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 use hubbub_protocol::ids::{CommunityId, UserId};
 
-use crate::{error::StoreError, facts::Community};
+use crate::{error::StoreError, metadata::Community};
 
 /// Communities.
 #[async_trait]

@@ -182,7 +182,7 @@ macro_rules! conformance_tests {
                 a_conversation_is_found_by_its_two_people,
                 who_leaves_a_community_leaves_its_private_rooms,
                 a_deleted_room_is_forgotten_and_its_log_stays,
-                a_deleted_community_takes_its_facts_along_and_its_logs_stay,
+                a_deleted_community_takes_its_metadata_along_and_its_logs_stay,
                 published_rooms_are_listed_by_id_and_threads_newest_first,
             ;
             invites:

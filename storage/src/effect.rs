@@ -1,4 +1,4 @@
-//! Changes to facts, as values. They are applied on their own by [`EffectStore::apply`], or in the same transaction
+//! Changes to metadata, as values. They are applied on their own by [`EffectStore::apply`], or in the same transaction
 //! as the events that report them.
 //!
 //! Every effect is idempotent. Nodes send effects to a room's owner as JSON, so any new field must have a default.
@@ -15,14 +15,14 @@ use serde::{Deserialize, Serialize};
 use crate::{
     claims::Claim,
     error::StoreError,
-    facts::{Community, Invite, Member, Room, User},
     files::FileEffect,
     integrations::Integration,
     jobs::Job,
+    metadata::{Community, Invite, Member, Room, User},
     moderation::ModerationEffect,
 };
 
-/// One change to the facts.
+/// One change to the metadata.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Effect {
     /// Creates or replaces an account's public part (see [`User`]); a new name must not be taken.

@@ -25,7 +25,7 @@ pub enum StoreError {
         /// Why not.
         source: Cause,
     },
-    /// A write of facts failed and was rolled back.
+    /// A write of metadata failed and was rolled back.
     #[error("could not write {what}")]
     Write {
         /// What was to be written.
@@ -85,7 +85,7 @@ impl StoreError {
 
     /// Whether there is no way to the database, unlike to one that is busy: who asks again at once is refused again.
     #[must_use]
-    pub fn is_away(&self) -> bool {
+    pub fn is_unavailable(&self) -> bool {
         let mut cause = self.source();
         while let Some(error) = cause {
             if error.downcast_ref().is_some_and(|error: &io::Error| error.kind() != ErrorKind::TimedOut) {
@@ -140,6 +140,8 @@ mod tests {
             let source = Diagnosis { sentence: "start it", source: io::Error::from(kind).into() };
             StoreError::Read { what: "users", source: source.into() }
         };
-        assert!(failed(ErrorKind::ConnectionRefused).is_away() && !failed(ErrorKind::TimedOut).is_away());
+        assert!(
+            failed(ErrorKind::ConnectionRefused).is_unavailable() && !failed(ErrorKind::TimedOut).is_unavailable()
+        );
     }
 }

@@ -10,7 +10,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use crate::{error::StoreError, facts::Invite};
+use crate::{error::StoreError, metadata::Invite};
 
 /// Invites and the count of their uses.
 #[async_trait]

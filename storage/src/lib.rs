@@ -12,7 +12,6 @@ pub mod conformance;
 pub mod credentials;
 pub mod effect;
 pub mod error;
-pub mod facts;
 pub mod feed;
 pub mod files;
 pub mod imports;
@@ -27,6 +26,7 @@ pub mod mail;
 #[cfg(feature = "testing")]
 pub mod mem;
 pub mod members;
+pub mod metadata;
 pub mod moderation;
 pub mod notifications;
 pub mod pool;

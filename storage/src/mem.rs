@@ -19,9 +19,8 @@ mod claims;
 mod communities;
 mod credentials;
 mod effects;
-mod facts;
 mod faults;
-mod file_facts;
+mod file_metadata;
 mod files;
 mod imports;
 mod inbox;
@@ -32,8 +31,9 @@ mod locks;
 mod log;
 mod mail;
 mod members;
+mod metadata;
 mod moderation;
-mod moderation_facts;
+mod moderation_metadata;
 mod notifications;
 mod preferences;
 mod push;
@@ -71,7 +71,7 @@ pub struct MemStore {
 #[derive(Debug, Default)]
 struct State {
     log: shards::Log,
-    facts: facts::Facts,
+    metadata: metadata::Metadata,
 }
 
 impl MemStore {
@@ -109,7 +109,7 @@ impl MemStore {
 
 impl State {
     pub(crate) fn apply(&mut self, effects: &[Effect]) -> Result<(), StoreError> {
-        self.facts.apply_all(effects)?;
+        self.metadata.apply_all(effects)?;
         self.log.apply(effects);
         Ok(())
     }
@@ -125,7 +125,7 @@ impl State {
             self.log.check_dense(part)?;
         }
         let effects: Vec<Effect> = accepted.iter().flat_map(|part| part.effects.clone()).collect();
-        self.facts.apply_all(&effects).map_err(|error| StoreError::Append(error.into()))?;
+        self.metadata.apply_all(&effects).map_err(|error| StoreError::Append(error.into()))?;
         for part in accepted {
             self.log.push(part);
         }

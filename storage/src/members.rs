@@ -12,7 +12,7 @@ use hubbub_protocol::{
 
 use crate::{
     error::StoreError,
-    facts::{Member, Room, User},
+    metadata::{Member, Room, User},
 };
 
 /// What a member has been given in a community.

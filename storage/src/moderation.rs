@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     error::StoreError,
-    facts::{Policy, Report, Sanction, SanctionKind},
+    metadata::{Policy, Report, Sanction, SanctionKind},
 };
 
 /// One change to the roles or the moderation of a community.

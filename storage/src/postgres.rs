@@ -7,7 +7,7 @@
 //!
 //! # Invariants
 //!
-//! * An append is one statement, or one transaction if it carries facts other than mentions. It locks its shards'
+//! * An append is one statement, or one transaction if it carries metadata other than mentions. It locks its shards'
 //!   fences in shard order, so appends cannot deadlock.
 //! * Every session reads at READ COMMITTED. An activation returns the head from the fence row itself, which is
 //!   re-read after a lock wait. At a higher isolation level, or from another table, the head would be stale.
@@ -66,7 +66,7 @@ pub struct PostgresConfig {
     pub lanes: usize,
     /// Connections that read, 1 to 256.
     pub readers: usize,
-    /// Connections that write facts, 1 to 64.
+    /// Connections that write metadata, 1 to 64.
     pub writers: usize,
 }
 

@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 use hubbub_protocol::{ids::SessionId, time::Timestamp};
 
-use crate::{error::StoreError, facts::ResumeState};
+use crate::{error::StoreError, metadata::ResumeState};
 
 /// The state that lets a client session resume on any node.
 #[async_trait]

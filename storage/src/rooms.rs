@@ -7,7 +7,7 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
 
-use crate::{error::StoreError, facts::Room};
+use crate::{error::StoreError, metadata::Room};
 
 /// Rooms, threads and conversations, without their logs.
 #[async_trait]

@@ -8,7 +8,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use crate::{error::StoreError, facts::Session};
+use crate::{error::StoreError, metadata::Session};
 
 /// Signed-in devices and API tokens.
 #[async_trait]

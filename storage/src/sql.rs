@@ -1,4 +1,4 @@
-//! Code shared by the two SQL stores: statements for all facts, and conversion of rows into values.
+//! Code shared by the two SQL stores: statements for all metadata, and conversion of rows into values.
 //!
 //! A store implements [`Database`] and gets each subject's trait from the file named after that subject. Statements
 //! and rows are plain values, so nothing in this module opens a connection.

@@ -9,7 +9,7 @@ use crate::{
     secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
 };
 
-/// A store that keeps both the log and the facts, in one database.
+/// A store that keeps both the log and the metadata, in one database.
 ///
 /// Reads fail with [`StoreError::Read`](crate::StoreError::Read) and writes with
 /// [`StoreError::Write`](crate::StoreError::Write), unless a method says otherwise. Code that needs only some subjects

@@ -8,7 +8,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use crate::{error::StoreError, facts::Room};
+use crate::{error::StoreError, metadata::Room};
 
 /// Where a list of threads goes on: after the thread with this time of activity and this id.
 pub type ThreadCursor = Option<(Timestamp, RoomId)>;

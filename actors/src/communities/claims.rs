@@ -7,24 +7,32 @@
 //!
 //! * Only a member can be claimed, and the claim ends that membership, so two claims of one person cannot both succeed.
 
-use std::collections::{BTreeSet, HashSet};
+mod offers;
+
+use std::{
+    collections::{BTreeSet, HashSet},
+    sync::Arc,
+};
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
     ids::{CommunityId, RoomId, UserId},
 };
-use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, facts};
+use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, metadata};
 use serde_json::{Map, json};
 
 use super::{
-    Action, Communities,
-    governing::{Audience, Decision, State},
+    members::Members,
+    shared::{
+        Action, Shared,
+        audited_change::{Audience, Decision, State},
+    },
 };
 use crate::{
     answer::OrUnavailable as _,
     caller::Caller,
-    peers::{Fact, wire::Scope},
+    peers::{MetadataChange, wire::Scope},
 };
 
 fn conflict(message: &str) -> Refusal {
@@ -45,22 +53,32 @@ fn decision(state: &State, claim: &Claim, action: &str, effects: Vec<Effect>) ->
 
 const UNDONE: &str = "claim.undone";
 
-impl Communities {
+/// Imported people, and the claims by which members take over their history.
+#[derive(Debug, Clone)]
+pub struct ImportedPeople {
+    shared: Arc<Shared>,
+}
+
+impl ImportedPeople {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
+    }
+
     /// Checks that the community's owner acts. Claims open private conversations, so no role is enough.
-    pub(super) async fn require_owner(&self, action: &Action) -> Result<(), Refusal> {
-        if self.context(action.by, action.community).await?.is_owner() {
+    pub(crate) async fn require_owner(&self, action: &Action) -> Result<(), Refusal> {
+        if self.shared.context(action.by, action.community).await?.is_owner() {
             return Ok(());
         }
         Err(Refusal::new(ErrorCode::Forbidden, "only the community's owner manages imported people"))
     }
 
     /// An imported person of the community, with their name in the archive.
-    pub(super) async fn imported_person(
+    pub(crate) async fn imported_person(
         &self,
         id: CommunityId,
         person: UserId,
-    ) -> Result<(String, facts::User), Refusal> {
-        let store = &self.deps.env.store;
+    ) -> Result<(String, metadata::User), Refusal> {
+        let store = &self.shared.env.store;
         let mut names = store.imported_names(id, ImportKind::User, &[person.raw()]).await.or_unavailable()?;
         let user = store.user(person).await.or_unavailable()?.filter(|user| user.imported);
         names.remove(&person.raw()).zip(user).ok_or_else(|| Refusal::not_found("imported person"))
@@ -72,26 +90,30 @@ impl Communities {
     /// `forbidden`, `not_found`, `conflict`, `unavailable`.
     pub async fn assign_claim(&self, action: &Action, person: UserId, user: UserId) -> Result<(), Refusal> {
         self.require_owner(action).await?;
-        self.deps.directory.member(action.community, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
+        self.shared
+            .metadata_cache
+            .member(action.community, user)
+            .await?
+            .ok_or_else(|| Refusal::not_found("member"))?;
         self.make_claim(action, person, user, false).await
     }
 
     /// Gives a person's history to `user`, who is a member.
-    pub(super) async fn make_claim(
+    pub(crate) async fn make_claim(
         &self,
         action: &Action,
         person: UserId,
         user: UserId,
         joined: bool,
     ) -> Result<(), Refusal> {
-        let store = &self.deps.env.store;
+        let store = &self.shared.env.store;
         if self.imported_person(action.community, person).await?.1.claimed_by == Some(user) {
             return Ok(());
         }
         if store.user(user).await.or_unavailable()?.is_none_or(|user| user.imported || user.bot || user.disabled) {
             return Err(conflict("only somebody who can sign in may claim an imported person"));
         }
-        let ids = |rooms: Vec<facts::Room>| rooms.iter().map(|room| room.id).collect::<BTreeSet<RoomId>>();
+        let ids = |rooms: Vec<metadata::Room>| rooms.iter().map(|room| room.id).collect::<BTreeSet<RoomId>>();
         let rooms = ids(store.own_rooms(person).await.or_unavailable()?);
         let gained = &rooms - &ids(store.own_rooms(user).await.or_unavailable()?);
         let decide = |state: &State| {
@@ -105,7 +127,7 @@ impl Communities {
             effects.push(Effect::PutClaim(Box::new(claim.clone())));
             Ok(Some(decision(state, &claim, "claim.made", effects)))
         };
-        self.govern(action, person, &decide).await.map(drop)
+        self.shared.audited_change(action, person, &decide).await.map(drop)
     }
 
     /// Undoes a claim. The claimant keeps what they wrote themselves, and loses what the claim gave them.
@@ -114,7 +136,7 @@ impl Communities {
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn undo_claim(&self, action: &Action, person: UserId) -> Result<(), Refusal> {
         self.require_owner(action).await?;
-        let store = &self.deps.env.store;
+        let store = &self.shared.env.store;
         let claim =
             store.claim(person).await.or_unavailable()?.filter(|claim| claim.person.community == action.community);
         let claim = claim.ok_or_else(|| Refusal::not_found("claim"))?;
@@ -138,15 +160,15 @@ impl Communities {
             effects.extend(others.iter().cloned().map(Box::new).map(Effect::PutClaim));
             Ok(Some(decision(state, &claim, UNDONE, effects)))
         };
-        let state = self.govern(action, person, &decide).await?;
+        let state = self.shared.audited_change(action, person, &decide).await?;
         for room in rooms.iter().filter(|room| room.community.is_none() && lost.contains(&room.id)) {
-            self.deps.invalidator.recheck(Scope::Room(room.id), Some(claim.user)).await;
+            self.shared.invalidator.recheck(Scope::Room(room.id), Some(claim.user)).await;
         }
         if !claim.joined || !others.is_empty() || claim.user == state.actor.community.owner {
             return Ok(());
         }
         let (owner, reason) = (Caller::without_device(action.by), Some("the claim was undone".to_owned()));
-        match self.remove_member(owner, action.community, claim.user, reason).await {
+        match Members::new(&self.shared).remove_member(owner, action.community, claim.user, reason).await {
             Err(refusal) if refusal.code == ErrorCode::NotFound => Ok(()),
             removed => removed,
         }
@@ -163,7 +185,7 @@ impl Communities {
         wanted: &HashSet<UserId>,
         claims: &mut [Claim],
     ) -> Result<(), Refusal> {
-        let store = &self.deps.env.store;
+        let store = &self.shared.env.store;
         let is_wanted = |claim: &Claim| wanted.contains(&claim.person.user);
         let staying: HashSet<UserId> =
             claims.iter().filter(|claim| is_wanted(claim)).map(|claim| claim.user).collect();
@@ -173,8 +195,8 @@ impl Communities {
             let (user, community) = (claim.user, claim.person.community);
             let change = if is_wanted(&claim) {
                 claim.rooms.insert(room);
-                let is_member = self.deps.directory.member(community, user).await?.is_some();
-                let is_new = is_member && !self.deps.directory.room_member(room, user).await?;
+                let is_member = self.shared.metadata_cache.member(community, user).await?.is_some();
+                let is_new = is_member && !self.shared.metadata_cache.room_member(room, user).await?;
                 (is_new && claim.gained.insert(room)).then_some(Effect::PutRoomMember { room, user })
             } else {
                 claim.rooms.remove(&room);
@@ -185,12 +207,12 @@ impl Communities {
             let effects: Vec<Effect> =
                 change.into_iter().chain([Effect::PutClaim(Box::new(claim.clone()))]).collect();
             store.apply(&effects).await.or_unavailable()?;
-            let facts = vec![Fact::RoomMember { room, user }];
-            self.deps.invalidator.facts_changed(facts.clone()).await;
+            let metadata = vec![MetadataChange::RoomMember { room, user }];
+            self.shared.invalidator.metadata_changed(metadata.clone()).await;
             if is_lost {
-                self.deps.invalidator.recheck(Scope::Room(room), Some(user)).await;
+                self.shared.invalidator.recheck(Scope::Room(room), Some(user)).await;
             }
-            self.push_rooms_of(&facts).await;
+            self.shared.push_rooms_of(&metadata).await;
             *known = claim;
         }
         Ok(())

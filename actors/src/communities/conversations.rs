@@ -1,5 +1,9 @@
 //! Direct and small group conversations outside communities.
 
+mod blocks;
+
+use std::sync::Arc;
+
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -8,12 +12,25 @@ use hubbub_protocol::{
     names,
     room::{Room, RoomKind},
 };
-use hubbub_storage::{Effect, facts};
+use hubbub_storage::{Effect, metadata};
 
-use super::{Communities, rooms::rest_room_with};
-use crate::{answer::OrUnavailable as _, caller::Caller, directory::Access, peers::Fact};
+use super::{
+    rooms::{RoomManager, rest_room_with},
+    shared::Shared,
+};
+use crate::{answer::OrUnavailable as _, caller::Caller, metadata_cache::Access, peers::MetadataChange};
 
-impl Communities {
+/// Direct and group conversations, and blocked users.
+#[derive(Debug, Clone)]
+pub struct Conversations {
+    shared: Arc<Shared>,
+}
+
+impl Conversations {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
+    }
+
     /// Starts a conversation, or returns the existing one between two users.
     ///
     /// # Errors
@@ -42,42 +59,43 @@ impl Communities {
             return Err(Refusal::field("users", message));
         }
         for user in &others {
-            if !self.deps.env.store.acquainted(caller.user, *user).await.or_unavailable()? {
+            if !self.shared.env.store.acquainted(caller.user, *user).await.or_unavailable()? {
                 return Err(Refusal::not_found("user"));
             }
         }
-        self.check_not_blocked(caller.user, &others).await?;
+        self.shared.check_not_blocked(caller.user, &others).await?;
         // Both users of a pair take the same lock, so concurrent requests yield one conversation.
         let first = others.iter().copied().chain([caller.user]).min().unwrap_or(caller.user);
-        let _lock = self.deps.user_locks.lock(first).await;
+        let _lock = self.shared.user_locks.lock(first).await;
         if let ([other], None) = (&others[..], &name)
-            && let Some(room) = self.deps.env.store.dm_of(caller.user, *other).await.or_unavailable()?
+            && let Some(room) = self.shared.env.store.dm_of(caller.user, *other).await.or_unavailable()?
         {
-            return self.room(caller, room.id).await;
+            return RoomManager::new(&self.shared).room(caller, room.id).await;
         }
-        let room = facts::Room {
+        let room = metadata::Room {
             private: true,
-            ..facts::Room::new(
-                RoomId::from_raw(self.deps.env.next_id()),
+            ..metadata::Room::new(
+                RoomId::from_raw(self.shared.env.next_id()),
                 None,
                 if others.len() == 1 && name.is_none() { RoomKind::Dm } else { RoomKind::Group },
                 name.unwrap_or_default(),
-                self.deps.env.now(),
+                self.shared.env.now(),
             )
         };
         let mut effects = vec![Effect::PutRoom(Box::new(room.clone()))];
         let people = others.iter().copied().chain([caller.user]);
         effects.extend(people.map(|user| Effect::PutRoomMember { room: room.id, user }));
         let joined = EventBody::MemberJoined { user: caller.user };
-        self.deps.rooms.record(room.id, caller.user, joined, effects).await?;
+        self.shared.rooms.record(room.id, caller.user, joined, effects).await?;
         let people = others.iter().copied().chain([caller.user]);
-        let mut facts: Vec<Fact> = people.map(|user| Fact::RoomMember { room: room.id, user }).collect();
-        facts.push(Fact::Room { room: room.id, community: None });
-        self.deps.invalidator.facts_changed(facts).await;
+        let mut metadata: Vec<MetadataChange> =
+            people.map(|user| MetadataChange::RoomMember { room: room.id, user }).collect();
+        metadata.push(MetadataChange::Room { room: room.id, community: None });
+        self.shared.invalidator.metadata_changed(metadata).await;
         for user in others {
-            self.record_or_warn(room.id, caller.user, EventBody::MemberJoined { user }).await;
+            self.shared.record_or_warn(room.id, caller.user, EventBody::MemberJoined { user }).await;
         }
-        Ok(self.rest_new_room(caller, &room).await)
+        Ok(RoomManager::new(&self.shared).rest_new_room(caller, &room).await)
     }
 
     /// The caller's conversations.
@@ -85,12 +103,12 @@ impl Communities {
     /// # Errors
     /// `unavailable`.
     pub async fn dms(&self, caller: Caller) -> Result<Vec<Room>, Refusal> {
-        let directory = &self.deps.directory;
-        let mut own = directory.own_rooms(caller.user).await?;
+        let metadata_cache = &self.shared.metadata_cache;
+        let mut own = metadata_cache.own_rooms(caller.user).await?;
         own.retain(|room| matches!(room.kind, RoomKind::Dm | RoomKind::Group));
         let mut shown = Vec::with_capacity(own.len());
         for room in own {
-            match directory.access(caller.user, room.id).await {
+            match metadata_cache.access(caller.user, room.id).await {
                 Ok(Access { room, permissions, .. }) => {
                     shown.push(rest_room_with(&room, Seq(0), room.archived, Some(permissions)));
                 }
@@ -99,6 +117,6 @@ impl Communities {
                 Err(_) => {}
             }
         }
-        self.with_heads(shown).await
+        RoomManager::new(&self.shared).with_heads(shown).await
     }
 }

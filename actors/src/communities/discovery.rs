@@ -15,10 +15,10 @@ use hubbub_protocol::{
     rest,
     text::optional_line,
 };
-use hubbub_storage::facts;
+use hubbub_storage::metadata;
 
-use super::{Communities, rest_community_with};
-use crate::{answer::OrUnavailable as _, caller::Caller, rights::is_open};
+use super::{Communities, shared::rest_community_with};
+use crate::{answer::OrUnavailable as _, caller::Caller, permissions::is_open};
 
 /// Communities read and matched at a time: with descriptions of 1,024 characters, some hundred kilobytes.
 const BATCH: usize = 250;
@@ -40,9 +40,9 @@ impl Communities {
         let query = names::folded(&optional_line("q", query, NAME_CHARS_MAX)?);
         let (found, next) = self.find_open(&query, after, limit).await?;
         let ids: Vec<CommunityId> = found.iter().map(|community| community.id).collect();
-        let counts = self.deps.env.store.member_counts(&ids).await.or_unavailable()?;
-        let own = self.deps.directory.communities_of(caller.user).await?;
-        let item = |community: &facts::Community| rest::OpenCommunity {
+        let counts = self.shared.env.store.member_counts(&ids).await.or_unavailable()?;
+        let own = self.shared.metadata_cache.communities_of(caller.user).await?;
+        let item = |community: &metadata::Community| rest::OpenCommunity {
             community: rest_community_with(community, counts.get(&community.id).copied().unwrap_or_default()),
             joined: own.iter().any(|joined| joined.id == community.id),
         };
@@ -55,10 +55,10 @@ impl Communities {
         query: &str,
         mut after: Option<CommunityId>,
         limit: usize,
-    ) -> Result<(Vec<facts::Community>, Option<CommunityId>), Refusal> {
+    ) -> Result<(Vec<metadata::Community>, Option<CommunityId>), Refusal> {
         let mut found = Vec::new();
         for _ in 0..BATCHES_MAX {
-            let batch = self.deps.env.store.open_communities(after, BATCH).await.or_unavailable()?;
+            let batch = self.shared.env.store.open_communities(after, BATCH).await.or_unavailable()?;
             let is_last = batch.len() < BATCH;
             for community in batch {
                 let id = community.id;
@@ -82,24 +82,25 @@ impl Communities {
     /// # Errors
     /// `not_found`, `unavailable`.
     pub async fn preview(&self, id: RoomId) -> Result<rest::Community, Refusal> {
-        let directory = &self.deps.directory;
+        let metadata_cache = &self.shared.metadata_cache;
         let missing = || Refusal::not_found("open community");
         // A community's log is a room with the community's id.
-        let mut room = directory.room(id).await?.ok_or_else(missing)?;
+        let mut room = metadata_cache.room(id).await?.ok_or_else(missing)?;
         let community = room.community.ok_or_else(missing)?;
         if let Some(parent) = room.parent {
-            room = directory.room(parent.room).await?.ok_or_else(missing)?;
+            room = metadata_cache.room(parent.room).await?.ok_or_else(missing)?;
         }
-        let community = directory.community(community).await?.filter(|found| found.public).ok_or_else(missing)?;
+        let community =
+            metadata_cache.community(community).await?.filter(|found| found.public).ok_or_else(missing)?;
         if id != community.id.log() && !is_open(&room, &community, Permissions::VIEW) {
             return Err(missing());
         }
-        self.rest_community(&community).await
+        self.shared.rest_community(&community).await
     }
 }
 
 /// `query` is folded already.
-fn matches_query(community: &facts::Community, query: &str) -> bool {
+fn matches_query(community: &metadata::Community, query: &str) -> bool {
     if query.is_empty() {
         return true;
     }

@@ -9,12 +9,15 @@ use hubbub_protocol::{
     permissions::Permissions,
     rest::{CreateEmoji, CustomEmoji},
 };
-use hubbub_storage::facts::Policy;
+use hubbub_storage::metadata::Policy;
 use serde_json::{Map, json};
 
 use super::{
-    Action, Communities,
-    governing::{Audience, Decision, State},
+    Communities,
+    shared::{
+        Action,
+        audited_change::{Audience, Decision, State},
+    },
 };
 use crate::{caller::Caller, peers::wire::Who};
 
@@ -49,7 +52,13 @@ impl Communities {
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn emoji(&self, caller: Caller, id: CommunityId) -> Result<Vec<CustomEmoji>, Refusal> {
-        Ok(self.require(caller, id, Permissions::NONE, "see this community's emoji").await?.policy.emoji.clone())
+        Ok(self
+            .shared
+            .require(caller, id, Permissions::NONE, "see this community's emoji")
+            .await?
+            .policy
+            .emoji
+            .clone())
     }
 
     /// Adds an emoji, whose picture the caller has checked.
@@ -58,7 +67,7 @@ impl Communities {
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
     pub async fn create_emoji(&self, action: &Action, wanted: CreateEmoji) -> Result<CustomEmoji, Refusal> {
         let CreateEmoji { name, image } = wanted;
-        let added = CustomEmoji { name, image, by: action.by, created_at: self.deps.env.now() };
+        let added = CustomEmoji { name, image, by: action.by, created_at: self.shared.env.now() };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_EMOJI, "manage emoji")?;
             let (name, mut emoji) = (&added.name, state.policy().emoji.clone());
@@ -78,7 +87,7 @@ impl Communities {
             emoji.insert(at, added.clone());
             decision(state, name, emoji, "emoji.created")
         };
-        self.govern(action, action.by, &decide).await?;
+        self.shared.audited_change(action, action.by, &decide).await?;
         self.push_emoji_changed(action.community).await;
         Ok(added)
     }
@@ -94,12 +103,14 @@ impl Communities {
             emoji.remove(emoji.iter().position(|one| one.name == name).ok_or_else(|| Refusal::not_found("emoji"))?);
             decision(state, name, emoji, "emoji.deleted")
         };
-        self.govern(action, action.by, &decide).await?;
+        self.shared.audited_change(action, action.by, &decide).await?;
         self.push_emoji_changed(action.community).await;
         Ok(())
     }
 
     async fn push_emoji_changed(&self, id: CommunityId) {
-        self.push_to_members(id, Who::Members, Map::from_iter([("emoji_changed".to_owned(), true.into())])).await;
+        self.shared
+            .push_to_members(id, Who::Members, Map::from_iter([("emoji_changed".to_owned(), true.into())]))
+            .await;
     }
 }

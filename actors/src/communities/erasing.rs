@@ -2,7 +2,7 @@
 //!
 //! Every step can be repeated, so a job finishes an interrupted removal.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use hubbub_jobs::{JobError, Payload, Queue};
 use hubbub_protocol::{
@@ -11,28 +11,33 @@ use hubbub_protocol::{
     ids::{CommunityId, RoomId, Seq, UserId},
     rest,
 };
-use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, facts};
+use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, metadata};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, json};
 
 use super::{
-    Action, Communities,
-    governing::{Audience, Decision, State},
+    claims::ImportedPeople,
+    members::Members,
+    moderation::Moderation,
+    shared::{
+        Action, Shared,
+        audited_change::{Audience, Decision, State},
+    },
 };
-use crate::{answer::OrUnavailable as _, caller::Caller, peers::Fact, secrets, written::Written};
+use crate::{answer::OrUnavailable as _, author_scan::AuthorScan, caller::Caller, peers::MetadataChange, secrets};
 
 /// What is shown in place of a removed name.
 const FORMER: &str = "Former member";
 
 /// The account without anything that identifies its person.
-fn nameless(user: facts::User) -> facts::User {
+fn nameless(user: metadata::User) -> metadata::User {
     let name = format!("former-{}", user.id.to_string().to_ascii_lowercase());
     let (display, email, avatar) = (FORMER.to_owned(), None, None);
-    facts::User { name, display, email, avatar, owner: false, disabled: true, unnamed_on_web: true, ..user }
+    metadata::User { name, display, email, avatar, owner: false, disabled: true, unnamed_on_web: true, ..user }
 }
 
 /// The effects that remove an imported person's name. Its hash stays, so that a later archive does not bring it back.
-fn without_name(community: CommunityId, name: String, user: facts::User) -> Vec<Effect> {
+fn without_name(community: CommunityId, name: String, user: metadata::User) -> Vec<Effect> {
     let user = nameless(user);
     if name == user.name {
         return Vec::new();
@@ -63,7 +68,17 @@ impl Payload for RemoveMessages {
     const QUEUE: Queue = Queue::new("erase_person", 1);
 }
 
-impl Communities {
+/// Finds and removes what a person has written.
+#[derive(Debug, Clone)]
+pub struct PersonalData {
+    shared: Arc<Shared>,
+}
+
+impl PersonalData {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
+    }
+
     pub(crate) async fn remove_messages(self, job: RemoveMessages) -> Result<u64, JobError> {
         Ok(self.delete_messages_of(job.by, job.person).await?)
     }
@@ -72,8 +87,8 @@ impl Communities {
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn written_by(&self, user: UserId) -> Result<Written, Refusal> {
-        Written::begin(&self.deps.env, user).await
+    pub async fn written_by(&self, user: UserId) -> Result<AuthorScan, Refusal> {
+        AuthorScan::begin(&self.shared.env, user).await
     }
 
     async fn delete_messages_of(&self, by: UserId, user: UserId) -> Result<u64, Refusal> {
@@ -84,7 +99,7 @@ impl Communities {
                 rooms.entry(event.room).or_default().push(event.seq);
             }
             for (room, seqs) in rooms {
-                count += self.purge_room(by, user, room, seqs).await?;
+                count += Moderation::new(&self.shared).purge_room(by, user, room, seqs).await?;
             }
         }
         Ok(count)
@@ -100,11 +115,11 @@ impl Communities {
         person: UserId,
         what: rest::RemovePerson,
     ) -> Result<rest::Erased, Refusal> {
-        self.require_owner(action).await?;
+        ImportedPeople::new(&self.shared).require_owner(action).await?;
         if !what.name && !what.messages {
             return Err(Refusal::field("name", "say what to remove: the `name`, the `messages`, or both"));
         }
-        let (name, user) = self.imported_person(action.community, person).await?;
+        let (name, user) = ImportedPeople::new(&self.shared).imported_person(action.community, person).await?;
         if user.claimed_by.is_some() {
             return Err(Refusal::new(ErrorCode::Conflict, "this person has been claimed: undo that first"));
         }
@@ -114,7 +129,7 @@ impl Communities {
             effects.push(Effect::DeleteClaim(person));
         }
         effects.extend(what.messages.then(|| without_messages(action.community, person)));
-        let (jobs, removal) = (&self.deps.env.jobs, RemoveMessages { by: action.by, person });
+        let (jobs, removal) = (&self.shared.env.jobs, RemoveMessages { by: action.by, person });
         let job = what.messages.then(|| jobs.leased_job(&removal));
         effects.extend(job.clone().map(Box::new).map(Effect::AddJob));
         let decide = |state: &State| {
@@ -127,7 +142,7 @@ impl Communities {
                 audience: Audience::Nobody,
             }))
         };
-        self.govern(action, person, &decide).await?;
+        self.shared.audited_change(action, person, &decide).await?;
         let Some(job) = job else { return Ok(rest::Erased { messages: 0 }) };
         let messages = jobs.run_now::<RemoveMessages, _>(job, self.clone().remove_messages(removal)).await?;
         Ok(rest::Erased { messages })
@@ -138,7 +153,7 @@ impl Communities {
     /// # Errors
     /// `conflict`, `unavailable`.
     pub async fn check_owns_none(&self, user: UserId) -> Result<(), Refusal> {
-        let Some(owned) = self.deps.env.store.owned_by(user, 1).await.or_unavailable()?.pop() else {
+        let Some(owned) = self.shared.env.store.owned_by(user, 1).await.or_unavailable()?.pop() else {
             return Ok(());
         };
         let message = format!("this account owns `{}`: hand that community over or delete it first", owned.name);
@@ -151,17 +166,18 @@ impl Communities {
     /// # Errors
     /// `conflict` while it owns a community, `unavailable`.
     pub async fn erase_activity(&self, user: UserId, messages: bool) -> Result<rest::Erased, Refusal> {
-        let store = &self.deps.env.store;
+        let store = &self.shared.env.store;
         self.check_owns_none(user).await?;
         let mut people = vec![user];
         for Claim { person, .. } in store.claims_of(user).await.or_unavailable()? {
-            let (name, account) = self.imported_person(person.community, person.user).await?;
+            let (name, account) =
+                ImportedPeople::new(&self.shared).imported_person(person.community, person.user).await?;
             let mut effects = without_name(person.community, name, account);
             effects.extend(messages.then(|| without_messages(person.community, person.user)));
             if !effects.is_empty() {
                 store.apply(&effects).await.or_unavailable()?;
             }
-            self.deps.invalidator.facts_changed(vec![Fact::User(person.user)]).await;
+            self.shared.invalidator.metadata_changed(vec![MetadataChange::User(person.user)]).await;
             people.push(person.user);
         }
         let mut erased = rest::Erased { messages: 0 };
@@ -169,7 +185,9 @@ impl Communities {
             erased.messages += self.delete_messages_of(user, person).await?;
         }
         for community in store.communities_of(user).await.or_unavailable()? {
-            self.remove_member(Caller::without_device(user), community.id, user, None).await?;
+            Members::new(&self.shared)
+                .remove_member(Caller::without_device(user), community.id, user, None)
+                .await?;
         }
         Ok(erased)
     }
@@ -178,11 +196,11 @@ impl Communities {
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn erase_account(&self, user: facts::User) -> Result<(), Refusal> {
+    pub async fn erase_account(&self, user: metadata::User) -> Result<(), Refusal> {
         let id = user.id;
         let effects = [Effect::PutUser(Box::new(nameless(user))), Effect::EraseUser(id)];
-        self.deps.env.store.apply(&effects).await.or_unavailable()?;
-        self.deps.invalidator.facts_changed(vec![Fact::User(id)]).await;
+        self.shared.env.store.apply(&effects).await.or_unavailable()?;
+        self.shared.invalidator.metadata_changed(vec![MetadataChange::User(id)]).await;
         Ok(())
     }
 }

@@ -3,12 +3,15 @@
 use hubbub_protocol::{
     error::Refusal, event::EventBody, ids::CommunityId, permissions::Permissions, rest::FileRules,
 };
-use hubbub_storage::facts::Policy;
+use hubbub_storage::metadata::Policy;
 use serde_json::{Map, json};
 
 use super::{
-    Action, Communities,
-    governing::{Audience, Decision, State},
+    Communities,
+    shared::{
+        Action,
+        audited_change::{Audience, Decision, State},
+    },
 };
 use crate::caller::Caller;
 
@@ -19,6 +22,7 @@ impl Communities {
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn file_rules(&self, caller: Caller, id: CommunityId) -> Result<FileRules, Refusal> {
         Ok(self
+            .shared
             .require(caller, id, Permissions::NONE, "see this community's settings")
             .await?
             .policy
@@ -46,7 +50,7 @@ impl Communities {
                 audience: Audience::Nobody,
             }))
         };
-        self.govern(action, action.by, &decide).await?;
+        self.shared.audited_change(action, action.by, &decide).await?;
         wanted.checked()
     }
 }

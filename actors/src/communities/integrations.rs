@@ -1,5 +1,10 @@
 //! What webhooks and bots share: they are created, changed and deleted in the community's log, with an audit entry.
 
+mod bots;
+mod webhooks;
+
+use std::sync::Arc;
+
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -9,15 +14,16 @@ use hubbub_protocol::{
     permissions::Permissions,
 };
 use hubbub_storage::{
-    Effect, facts,
+    Effect,
     integrations::{Integration, IntegrationKind},
+    metadata,
 };
 use serde_json::{Map, json};
 
-use super::{
-    Action, Communities,
+use super::shared::{
+    Action, Shared,
+    audited_change::{Audience, Decision, State},
     changing::TRIES_MAX,
-    governing::{Audience, Decision, State},
 };
 use crate::{
     answer::{OrUnavailable as _, busy},
@@ -27,16 +33,16 @@ use crate::{
 const MANAGE: &str = "manage webhooks and bots";
 
 /// Adds the effects that a new webhook or bot needs besides its own row.
-pub(super) type Equip<'a> = dyn Fn(&State, &Integration) -> Result<Vec<Effect>, Refusal> + Sync + 'a;
+pub(crate) type Equip<'a> = dyn Fn(&State, &Integration) -> Result<Vec<Effect>, Refusal> + Sync + 'a;
 
 /// Changes a webhook or bot, given all those of its community.
-pub(super) type Edit<'a> = dyn Fn(&mut Integration, &[Integration]) -> Result<(), Refusal> + Sync + 'a;
+pub(crate) type Edit<'a> = dyn Fn(&mut Integration, &[Integration]) -> Result<(), Refusal> + Sync + 'a;
 
 fn event(one: &Integration) -> EventBody {
     EventBody::CommunityUpdated { changed: Map::from_iter([("integration".to_owned(), json!(one.id))]) }
 }
 
-pub(super) const fn is_bot(one: &Integration) -> bool {
+pub(crate) const fn is_bot(one: &Integration) -> bool {
     matches!(one.kind, IntegrationKind::Bot { .. })
 }
 
@@ -45,23 +51,33 @@ fn action_of(one: &Integration, verb: &str) -> String {
 }
 
 /// The account of an incoming webhook or a bot. It has no password.
-pub(super) fn account(one: &Integration) -> facts::User {
+pub(crate) fn account(one: &Integration) -> metadata::User {
     let name = format!("bot-{}", one.id.to_string().to_ascii_lowercase());
-    facts::User { display: one.name.clone(), bot: true, ..facts::User::new(one.user(), name, one.created_at) }
+    metadata::User { display: one.name.clone(), bot: true, ..metadata::User::new(one.user(), name, one.created_at) }
 }
 
-pub(super) fn membership(one: &Integration, extra_permissions: Permissions) -> facts::Member {
-    facts::Member { extra_permissions, ..facts::Member::new(one.community, one.user(), one.created_at) }
+pub(crate) fn membership(one: &Integration, extra_permissions: Permissions) -> metadata::Member {
+    metadata::Member { extra_permissions, ..metadata::Member::new(one.community, one.user(), one.created_at) }
 }
 
-impl Communities {
-    /// The community's webhooks and bots, for a member who manages them.
-    pub(super) async fn managed(&self, action: &Action) -> Result<Vec<Integration>, Refusal> {
-        self.context(action.by, action.community).await?.require(Permissions::MANAGE_WEBHOOKS, MANAGE)?;
-        self.deps.env.store.integrations(action.community).await.or_unavailable()
+/// Bots, slash commands and webhooks.
+#[derive(Debug, Clone)]
+pub struct Integrations {
+    shared: Arc<Shared>,
+}
+
+impl Integrations {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
     }
 
-    pub(super) async fn create_integration(
+    /// The community's webhooks and bots, for a member who manages them.
+    pub(crate) async fn managed(&self, action: &Action) -> Result<Vec<Integration>, Refusal> {
+        self.shared.context(action.by, action.community).await?.require(Permissions::MANAGE_WEBHOOKS, MANAGE)?;
+        self.shared.env.store.integrations(action.community).await.or_unavailable()
+    }
+
+    pub(crate) async fn create_integration(
         &self,
         action: &Action,
         name: String,
@@ -72,7 +88,7 @@ impl Communities {
             let message = format!("a community has at most {INTEGRATIONS_MAX} webhooks and bots: delete one first");
             return Err(Refusal::new(ErrorCode::Conflict, message));
         }
-        let (id, created_at) = (EntryId::from_raw(self.deps.env.next_id()), self.deps.env.now());
+        let (id, created_at) = (EntryId::from_raw(self.shared.env.next_id()), self.shared.env.now());
         let name = names::checked("name", name.trim().to_owned())?;
         let one = Integration { id, community: action.community, name, by: action.by, created_at, kind };
         let decide = |state: &State| {
@@ -82,20 +98,20 @@ impl Communities {
             let audit = Some(state.audit(&action_of(&one, "created")).about(&id, &one.name));
             Ok(Some(Decision { body: event(&one), audit, effects, audience: Audience::Nobody }))
         };
-        self.govern(action, action.by, &decide).await?;
+        self.shared.audited_change(action, action.by, &decide).await?;
         Ok(one)
     }
 
     /// Changes a webhook or bot. The caller has checked that `action` is allowed.
-    pub(super) async fn edit_integration(
+    pub(crate) async fn edit_integration(
         &self,
         action: &Action,
         id: EntryId,
         edit: &Edit<'_>,
     ) -> Result<Integration, Refusal> {
         for _ in 0..TRIES_MAX {
-            let as_of = self.as_of(action.community).await?;
-            let all = self.deps.env.store.integrations(action.community).await.or_unavailable()?;
+            let as_of = self.shared.as_of(action.community).await?;
+            let all = self.shared.env.store.integrations(action.community).await.or_unavailable()?;
             let before = all.iter().find(|one| one.id == id).ok_or_else(|| Refusal::not_found("webhook or bot"))?;
             let mut one = before.clone();
             edit(&mut one, &all)?;
@@ -103,7 +119,7 @@ impl Communities {
                 return Ok(one);
             }
             let audit =
-                self.deps.env.audit_entry(Some(action.by), &action_of(&one, "updated"), action.reason.clone());
+                self.shared.env.audit_entry(Some(action.by), &action_of(&one, "updated"), action.reason.clone());
             let record = Record {
                 by: action.by,
                 body: event(&one),
@@ -112,6 +128,7 @@ impl Communities {
                 job: None,
             };
             if self
+                .shared
                 .record_as_of(action.community, record, vec![Effect::PutIntegration(Box::new(one.clone()))])
                 .await?
             {
@@ -122,18 +139,18 @@ impl Communities {
     }
 
     /// Deletes a webhook or bot. Its account leaves the community and keeps its name, as its messages stay.
-    pub(super) async fn delete_integration(&self, action: &Action, one: &Integration) -> Result<(), Refusal> {
-        let account = self.deps.env.store.user(one.user()).await.or_unavailable()?;
+    pub(crate) async fn delete_integration(&self, action: &Action, one: &Integration) -> Result<(), Refusal> {
+        let account = self.shared.env.store.user(one.user()).await.or_unavailable()?;
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_WEBHOOKS, MANAGE)?;
             let mut effects = vec![Effect::DeleteIntegration(one.id)];
             if let Some(account) = account.clone() {
                 effects.extend(state.removal());
-                effects.push(Effect::PutUser(Box::new(facts::User { disabled: true, ..account })));
+                effects.push(Effect::PutUser(Box::new(metadata::User { disabled: true, ..account })));
             }
             let audit = Some(state.audit(&action_of(one, "deleted")).about(&one.id, &one.name));
             Ok(Some(Decision { body: event(one), audit, effects, audience: Audience::Removed(one.user()) }))
         };
-        self.govern(action, one.user(), &decide).await.map(drop)
+        self.shared.audited_change(action, one.user(), &decide).await.map(drop)
     }
 }

@@ -1,5 +1,12 @@
 //! The members of a community: listing them, leaving, and removing them.
 
+mod invites;
+pub(super) mod joining;
+mod room_members;
+mod viewers;
+
+use std::sync::Arc;
+
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -8,15 +15,25 @@ use hubbub_protocol::{
     rest,
     time::Timestamp,
 };
-use hubbub_storage::facts;
+use hubbub_storage::metadata;
 
-use super::{
-    Action, Communities,
-    governing::{Audience, Decision, State},
+use super::shared::{
+    Action, Shared,
+    audited_change::{Audience, Decision, State},
 };
 use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller};
 
-impl Communities {
+/// Who belongs to communities and private rooms, and how they get there.
+#[derive(Debug, Clone)]
+pub struct Members {
+    shared: Arc<Shared>,
+}
+
+impl Members {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
+    }
+
     /// Up to `limit` members whose names begin with `prefix`, ordered by user id and starting after `after`.
     ///
     /// # Errors
@@ -29,8 +46,8 @@ impl Communities {
         limit: usize,
         prefix: Option<&str>,
     ) -> Result<Vec<rest::Member>, Refusal> {
-        let context = self.require(caller, id, Permissions::NONE, "see the members").await?;
-        let read = self.deps.env.store.members(id, after, limit, prefix).await;
+        let context = self.shared.require(caller, id, Permissions::NONE, "see the members").await?;
+        let read = self.shared.env.store.members(id, after, limit, prefix).await;
         let members = read.or_unavailable()?;
         Ok(members
             .iter()
@@ -43,9 +60,10 @@ impl Communities {
     /// # Errors
     /// `not_found`, `forbidden`, `unavailable`.
     pub async fn member(&self, caller: Caller, id: CommunityId, user: UserId) -> Result<rest::Member, Refusal> {
-        let context = self.require(caller, id, Permissions::NONE, "see the members").await?;
-        let member = self.deps.directory.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
-        let user = self.deps.directory.user(user).await?.ok_or_else(|| Refusal::not_found("member"))?;
+        let context = self.shared.require(caller, id, Permissions::NONE, "see the members").await?;
+        let member =
+            self.shared.metadata_cache.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
+        let user = self.shared.metadata_cache.user(user).await?.ok_or_else(|| Refusal::not_found("member"))?;
         Ok(rest_member(Some(&member), &user, &context.policy, context.now))
     }
 
@@ -76,15 +94,15 @@ impl Communities {
             };
             Ok(Some(Decision { body, audit, effects: state.removal(), audience: Audience::Removed(user) }))
         };
-        self.govern(&action, user, &decide).await.map(drop)
+        self.shared.audited_change(&action, user, &decide).await.map(drop)
     }
 }
 
 /// A user in a list of members; participants of conversations have no `member`.
-pub(super) fn rest_member(
-    member: Option<&facts::Member>,
-    user: &facts::User,
-    policy: &facts::Policy,
+pub(crate) fn rest_member(
+    member: Option<&metadata::Member>,
+    user: &metadata::User,
+    policy: &metadata::Policy,
     now: Timestamp,
 ) -> rest::Member {
     // A cached member may still name a deleted role.

@@ -4,7 +4,7 @@
 //!
 //! The new owner becomes a member before the transfer. Once the transfer is stored, every node invalidates its
 //! cached owner and removes the former owner from rooms that only ownership gave access to; then the response is
-//! sent. The next event in every room is therefore checked against the new facts.
+//! sent. The next event in every room is therefore checked against the new metadata.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -12,15 +12,19 @@ use hubbub_protocol::{
     ids::{CommunityId, DeviceId, UserId},
     rest,
 };
-use hubbub_storage::facts;
+use hubbub_storage::metadata;
 use serde_json::Map;
 
-use super::{Communities, joining::Admission, rest_community_with};
+use super::{
+    Communities,
+    members::{Members, joining::Admission},
+    shared::rest_community_with,
+};
 use crate::{
     answer::OrUnavailable as _,
     caller::Caller,
     peers::{
-        Fact,
+        MetadataChange,
         wire::{Scope, Who},
     },
 };
@@ -32,23 +36,23 @@ impl Communities {
     /// `forbidden` if the caller is not the owner, `conflict` if the recipient is not a member or cannot sign in,
     /// `not_found`, `unavailable`.
     pub async fn hand_over(&self, caller: Caller, id: CommunityId, to: UserId) -> Result<rest::Community, Refusal> {
-        self.rights(caller, id).await?;
-        let community = self.facts(id).await?;
+        self.shared.permissions(caller, id).await?;
+        let community = self.shared.metadata(id).await?;
         if community.owner == to {
             // A retry after a lost response.
-            return self.get(caller, id).await;
+            return self.shared.community_for(caller, id).await;
         }
         if community.owner != caller.user {
             return Err(not_the_owner());
         }
-        if self.deps.directory.member(id, to).await?.is_none() {
+        if self.shared.metadata_cache.member(id, to).await?.is_none() {
             let refusal = Refusal::new(ErrorCode::Conflict, "the next owner has to be a member: invite them first");
             return Err(Refusal { field: Some("user".to_owned()), ..refusal });
         }
         let (community, count) = self.change_owner(caller.user, id, to, Some(caller.user)).await?;
         let shown =
-            self.rest_community(&community).await.unwrap_or_else(|_| rest_community_with(&community, count));
-        Ok(self.with_rights(caller, shown).await)
+            self.shared.rest_community(&community).await.unwrap_or_else(|_| rest_community_with(&community, count));
+        Ok(self.shared.with_permissions(caller, shown).await)
     }
 
     /// Transfers any community on behalf of an operator; `by` is the operator's account, if any. The new owner
@@ -61,16 +65,18 @@ impl Communities {
         by: Option<UserId>,
         id: CommunityId,
         to: UserId,
-    ) -> Result<facts::Community, Refusal> {
-        let owner = self.facts(id).await?.owner;
+    ) -> Result<metadata::Community, Refusal> {
+        let owner = self.shared.metadata(id).await?.owner;
         self.check_can_own(to).await?;
         // A placeholder device: this request does not come from a session.
-        self.admit(Caller { user: to, device: DeviceId::from_raw(0) }, id, Admission::Operator).await?;
+        Members::new(&self.shared)
+            .admit(Caller { user: to, device: DeviceId::from_raw(0) }, id, Admission::Operator)
+            .await?;
         Ok(self.change_owner(by.unwrap_or(owner), id, to, None).await?.0)
     }
 
     async fn check_can_own(&self, user: UserId) -> Result<(), Refusal> {
-        let read = self.deps.env.store.user(user).await;
+        let read = self.shared.env.store.user(user).await;
         let user = read.or_unavailable()?.ok_or_else(|| Refusal::not_found("user"))?;
         if user.disabled || user.imported {
             let message = format!("nobody signs in to the account {}: it can own nothing", user.name);
@@ -86,23 +92,25 @@ impl Communities {
         id: CommunityId,
         to: UserId,
         from: Option<UserId>,
-    ) -> Result<(facts::Community, u64), Refusal> {
+    ) -> Result<(metadata::Community, u64), Refusal> {
         self.check_can_own(to).await?;
-        let count = self.deps.env.store.member_count(id).await.or_unavailable()?;
+        let count = self.shared.env.store.member_count(id).await.or_unavailable()?;
         let (community, former) = self
+            .shared
             .change_community(by, id, |community| {
                 if from.is_some_and(|from| from != community.owner) {
                     return Err(not_the_owner());
                 }
                 let changed = Map::from_iter([("owner".to_owned(), to.to_string().into())]);
                 let told = (community.owner != to).then_some(EventBody::CommunityUpdated { changed });
-                Ok((told, facts::Community { owner: to, ..community.clone() }, community.owner))
+                Ok((told, metadata::Community { owner: to, ..community.clone() }, community.owner))
             })
             .await?;
         if former != to {
-            self.deps.invalidator.facts_changed(vec![Fact::Community(id)]).await;
-            self.deps.invalidator.recheck(Scope::Community(id), Some(former)).await;
-            self.push_without_sync(id, Who::Members, Map::from_iter([("owner".to_owned(), to.to_string().into())]))
+            self.shared.invalidator.metadata_changed(vec![MetadataChange::Community(id)]).await;
+            self.shared.invalidator.recheck(Scope::Community(id), Some(former)).await;
+            self.shared
+                .push_without_sync(id, Who::Members, Map::from_iter([("owner".to_owned(), to.to_string().into())]))
                 .await;
         }
         Ok((community, count))

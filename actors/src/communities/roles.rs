@@ -1,5 +1,11 @@
 //! Roles, who holds them, and personal permissions.
 
+mod explaining;
+pub(super) mod overwrites;
+mod sign_in;
+
+use std::sync::Arc;
+
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -10,28 +16,38 @@ use hubbub_protocol::{
     rest,
     roles::{Overwrite, Role},
 };
-use hubbub_storage::{Effect, ModerationEffect, facts};
+use hubbub_storage::{Effect, ModerationEffect, metadata};
 use serde_json::{Value, json};
 
-use super::{
-    Action, Communities,
-    governing::{Audience, Decision, State},
+use super::shared::{
+    Action, Shared,
+    audited_change::{Audience, Decision, State},
 };
-use crate::{caller::Caller, look_alike::look_alike, rights::MemberContext};
+use crate::{caller::Caller, look_alike::look_alike, permissions::MemberContext};
 
 /// The highest position that can be requested.
 const POSITION_MAX: u32 = 100_000;
-/// The rights whose loss can hide a room or the community's log.
+/// The permissions whose loss can hide a room or the community's log.
 const SHOWING: Permissions =
     Permissions(Permissions::VIEW.0 | Permissions::VIEW_AUDIT.0 | Permissions::ADMINISTRATOR.0);
 
-impl Communities {
+/// Roles, overwrites and personal permissions.
+#[derive(Debug, Clone)]
+pub struct Roles {
+    shared: Arc<Shared>,
+}
+
+impl Roles {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
+    }
+
     /// The roles of a community by id, which puts the role of everyone first.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn roles(&self, caller: Caller, id: CommunityId) -> Result<Vec<Role>, Refusal> {
-        Ok(self.require(caller, id, Permissions::NONE, "see the roles").await?.all_roles())
+        Ok(self.shared.require(caller, id, Permissions::NONE, "see the roles").await?.all_roles())
     }
 
     /// Creates a role.
@@ -39,7 +55,7 @@ impl Communities {
     /// # Errors
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
     pub async fn create_role(&self, action: &Action, wanted: rest::CreateRole) -> Result<Role, Refusal> {
-        let id = RoleId::from_raw(self.deps.env.next_id());
+        let id = RoleId::from_raw(self.shared.env.next_id());
         let rest::CreateRole { name, permissions, colour, position, listed_separately, mentionable } = wanted;
         let change = rest::UpdateRole {
             name: Some(name),
@@ -84,7 +100,7 @@ impl Communities {
                 audience: Audience::Members { may_hide: false },
             }))
         };
-        changed(&self.govern(action, action.by, &decide).await?, &blank, &change)
+        changed(&self.shared.audited_change(action, action.by, &decide).await?, &blank, &change)
     }
 
     /// Changes a role.
@@ -109,7 +125,7 @@ impl Communities {
             let may_hide = may_hide || after.needs_second_factor && !before.needs_second_factor;
             let effect = if id == state.id().everyone() {
                 let community = (*state.actor.community).clone();
-                Effect::PutCommunity(Box::new(facts::Community {
+                Effect::PutCommunity(Box::new(metadata::Community {
                     member_permissions: after.permissions,
                     ..community
                 }))
@@ -126,7 +142,7 @@ impl Communities {
                 audience: Audience::Members { may_hide },
             }))
         };
-        let state = self.govern(action, action.by, &decide).await?;
+        let state = self.shared.audited_change(action, action.by, &decide).await?;
         changed(&state, &managed(&state, id)?, &change)
     }
 
@@ -158,7 +174,7 @@ impl Communities {
                 audience: Audience::Members { may_hide: true },
             }))
         };
-        self.govern(action, action.by, &decide).await.map(drop)
+        self.shared.audited_change(action, action.by, &decide).await.map(drop)
     }
 
     /// Gives a role to a member, or takes it away.
@@ -203,7 +219,7 @@ impl Communities {
                 audience: Audience::Member(user),
             }))
         };
-        self.govern(action, user, &decide).await.map(drop)
+        self.shared.audited_change(action, user, &decide).await.map(drop)
     }
 
     /// Replaces a member's personal permissions. Only the owner makes personal administrators, who outrank all roles.
@@ -239,12 +255,12 @@ impl Communities {
                 audience: Audience::Member(user),
             }))
         };
-        self.govern(action, user, &decide).await.map(drop)
+        self.shared.audited_change(action, user, &decide).await.map(drop)
     }
 }
 
 /// A role of the community, including that of everyone.
-pub(super) fn find(context: &MemberContext, id: RoleId) -> Option<Role> {
+pub(crate) fn find(context: &MemberContext, id: RoleId) -> Option<Role> {
     if id == context.community.id.everyone() {
         Some(context.role_of_everyone())
     } else {
@@ -265,8 +281,8 @@ fn assignable(state: &State, id: RoleId) -> Result<Role, Refusal> {
     Some(managed(state, id)?).filter(|role| role.position > 0).ok_or_else(refusal)
 }
 
-/// Checks that a set has only bits that are rights.
-pub(super) fn known(field: &str, permissions: Permissions) -> Result<Permissions, Refusal> {
+/// Checks that a set has only bits that are permissions.
+pub(crate) fn known(field: &str, permissions: Permissions) -> Result<Permissions, Refusal> {
     if permissions.without(Permissions::ALL) == Permissions::NONE {
         return Ok(permissions);
     }

@@ -6,6 +6,12 @@
 //!   private is told only that.
 //! * A room that becomes private has one member, the user who made it private; earlier members are removed.
 
+mod categories;
+mod publishing;
+mod settings;
+pub mod threads;
+mod unlisted_rooms;
+
 use std::sync::Arc;
 
 use hubbub_protocol::{
@@ -19,34 +25,33 @@ use hubbub_protocol::{
     room::{Room, RoomKind, THREAD_NAME},
     text::optional_line,
 };
-use hubbub_storage::{Effect, facts};
+use hubbub_storage::{Effect, metadata};
 use serde_json::{Map, Value, json};
 
-use super::{
-    Communities,
+use super::shared::{
+    Shared,
     changing::{CommunityChange, check_name_is_free},
     new_room,
     notifying::about_room,
-    settings,
 };
 use crate::{
     answer::OrUnavailable as _,
     caller::Caller,
     peers::{
-        Fact,
+        MetadataChange,
         wire::{GetAudience, Scope, Who},
     },
-    rights::{MemberContext, with_lock},
+    permissions::{MemberContext, with_lock},
     room::request::Record,
 };
 
 /// Members read at once when a room turns private.
 const OWN_MEMBERS_PAGE: usize = 1_000;
-/// Threads whose facts change with one message between nodes: 200 KB.
+/// Threads whose metadata changes with one message between nodes: 200 KB.
 const THREADS_AT_ONCE: usize = 4_000;
 
-pub(super) fn rest_room_with(
-    room: &facts::Room,
+pub(crate) fn rest_room_with(
+    room: &metadata::Room,
     head: Seq,
     archived: bool,
     permissions: Option<Permissions>,
@@ -77,36 +82,46 @@ pub(super) fn rest_room_with(
 }
 
 /// Those of a community's `rooms` that a user sees, without their heads. `own` are the user's private rooms, sorted.
-pub(super) fn visible_rooms(context: &MemberContext, rooms: &[Arc<facts::Room>], own: &[RoomId]) -> Vec<Room> {
-    let shown = |room: &Arc<facts::Room>| {
-        let rights = with_lock(room, context.in_room(room.kind, room, own.binary_search(&room.id).is_ok()));
-        rights.has(Permissions::VIEW).then(|| rest_room_with(room, Seq(0), room.archived, Some(rights)))
+pub(crate) fn visible_rooms(context: &MemberContext, rooms: &[Arc<metadata::Room>], own: &[RoomId]) -> Vec<Room> {
+    let shown = |room: &Arc<metadata::Room>| {
+        let permissions = with_lock(room, context.in_room(room.kind, room, own.binary_search(&room.id).is_ok()));
+        permissions.has(Permissions::VIEW).then(|| rest_room_with(room, Seq(0), room.archived, Some(permissions)))
     };
     rooms.iter().filter(|room| room.kind != RoomKind::Community).filter_map(shown).collect()
 }
 
-impl Communities {
-    /// A room as REST returns it to a caller with these rights.
-    async fn rest_room(&self, room: &facts::Room, rights: Permissions) -> Result<Room, Refusal> {
-        let head = self.deps.rooms.head(room.id).await?;
-        Ok(rest_room_with(room, head, self.deps.directory.is_archived(room).await?, Some(rights)))
+/// Creates, lists, changes and deletes rooms, threads and categories.
+#[derive(Debug, Clone)]
+pub struct RoomManager {
+    shared: Arc<Shared>,
+}
+
+impl RoomManager {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
+    }
+
+    /// A room as REST returns it to a caller with these permissions.
+    async fn rest_room(&self, room: &metadata::Room, permissions: Permissions) -> Result<Room, Refusal> {
+        let head = self.shared.rooms.head(room.id).await?;
+        Ok(rest_room_with(room, head, self.shared.metadata_cache.is_archived(room).await?, Some(permissions)))
     }
 
     /// A room that the caller has just created. A failed read must not turn that success into an error.
-    pub(super) async fn rest_new_room(&self, caller: Caller, room: &facts::Room) -> Room {
-        let head = self.deps.rooms.head(room.id).await.unwrap_or_default();
-        rest_room_with(room, head, room.archived, self.rights_in(caller, room.id).await)
+    pub(crate) async fn rest_new_room(&self, caller: Caller, room: &metadata::Room) -> Room {
+        let head = self.shared.rooms.head(room.id).await.unwrap_or_default();
+        rest_room_with(room, head, room.archived, self.permissions_in(caller, room.id).await)
     }
 
     /// Likewise for a room that the caller has just changed; `before` is its previous state.
-    async fn rest_changed_room(&self, caller: Caller, room: &facts::Room, before: &Room) -> Room {
-        let head = self.deps.rooms.head(room.id).await.unwrap_or(before.head);
-        let archived = self.deps.directory.is_archived(room).await.unwrap_or(room.archived);
-        rest_room_with(room, head, archived, self.rights_in(caller, room.id).await.or(before.permissions))
+    async fn rest_changed_room(&self, caller: Caller, room: &metadata::Room, before: &Room) -> Room {
+        let head = self.shared.rooms.head(room.id).await.unwrap_or(before.head);
+        let archived = self.shared.metadata_cache.is_archived(room).await.unwrap_or(room.archived);
+        rest_room_with(room, head, archived, self.permissions_in(caller, room.id).await.or(before.permissions))
     }
 
-    async fn rights_in(&self, caller: Caller, room: RoomId) -> Option<Permissions> {
-        self.deps.directory.access(caller.user, room).await.ok().map(|access| access.permissions)
+    async fn permissions_in(&self, caller: Caller, room: RoomId) -> Option<Permissions> {
+        self.shared.metadata_cache.access(caller.user, room).await.ok().map(|access| access.permissions)
     }
 
     /// The rooms of a community that the caller may see, excluding threads.
@@ -114,15 +129,15 @@ impl Communities {
     /// # Errors
     /// `not_found`, `unavailable`.
     pub async fn rooms(&self, caller: Caller, id: CommunityId) -> Result<Vec<Room>, Refusal> {
-        let (directory, context) = (&self.deps.directory, self.context(caller.user, id).await?);
-        let (rooms, own) = (directory.rooms_of(id).await?, directory.own_room_ids(caller.user).await?);
+        let (metadata_cache, context) = (&self.shared.metadata_cache, self.shared.context(caller.user, id).await?);
+        let (rooms, own) = (metadata_cache.rooms_of(id).await?, metadata_cache.own_room_ids(caller.user).await?);
         self.with_heads(visible_rooms(&context, &rooms, &own)).await
     }
 
     /// Adds the heads to rooms, with one lookup for all.
-    pub(super) async fn with_heads(&self, mut rooms: Vec<Room>) -> Result<Vec<Room>, Refusal> {
+    pub(crate) async fn with_heads(&self, mut rooms: Vec<Room>) -> Result<Vec<Room>, Refusal> {
         let ids: Vec<RoomId> = rooms.iter().map(|room| room.id).collect();
-        let heads = self.deps.directory.heads(&ids).await?;
+        let heads = self.shared.metadata_cache.heads(&ids).await?;
         rooms.iter_mut().zip(heads).for_each(|(room, head)| room.head = head);
         Ok(rooms)
     }
@@ -137,25 +152,29 @@ impl Communities {
         id: CommunityId,
         wanted: rest::CreateRoom,
     ) -> Result<Room, Refusal> {
-        self.require(caller, id, Permissions::MANAGE_ROOM, "make rooms").await?;
+        self.shared.require(caller, id, Permissions::MANAGE_ROOM, "make rooms").await?;
         let kind = wanted.kind.unwrap_or(RoomKind::Text);
         if !matches!(kind, RoomKind::Text | RoomKind::Announcement | RoomKind::Forum) {
             return Err(Refusal::field("kind", "`kind` is `text`, `announcement` or `forum`"));
         }
-        let mut room = new_room(&self.deps.env, id, names::checked("name", wanted.name)?, kind);
+        let mut room = new_room(&self.shared.env, id, names::checked("name", wanted.name)?, kind);
         room.topic = optional_line("topic", wanted.topic, TOPIC_CHARS_MAX)?;
         room.private = wanted.private;
         room.category = wanted.category.map(|text| names::checked("category", text)).transpose()?;
         let first = room.private.then_some(Effect::PutRoomMember { room: room.id, user: caller.user });
         let room = self
+            .shared
             .change_rooms(caller.user, id, |rooms, policy| {
                 check_name_is_free(rooms, room.id, &room.name)?;
                 let position = rooms.iter().map(|room| room.position + 1).max().unwrap_or(0);
                 let category = room.category.as_ref().and_then(|name| policy.category(name));
                 let overwrites = category.map(|category| category.overwrites.clone()).unwrap_or_default();
-                let room = facts::Room { position, overwrites, ..room.clone() };
-                let audit =
-                    self.deps.env.audit_entry(Some(caller.user), "room.created", None).about(&room.id, &room.name);
+                let room = metadata::Room { position, overwrites, ..room.clone() };
+                let audit = self
+                    .shared
+                    .env
+                    .audit_entry(Some(caller.user), "room.created", None)
+                    .about(&room.id, &room.name);
                 Ok(CommunityChange {
                     audit: audit
                         .with_values(&json!({"kind": kind, "private": room.private, "category": room.category})),
@@ -167,28 +186,22 @@ impl Communities {
                 })
             })
             .await?;
-        self.deps.invalidator.facts_changed(vec![Fact::Room { room: room.id, community: Some(id) }]).await;
+        self.shared
+            .invalidator
+            .metadata_changed(vec![MetadataChange::Room { room: room.id, community: Some(id) }])
+            .await;
         if room.private {
-            self.deps.invalidator.facts_changed(vec![Fact::RoomMember { room: room.id, user: caller.user }]).await;
-            if let Err(refusal) = self.put_room_member(caller.user, &room, caller.user).await {
+            self.shared
+                .invalidator
+                .metadata_changed(vec![MetadataChange::RoomMember { room: room.id, user: caller.user }])
+                .await;
+            if let Err(refusal) = self.shared.put_room_member(caller.user, &room, caller.user).await {
                 tracing::warn!(room.id = %room.id, %refusal, "a room's log does not tell of its first member");
             }
         } else {
-            self.push_room_change(id, room.id, Map::new(), false).await;
+            self.shared.push_room_change(id, room.id, Map::new(), false).await;
         }
         Ok(self.rest_new_room(caller, &room).await)
-    }
-
-    pub(super) async fn room_facts(
-        &self,
-        caller: Caller,
-        room: RoomId,
-    ) -> Result<(Arc<facts::Room>, Permissions), Refusal> {
-        let access = self.deps.directory.access(caller.user, room).await?;
-        if access.room.kind == RoomKind::Community {
-            return Err(Refusal::not_found("room"));
-        }
-        Ok((access.room, access.permissions))
     }
 
     /// A room.
@@ -196,8 +209,8 @@ impl Communities {
     /// # Errors
     /// `not_found`, `not_member`, `unavailable`.
     pub async fn room(&self, caller: Caller, room: RoomId) -> Result<Room, Refusal> {
-        let (facts, rights) = self.room_facts(caller, room).await?;
-        self.rest_room(&facts, rights).await
+        let (metadata, permissions) = self.shared.room_metadata(caller, room).await?;
+        self.rest_room(&metadata, permissions).await
     }
 
     /// Changes a room's settings.
@@ -210,19 +223,19 @@ impl Communities {
         room: RoomId,
         change: rest::UpdateRoom,
     ) -> Result<Room, Refusal> {
-        let (before, rights) = self.room_facts(caller, room).await?;
-        self.check_may_change(caller.user, &before, rights, &change).await?;
+        let (before, permissions) = self.shared.room_metadata(caller, room).await?;
+        self.check_may_change(caller.user, &before, permissions, &change).await?;
         if change.published == Some(true) && !before.published {
             self.check_may_publish(caller, &before).await?;
         }
         let mut after = (*before).clone();
         let changed = settings::apply(change.clone(), &mut after)?;
-        if change.archived == Some(false) && self.deps.directory.is_archived(&after).await? {
+        if change.archived == Some(false) && self.shared.metadata_cache.is_archived(&after).await? {
             let message =
                 "the room that this thread grew out of is archived: bring that back, and its threads follow";
             return Err(Refusal::new(ErrorCode::Archived, message));
         }
-        let shown = self.rest_room(&before, rights).await?;
+        let shown = self.rest_room(&before, permissions).await?;
         if changed.is_empty() {
             return Ok(shown);
         }
@@ -237,17 +250,18 @@ impl Communities {
 
     /// Updates a room in its community's room list. Followers are notified only once the new permissions apply, so
     /// that users who lost access do not see the new settings.
-    pub(super) async fn update_listed_room(
+    pub(crate) async fn update_listed_room(
         &self,
         caller: Caller,
         community: CommunityId,
         room: RoomId,
         change: &rest::UpdateRoom,
         changed: Map<String, Value>,
-    ) -> Result<facts::Room, Refusal> {
+    ) -> Result<metadata::Room, Refusal> {
         let old_members = if change.private == Some(true) { self.own_members(room).await? } else { Vec::new() };
         let known = if change.archived.is_some() { self.all_threads(room).await? } else { Vec::new() };
         let (before, after) = self
+            .shared
             .change_rooms(caller.user, community, |rooms, _| {
                 let before =
                     rooms.iter().find(|other| other.id == room).ok_or_else(|| Refusal::not_found("room"))?;
@@ -263,7 +277,7 @@ impl Communities {
                     effects.push(Effect::PutRoomMember { room, user: caller.user });
                 }
                 let audit =
-                    self.deps.env.audit_entry(Some(caller.user), "room.updated", None).about(&room, &after.name);
+                    self.shared.env.audit_entry(Some(caller.user), "room.updated", None).about(&room, &after.name);
                 Ok(CommunityChange {
                     audit: audit.with_changes(&json!(before), &json!(after)),
                     body: EventBody::RoomUpdated { changed: told },
@@ -272,39 +286,39 @@ impl Communities {
                 })
             })
             .await?;
-        self.deps.rooms.settings_changed(&after).await;
+        self.shared.rooms.settings_changed(&after).await;
         if after.private && !before.private {
             let members = old_members.into_iter().chain([caller.user]);
-            self.deps
+            self.shared
                 .invalidator
-                .facts_changed(members.map(|user| Fact::RoomMember { room, user }).collect())
+                .metadata_changed(members.map(|user| MetadataChange::RoomMember { room, user }).collect())
                 .await;
-            self.deps.invalidator.recheck(Scope::Room(room), None).await;
+            self.shared.invalidator.recheck(Scope::Room(room), None).await;
         }
         if before.private && !after.private {
-            self.deps.notifier.room_opened(community, room).await;
+            self.shared.notifier.room_opened(community, room).await;
         }
         if after.archived != before.archived {
             self.archive_threads(&after, known).await;
         }
         let told = EventBody::RoomUpdated { changed: changed.clone() };
-        if let Err(refusal) = self.deps.rooms.record(room, caller.user, told, Vec::new()).await {
+        if let Err(refusal) = self.shared.rooms.record(room, caller.user, told, Vec::new()).await {
             tracing::warn!(room.id = %room, %refusal, "a room's log does not tell that its settings changed");
         }
-        self.push_room_change(community, room, changed, after.private && !before.private).await;
+        self.shared.push_room_change(community, room, changed, after.private && !before.private).await;
         Ok(after)
     }
 
     /// Tells a room's threads that it was archived or restored. Falls back to the threads in `known` if the store
     /// cannot be read.
-    async fn archive_threads(&self, room: &facts::Room, known: Vec<facts::Room>) {
-        let rules = |thread: &facts::Room| Fact::Rules {
+    async fn archive_threads(&self, room: &metadata::Room, known: Vec<metadata::Room>) {
+        let rules = |thread: &metadata::Room| MetadataChange::Rules {
             room: thread.id,
             archived: room.archived || thread.archived,
             slow_mode_s: thread.slow_mode_s,
         };
         for threads in self.all_threads(room.id).await.unwrap_or(known).chunks(THREADS_AT_ONCE) {
-            self.deps.invalidator.facts_changed(threads.iter().map(rules).collect()).await;
+            self.shared.invalidator.metadata_changed(threads.iter().map(rules).collect()).await;
         }
     }
 
@@ -313,7 +327,7 @@ impl Communities {
         let mut members: Vec<UserId> = Vec::new();
         loop {
             let after = members.last().copied();
-            let page = self.deps.env.store.room_members(room, after, OWN_MEMBERS_PAGE, None).await;
+            let page = self.shared.env.store.room_members(room, after, OWN_MEMBERS_PAGE, None).await;
             let page = page.or_unavailable()?;
             members.extend(page.iter().map(|user| user.id));
             if page.len() < OWN_MEMBERS_PAGE {
@@ -322,8 +336,8 @@ impl Communities {
         }
     }
 
-    async fn all_threads(&self, room: RoomId) -> Result<Vec<facts::Room>, Refusal> {
-        self.deps.env.store.threads_of(room, None, usize::MAX).await.or_unavailable()
+    async fn all_threads(&self, room: RoomId) -> Result<Vec<metadata::Room>, Refusal> {
+        self.shared.env.store.threads_of(room, None, usize::MAX).await.or_unavailable()
     }
 
     /// Deletes a room. Its log stays in the store but becomes inaccessible.
@@ -331,36 +345,36 @@ impl Communities {
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn delete_room(&self, caller: Caller, room: RoomId) -> Result<(), Refusal> {
-        let (facts, rights) = self.room_facts(caller, room).await?;
-        let Some(community) = facts.community else {
+        let (metadata, permissions) = self.shared.room_metadata(caller, room).await?;
+        let Some(community) = metadata.community else {
             return Err(Refusal::new(ErrorCode::Forbidden, "conversations are left, not deleted"));
         };
-        if !rights.has(Permissions::MANAGE_ROOM) {
+        if !permissions.has(Permissions::MANAGE_ROOM) {
             return Err(Refusal::forbidden("delete rooms"));
         }
         let threads = self.all_threads(room).await?;
         let rooms: Vec<RoomId> = threads.iter().map(|thread| thread.id).chain([room]).collect();
         // `sync` lists no threads, so everybody needs the push about one.
-        let viewers = GetAudience { community, who: Who::Viewers(room), without_sync: facts.parent.is_none() };
-        let saw_it = self.deps.notifier.audience(viewers).await;
+        let viewers = GetAudience { community, who: Who::Viewers(room), without_sync: metadata.parent.is_none() };
+        let saw_it = self.shared.notifier.audience(viewers).await;
         // The community's log must not retain a message's text after the message is edited or deleted.
-        let message = match facts.parent {
-            Some(parent) => self.deps.env.store.message(parent.room, parent.seq).await.or_unavailable()?,
+        let message = match metadata.parent {
+            Some(parent) => self.shared.env.store.message(parent.room, parent.seq).await.or_unavailable()?,
             None => None,
         };
         let is_quotation = message.is_some_and(|message| {
-            message.has_named_thread() && message.thread.is_some_and(|(_, title)| title == facts.name)
+            message.has_named_thread() && message.thread.is_some_and(|(_, title)| title == metadata.name)
         });
-        let name = if is_quotation { THREAD_NAME.to_owned() } else { facts.name.clone() };
-        let audit = self.deps.env.audit_entry(Some(caller.user), "room.deleted", None).about(&room, &name);
+        let name = if is_quotation { THREAD_NAME.to_owned() } else { metadata.name.clone() };
+        let audit = self.shared.env.audit_entry(Some(caller.user), "room.deleted", None).about(&room, &name);
         let body = EventBody::RoomDeleted { room, name };
         let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)), job: None };
         let effects = rooms.iter().map(|room| Effect::DeleteRoom(*room)).collect();
-        self.deps.rooms.record_as_of(community.log(), record, effects).await?;
-        let gone = rooms.iter().map(|room| Fact::Room { room: *room, community: Some(community) });
-        self.deps.invalidator.facts_changed(gone.collect()).await;
-        self.deps.invalidator.room_deleted(room, threads.iter().map(|thread| thread.id).collect()).await;
-        self.push_changed(&saw_it, community, about_room(room, Some("deleted")));
+        self.shared.rooms.record_as_of(community.log(), record, effects).await?;
+        let gone = rooms.iter().map(|room| MetadataChange::Room { room: *room, community: Some(community) });
+        self.shared.invalidator.metadata_changed(gone.collect()).await;
+        self.shared.invalidator.room_deleted(room, threads.iter().map(|thread| thread.id).collect()).await;
+        self.shared.push_changed(&saw_it, community, about_room(room, Some("deleted")));
         Ok(())
     }
 }

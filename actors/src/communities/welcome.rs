@@ -10,17 +10,20 @@ use hubbub_protocol::{
     room::RoomKind,
     text::{line, optional_line},
 };
-use hubbub_storage::facts::Policy;
+use hubbub_storage::metadata::Policy;
 use serde_json::{Map, json};
 
 use super::{
-    Action, Communities,
-    governing::{Audience, Decision, State},
+    Communities,
+    shared::{
+        Action,
+        audited_change::{Audience, Decision, State},
+    },
 };
 use crate::{
     answer::{OrUnavailable, unless_refused},
     caller::Caller,
-    peers::Fact,
+    peers::MetadataChange,
 };
 
 const TEXT_CHARS_MAX: usize = 4_000;
@@ -49,11 +52,11 @@ impl Communities {
     /// # Errors
     /// `not_found`, `unavailable`.
     pub async fn welcome(&self, caller: Caller, id: CommunityId) -> Result<WelcomePage, Refusal> {
-        let context = self.context(caller.user, id).await?;
+        let context = self.shared.context(caller.user, id).await?;
         let Welcome { text, rules, rooms: suggested } = context.policy.welcome.clone();
         let mut rooms = Vec::new();
         for room in suggested {
-            rooms.extend(unless_refused(self.deps.directory.access(caller.user, room).await)?.map(|_| room));
+            rooms.extend(unless_refused(self.shared.metadata_cache.access(caller.user, room).await)?.map(|_| room));
         }
         let must_accept = context.has_rules_pending() && !context.granted().has(Permissions::ADMINISTRATOR);
         Ok(WelcomePage { text, rules, rooms, must_accept })
@@ -82,7 +85,7 @@ impl Communities {
                 audience: Audience::Members { may_hide: before.rules.is_empty() && !welcome.rules.is_empty() },
             }))
         };
-        self.govern(action, action.by, &decide).await.map(drop)
+        self.shared.audited_change(action, action.by, &decide).await.map(drop)
     }
 
     /// Accepts the rules.
@@ -90,14 +93,19 @@ impl Communities {
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn accept_rules(&self, caller: Caller, id: CommunityId) -> Result<(), Refusal> {
-        let (user, context) =
-            (caller.user, self.require(caller, id, Permissions::NONE, "accept this community's rules").await?);
+        let (user, context) = (
+            caller.user,
+            self.shared.require(caller, id, Permissions::NONE, "accept this community's rules").await?,
+        );
         if context.member.is_some_and(|member| member.rules_pending) {
-            self.deps.env.store.accept_rules(id, user).await.or_unavailable()?;
-            self.deps.invalidator.facts_changed(vec![Fact::RoomsOfMember { rooms: Vec::new(), user }]).await;
+            self.shared.env.store.accept_rules(id, user).await.or_unavailable()?;
+            self.shared
+                .invalidator
+                .metadata_changed(vec![MetadataChange::RoomsOfMember { rooms: Vec::new(), user }])
+                .await;
             let changed =
                 Map::from_iter([("permissions_changed".to_owned(), true.into()), ("rooms".to_owned(), json!([]))]);
-            self.deps.notifier.push(&[user], &Push::Community { community: id, removed: false, changed }, None);
+            self.shared.notifier.push(&[user], &Push::Community { community: id, removed: false, changed }, None);
         }
         Ok(())
     }

@@ -15,11 +15,11 @@ use hubbub_protocol::{
     room::Parent,
     thread_title,
 };
-use hubbub_storage::{Effect, ErrorChain, StoreError, facts::Room};
+use hubbub_storage::{Effect, ErrorChain, StoreError, metadata::Room};
 use tokio::task::JoinHandle;
 
 use super::parts::Parts;
-use crate::peers::Fact;
+use crate::peers::MetadataChange;
 
 /// The name under which the store notes that it is done.
 const DONE: &str = "thread_titles_corrected";
@@ -64,17 +64,17 @@ async fn correct_all(parts: &Arc<Parts>) -> Result<(), StoreError> {
 
 async fn correct(parts: &Arc<Parts>, rooms: Vec<Room>) -> Result<(), StoreError> {
     let corrections = stream::iter(rooms).map(|room| correction(parts.clone(), room)).buffered(AT_ONCE);
-    let corrections: Vec<Option<(Effect, Fact)>> = corrections.try_collect().await?;
-    let (effects, facts): (Vec<Effect>, Vec<Fact>) = corrections.into_iter().flatten().unzip();
+    let corrections: Vec<Option<(Effect, MetadataChange)>> = corrections.try_collect().await?;
+    let (effects, metadata): (Vec<Effect>, Vec<MetadataChange>) = corrections.into_iter().flatten().unzip();
     if !effects.is_empty() {
         parts.env.store.apply(&effects).await?;
-        parts.invalidator.facts_changed(facts).await;
+        parts.invalidator.metadata_changed(metadata).await;
     }
     Ok(())
 }
 
 /// The change that a room's title needs, if it is a thread and needs one.
-async fn correction(parts: Arc<Parts>, thread: Room) -> Result<Option<(Effect, Fact)>, StoreError> {
+async fn correction(parts: Arc<Parts>, thread: Room) -> Result<Option<(Effect, MetadataChange)>, StoreError> {
     let Some(parent) = thread.parent else { return Ok(None) };
     let message = parts.env.store.message(parent.room, parent.seq).await?;
     let Some(message) = message.filter(|message| !message.deleted && message.has_named_thread()) else {
@@ -84,12 +84,12 @@ async fn correction(parts: Arc<Parts>, thread: Room) -> Result<Option<(Effect, F
     let earlier = if message.edited_at.is_some() { texts(&parts, parent).await? } else { Vec::new() };
     let earlier: Vec<&str> = earlier.iter().chain([&message.text]).map(String::as_str).collect();
     // Without the room in the cache, rooms that the text names are left unnamed.
-    drop(parts.directory.room(parent.room).await);
-    parts.directory.read_names(&message.text).await;
-    let name = |named| parts.directory.cached_name(parent.room, named);
+    drop(parts.metadata_cache.room(parent.room).await);
+    parts.metadata_cache.read_names(&message.text).await;
+    let name = |named| parts.metadata_cache.cached_name(parent.room, named);
     let to = thread_title::updated(&from, &earlier, &message.text, name);
-    let fact = Fact::Room { room: thread.id, community: thread.community };
-    Ok(to.map(|to| (Effect::RetitleThread { thread: thread.id, parent, from, to }, fact)))
+    let changed_item = MetadataChange::Room { room: thread.id, community: thread.community };
+    Ok(to.map(|to| (Effect::RetitleThread { thread: thread.id, parent, from, to }, changed_item)))
 }
 
 async fn texts(parts: &Parts, message: Parent) -> Result<Vec<String>, StoreError> {

@@ -9,14 +9,14 @@ use crate::{
     appender::Appenders,
     badge_changes::BadgeChanges,
     budget::Budget,
-    communities::{self, Communities},
-    directory::Directory,
+    communities,
     env::{Callbacks, Env, HubConfig, Ports},
     heads::Heads,
     hot::HotRooms,
     local_shards::LocalShards,
     markers::Markers,
     member_lists::MemberLists,
+    metadata_cache::MetadataCache,
     notifications::{self, Notifications},
     peers::{
         HubInbox, Invalidator, Notifier, Peers, Reachability, first_markers::FirstMarkers, forward, homes::Homes,
@@ -56,10 +56,10 @@ pub(super) struct Parts {
     pub(super) snapshots: Arc<Snapshots>,
     /// Sends to users, wherever they are.
     pub(super) notifier: Arc<Notifier>,
-    /// Propagates changed facts to every node.
+    /// Propagates changed metadata to every node.
     pub(super) invalidator: Arc<Invalidator>,
-    /// Facts and rights, cached.
-    pub(super) directory: Arc<Directory>,
+    /// Metadata and permissions, cached.
+    pub(super) metadata_cache: Arc<MetadataCache>,
     /// Serialises each user's operations.
     pub(super) user_locks: Arc<UserLocks>,
     /// Read markers of the users on this node.
@@ -94,10 +94,10 @@ pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> A
     let appenders = Arc::new(Appenders::start(&env));
     let changes = Arc::<BadgeChanges>::default();
     let heads = Arc::new(Heads::new(&env, peers.clone(), changes.clone()));
-    let directory = Arc::new(Directory::new(store.clone(), heads, env.ports.clock.clone()));
+    let metadata_cache = Arc::new(MetadataCache::new(store.clone(), heads, env.ports.clock.clone()));
     let markers = Arc::new(Markers::new(store.clone(), changes.clone()));
-    let syncer = Arc::new(Syncer::new(env.clone(), directory.clone(), markers.clone(), changes));
-    let member_lists = Arc::new(MemberLists::new(env.clone(), directory.clone()));
+    let syncer = Arc::new(Syncer::new(env.clone(), metadata_cache.clone(), markers.clone(), changes));
+    let member_lists = Arc::new(MemberLists::new(env.clone(), metadata_cache.clone()));
     let homes = Arc::new(Homes::new(env.clone(), peers.clone()));
     let users = Users::new(Arc::new(user::Dependencies {
         env: env.clone(),
@@ -107,17 +107,17 @@ pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> A
         reachability: reachability.clone(),
         sessions: sessions.clone(),
         markers: markers.clone(),
-        directory: directory.clone(),
+        metadata_cache: metadata_cache.clone(),
     }));
     let notifier = Arc::new(Notifier {
-        first_markers: FirstMarkers::new(store.clone(), peers.clone(), directory.clone(), markers.clone()),
+        first_markers: FirstMarkers::new(store.clone(), peers.clone(), metadata_cache.clone(), markers.clone()),
         env: env.clone(),
         peers: peers.clone(),
         homes: homes.clone(),
         users: registry.clone(),
         sessions: sessions.clone(),
         markers: markers.clone(),
-        directory: directory.clone(),
+        metadata_cache: metadata_cache.clone(),
         slots: slots.clone(),
     });
     let callbacks = Arc::<Callbacks>::default();
@@ -125,7 +125,7 @@ pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> A
         env: env.clone(),
         peers: peers.clone(),
         reachability: reachability.clone(),
-        directory: directory.clone(),
+        metadata_cache: metadata_cache.clone(),
         member_lists: member_lists.clone(),
         slots: slots.clone(),
         appenders: appenders.clone(),
@@ -143,7 +143,7 @@ pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> A
         env: env.clone(),
         appenders: appenders.clone(),
         slots: slots.clone(),
-        directory: directory.clone(),
+        metadata_cache: metadata_cache.clone(),
         tails: tails.clone(),
         hot: hot.clone(),
         queues: Arc::default(),
@@ -157,7 +157,7 @@ pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> A
         env: env.clone(),
         supervisors: supervisors.clone(),
         slots: slots.clone(),
-        directory: directory.clone(),
+        metadata_cache: metadata_cache.clone(),
         markers: markers.clone(),
         hot: hot.clone(),
         links: links.clone(),
@@ -174,7 +174,7 @@ pub(super) fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> A
         snapshots: Arc::new(Snapshots::new(env.clone())),
         notifier,
         invalidator,
-        directory,
+        metadata_cache,
         user_locks: Arc::default(),
         markers,
         syncer,
@@ -199,7 +199,7 @@ pub(super) fn sessions(parts: &Arc<Parts>) -> Sessions {
         syncer: parts.syncer.clone(),
         preferences: session::preferences::PreferenceLoader::new(parts.env.clone()),
         invalidator: parts.invalidator.clone(),
-        directory: parts.directory.clone(),
+        metadata_cache: parts.metadata_cache.clone(),
         markers: parts.markers.clone(),
         member_lists: parts.member_lists.clone(),
         users: parts.users.clone(),
@@ -211,11 +211,11 @@ pub(super) fn sessions(parts: &Arc<Parts>) -> Sessions {
     }))
 }
 
-pub(super) fn communities(parts: &Arc<Parts>) -> Communities {
-    Communities::new(Arc::new(communities::Dependencies {
+pub(super) fn communities(parts: &Arc<Parts>) -> Arc<communities::Shared> {
+    Arc::new(communities::Shared {
         joins: communities::JoinSteps::new(&parts.env, parts.invalidator.clone()),
         env: parts.env.clone(),
-        directory: parts.directory.clone(),
+        metadata_cache: parts.metadata_cache.clone(),
         user_locks: parts.user_locks.clone(),
         appenders: parts.appenders.clone(),
         notifier: parts.notifier.clone(),
@@ -223,13 +223,13 @@ pub(super) fn communities(parts: &Arc<Parts>) -> Communities {
         rooms: parts.rooms.clone(),
         announcing_reports: Mutex::default(),
         member_lists: parts.member_lists.clone(),
-    }))
+    })
 }
 
 pub(super) fn notifications(parts: &Parts) -> Notifications {
     Notifications::new(notifications::Dependencies {
         env: parts.env.clone(),
-        directory: parts.directory.clone(),
+        metadata_cache: parts.metadata_cache.clone(),
         user_locks: parts.user_locks.clone(),
         notifier: parts.notifier.clone(),
         member_lists: parts.member_lists.clone(),
@@ -242,7 +242,7 @@ pub(super) fn notifications(parts: &Parts) -> Notifications {
 pub(super) fn personal(parts: &Parts) -> Personal {
     Personal {
         env: parts.env.clone(),
-        directory: parts.directory.clone(),
+        metadata_cache: parts.metadata_cache.clone(),
         user_locks: parts.user_locks.clone(),
         notifier: parts.notifier.clone(),
         rooms: parts.rooms.clone(),
@@ -254,7 +254,7 @@ pub(super) fn shards(parts: &Parts) -> shard::Dependencies {
         env: parts.env.clone(),
         supervisors: parts.supervisors.clone(),
         slots: parts.slots.clone(),
-        directory: parts.directory.clone(),
+        metadata_cache: parts.metadata_cache.clone(),
         rooms: parts.rooms.clone(),
         relays: parts.relays.clone(),
     }
@@ -274,7 +274,7 @@ pub(super) fn inbox(parts: &Parts) -> HubInbox {
         peers: parts.peers.clone(),
         rooms: parts.rooms.clone(),
         links: parts.links.clone(),
-        heads: parts.directory.heads.clone(),
+        heads: parts.metadata_cache.heads.clone(),
         notifier: parts.notifier.clone(),
         invalidator: parts.invalidator.clone(),
         sessions: parts.sessions.clone(),

@@ -51,7 +51,7 @@ impl ShardHost for Hub {
                 placed.insert(*shard, (place.owner == placement.this_node()).then_some(place.epoch));
             }
         }
-        parts.directory.heads.map_changed(shards);
+        parts.metadata_cache.heads.map_changed(shards);
         parts.users.map_changed(shards);
         // They settle what is under way by themselves, or are refused by the fence.
         drop(self.end_rooms(&placed));

@@ -14,8 +14,8 @@ const WINDOW_MAX: usize = 10_000;
 impl MemberLists {
     pub(super) async fn has(&self, list: MemberList, user: UserId) -> Result<bool, Refusal> {
         match list {
-            MemberList::Community(community) => Ok(self.directory.member(community, user).await?.is_some()),
-            MemberList::Room(room) => self.directory.room_member(room, user).await,
+            MemberList::Community(community) => Ok(self.metadata_cache.member(community, user).await?.is_some()),
+            MemberList::Room(room) => self.metadata_cache.room_member(room, user).await,
         }
     }
 
@@ -43,14 +43,14 @@ impl MemberLists {
     /// The lists of a room's members; of a thread, those of the room that it grew out of.
     pub(crate) async fn of_room(&self, room: RoomId) -> Result<ListsOfRoom, Refusal> {
         let gone = || Refusal::not_found("room");
-        let facts = self.directory.room(room).await?.ok_or_else(gone)?;
-        let facts = match facts.parent {
-            Some(parent) => self.directory.room(parent.room).await?.ok_or_else(gone)?,
-            None => facts,
+        let metadata = self.metadata_cache.room(room).await?.ok_or_else(gone)?;
+        let metadata = match metadata.parent {
+            Some(parent) => self.metadata_cache.room(parent.room).await?.ok_or_else(gone)?,
+            None => metadata,
         };
-        let own = MemberList::Room(facts.id);
-        Ok(match facts.community.map(MemberList::Community) {
-            Some(open) if !facts.own_membership() => ListsOfRoom { current: open, other: Some(own) },
+        let own = MemberList::Room(metadata.id);
+        Ok(match metadata.community.map(MemberList::Community) {
+            Some(open) if !metadata.own_membership() => ListsOfRoom { current: open, other: Some(own) },
             open => ListsOfRoom { current: own, other: open },
         })
     }

@@ -15,11 +15,11 @@ use hubbub_protocol::{
     roles::Role,
 };
 use hubbub_storage::{
-    facts::{Member, Room},
     members::Grants,
+    metadata::{Member, Room},
 };
 
-use crate::rights::MemberContext;
+use crate::permissions::MemberContext;
 
 /// The members of one community.
 #[derive(Debug, Default)]

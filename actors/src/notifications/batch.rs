@@ -14,8 +14,8 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use hubbub_storage::{
-    facts::Room,
     inbox::{Decisions, Deferred, Notification},
+    metadata::Room,
 };
 use tokio::sync::MutexGuard;
 
@@ -179,7 +179,7 @@ impl<'a> Batch<'a> {
         about: &About,
         candidates: &[(UserId, Cause)],
     ) -> Result<Vec<(UserId, Cause, Verdict)>, Refusal> {
-        let (store, directory, now) = (&self.deps.env.store, &self.deps.directory, self.deps.env.now());
+        let (store, metadata_cache, now) = (&self.deps.env.store, &self.deps.metadata_cache, self.deps.env.now());
         let users: Vec<UserId> = candidates.iter().map(|(user, _)| *user).collect();
         let subscriptions = store.push_subscriptions(&users, now).await.or_unavailable()?;
         let subscribed: Vec<UserId> = subscriptions.iter().map(|subscription| subscription.user).collect();
@@ -203,10 +203,10 @@ impl<'a> Batch<'a> {
         } else {
             store.notification_settings(&subscribed).await.or_unavailable()?
         };
-        directory.read_ahead(&users).await;
+        metadata_cache.read_ahead(&users).await;
         let mut verdicts = Vec::new();
         for &(user, cause) in candidates.iter().filter(has_use) {
-            if unless_refused(directory.access(user, about.room.id).await)?.is_none() {
+            if unless_refused(metadata_cache.access(user, about.room.id).await)?.is_none() {
                 continue;
             }
             let level_in = |room: &RoomId| levels.get(&(user, *room)).copied();

@@ -1,4 +1,4 @@
-//! Whom a message may concern, before their settings and rights are considered.
+//! Whom a message may concern, before their settings and permissions are considered.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     text::Mentions,
 };
-use hubbub_storage::facts;
+use hubbub_storage::metadata;
 
 use super::batch::{About, Batch};
 use crate::answer::{OrUnavailable, unless_refused};
@@ -25,7 +25,7 @@ pub(super) fn add(candidates: &mut Candidates, cause: Cause, users: impl IntoIte
 }
 
 /// The recipient of the one inbox row for a mention of everyone: the community, or the conversation.
-pub(super) fn everyone_in(room: &facts::Room) -> UserId {
+pub(super) fn everyone_in(room: &metadata::Room) -> UserId {
     UserId::from_raw(room.community.map_or(room.id.raw(), CommunityId::raw))
 }
 
@@ -79,18 +79,18 @@ impl Batch<'_> {
         community: CommunityId,
         mentions: &Mentions,
     ) -> Result<Vec<RoleId>, Refusal> {
-        let directory = &self.deps.directory;
-        let Some(access) = unless_refused(directory.access(about.by, about.room.id).await)? else {
+        let metadata_cache = &self.deps.metadata_cache;
+        let Some(access) = unless_refused(metadata_cache.access(about.by, about.room.id).await)? else {
             return Ok(Vec::new());
         };
         let (policy, may_all) =
-            (directory.policy(community).await?, access.permissions.has(Permissions::MENTION_EVERYONE));
+            (metadata_cache.policy(community).await?, access.permissions.has(Permissions::MENTION_EVERYONE));
         let roles = mentions.roles.iter().filter_map(|id| policy.policy.role(RoleId::from_raw(id.raw())));
         Ok(roles.filter(|role| role.mentionable || may_all).map(|role| role.id).collect())
     }
 
     /// The people of a conversation.
     pub(super) async fn participants(&self, about: &About) -> Result<Vec<UserId>, Refusal> {
-        Ok(self.deps.directory.participants(about.room.id).await?.to_vec())
+        Ok(self.deps.metadata_cache.participants(about.room.id).await?.to_vec())
     }
 }

@@ -4,14 +4,15 @@ use std::sync::Arc;
 
 use super::{backlog::Backlog, keywords::KnownKeywords};
 use crate::{
-    directory::Directory, env::Env, member_lists::MemberLists, peers::Notifier, room::Rooms, user_locks::UserLocks,
+    env::Env, member_lists::MemberLists, metadata_cache::MetadataCache, peers::Notifier, room::Rooms,
+    user_locks::UserLocks,
 };
 
 /// The dependencies of `Notifications`.
 #[derive(Debug)]
 pub(crate) struct Dependencies {
     pub(crate) env: Arc<Env>,
-    pub(crate) directory: Arc<Directory>,
+    pub(crate) metadata_cache: Arc<MetadataCache>,
     pub(crate) user_locks: Arc<UserLocks>,
     pub(crate) notifier: Arc<Notifier>,
     pub(crate) member_lists: Arc<MemberLists>,

@@ -23,12 +23,12 @@ impl Notifications {
         before: Option<InboxPlace>,
         limit: usize,
     ) -> Result<(Vec<InboxItem>, Option<InboxPlace>), Refusal> {
-        let (store, directory, user) = (&self.deps.env.store, &self.deps.directory, caller.user);
+        let (store, metadata_cache, user) = (&self.deps.env.store, &self.deps.metadata_cache, caller.user);
         let mut joined_at = HashMap::from([(user, Timestamp(i64::MIN))]);
         for member in store.memberships(&[user]).await.or_unavailable()? {
             joined_at.insert(UserId::from_raw(member.community.raw()), member.joined_at);
         }
-        for room in directory.own_rooms(user).await?.iter().filter(|room| room.community.is_none()) {
+        for room in metadata_cache.own_rooms(user).await?.iter().filter(|room| room.community.is_none()) {
             joined_at.insert(UserId::from_raw(room.id.raw()), Timestamp(i64::MIN));
         }
         let recipients: Vec<UserId> = joined_at.keys().copied().collect();
@@ -50,7 +50,7 @@ impl Notifications {
         for one in found.iter().filter(|one| !blocked.contains(&one.by)) {
             let message = unless_refused(self.deps.rooms.message(caller, one.room, one.seq).await)?;
             let (Some(message), Some(room)) =
-                (message.filter(|message| !message.deleted), directory.room(one.room).await?)
+                (message.filter(|message| !message.deleted), metadata_cache.room(one.room).await?)
             else {
                 continue;
             };

@@ -13,7 +13,7 @@ use hubbub_protocol::{
     push::Push,
     text::Mentions,
 };
-use hubbub_storage::{StoredEvent, facts::Room, inbox::Notification, threads::Follow};
+use hubbub_storage::{StoredEvent, inbox::Notification, metadata::Room, threads::Follow};
 
 use super::{
     batch::{About, Batch, CHUNK},
@@ -52,7 +52,7 @@ impl Batch<'_> {
     pub(super) async fn decide(&mut self, events: &[StoredEvent]) -> Result<(), Refusal> {
         let mut run = Run::default();
         for stored in events.iter().filter(|stored| stored.kind.has_text() || stored.kind.deletes()) {
-            let Some(room) = self.deps.directory.room(stored.room).await? else { continue };
+            let Some(room) = self.deps.metadata_cache.room(stored.room).await? else { continue };
             if stored.kind == EventKind::MessageCreated && room.parent.is_some() {
                 self.decisions.activity.insert(room.id, stored.ts);
             }

@@ -67,7 +67,7 @@ impl Notifications {
         let users = Vec::from_iter(due.iter().map(|one| one.recipient).collect::<BTreeSet<_>>());
         let subscriptions = store.push_subscriptions(&users, now).await.or_unavailable()?;
         let markers = store.markers_of(&users).await.or_unavailable()?;
-        self.deps.directory.read_ahead(&users).await;
+        self.deps.metadata_cache.read_ahead(&users).await;
         let is_wanted = |one: &Notification| {
             let is_unread =
                 one.cause == Cause::Reminder || markers.get(&(one.recipient, one.room)) < Some(&one.event_seq);
@@ -82,7 +82,7 @@ impl Notifications {
             let newest = notifications[notifications.len() - 1];
             let subscriptions: Vec<_> =
                 subscriptions.iter().filter(|one| one.user == newest.recipient).cloned().collect();
-            let access = unless_refused(self.deps.directory.access(newest.recipient, newest.room).await)?;
+            let access = unless_refused(self.deps.metadata_cache.access(newest.recipient, newest.room).await)?;
             let content = match contents.entry((newest.room, newest.seq)) {
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(unknown) => unknown.insert(self.content_of(&newest).await?),
@@ -124,23 +124,23 @@ impl Notifications {
     }
 
     async fn content_of(&self, about: &Notification) -> Result<Option<PushContent>, Refusal> {
-        let (directory, Notification { room, seq, cause, .. }) = (&self.deps.directory, *about);
+        let (metadata_cache, Notification { room, seq, cause, .. }) = (&self.deps.metadata_cache, *about);
         let message = self.deps.env.store.message(room, seq).await.or_unavailable()?;
-        let (Some(message), Some(facts)) =
-            (message.filter(|message| !message.deleted), directory.room(room).await?)
+        let (Some(message), Some(metadata)) =
+            (message.filter(|message| !message.deleted), metadata_cache.room(room).await?)
         else {
             return Ok(None);
         };
-        directory.read_names(&message.text).await;
+        metadata_cache.read_names(&message.text).await;
         let shown =
             message.files.first().filter(|_| message.text.is_empty()).map_or(&message.text, |file| &file.name);
         Ok(Some(PushContent {
             reason: cause,
             room,
             seq,
-            room_name: facts.name.clone(),
-            author: directory.user(message.by).await?.map(|author| author.display.clone()).unwrap_or_default(),
-            text: thread_title::title_of(shown, |named| directory.cached_name(room, named)),
+            room_name: metadata.name.clone(),
+            author: metadata_cache.user(message.by).await?.map(|author| author.display.clone()).unwrap_or_default(),
+            text: thread_title::title_of(shown, |named| metadata_cache.cached_name(room, named)),
         }))
     }
 

@@ -47,7 +47,7 @@ impl Notifications {
         room: RoomId,
         wanted: SetNotificationLevel,
     ) -> Result<(), Refusal> {
-        if self.deps.directory.access(user, room).await?.room.kind == RoomKind::Community {
+        if self.deps.metadata_cache.access(user, room).await?.room.kind == RoomKind::Community {
             return Err(Refusal::not_found("room"));
         }
         self.set_level(user, room, wanted).await
@@ -65,7 +65,7 @@ impl Notifications {
     ) -> Result<(), Refusal> {
         let context = self
             .deps
-            .directory
+            .metadata_cache
             .context(user, id)
             .await?
             .filter(|context| context.is_member() || context.community.public);

@@ -25,7 +25,7 @@ use super::{
     CONTROL, Peers,
     wire::{BeganToRead, MovedMarkers},
 };
-use crate::{directory::Directory, markers::Markers};
+use crate::{markers::Markers, metadata_cache::MetadataCache};
 
 /// How long a join waits for a node to take its markers. Past it they still arrive, late.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(1_000);
@@ -45,7 +45,7 @@ pub(crate) struct FirstMarkers {
 struct Parts {
     store: Arc<dyn Store>,
     peers: Peers,
-    directory: Arc<Directory>,
+    metadata_cache: Arc<MetadataCache>,
     markers: Arc<Markers>,
 }
 
@@ -53,10 +53,10 @@ impl FirstMarkers {
     pub(crate) fn new(
         store: Arc<dyn Store>,
         peers: Peers,
-        directory: Arc<Directory>,
+        metadata_cache: Arc<MetadataCache>,
         markers: Arc<Markers>,
     ) -> Self {
-        let parts = Arc::new(Parts { store, peers, directory, markers: markers.clone() });
+        let parts = Arc::new(Parts { store, peers, metadata_cache, markers: markers.clone() });
         let batches = BatchLoader::eager(move |joins| parts.clone().set(joins).map(|()| Ok(Vec::new())).boxed());
         Self { batches, markers }
     }
@@ -115,9 +115,10 @@ impl Parts {
 
     /// The heads of the open rooms in which something was said; `None` if `log` is not a community's.
     async fn heads_of_community(&self, log: RoomId) -> Option<Vec<(RoomId, Seq)>> {
-        let rooms = self.directory.rooms_of(log.as_community()).await.ok().filter(|rooms| !rooms.is_empty())?;
+        let rooms =
+            self.metadata_cache.rooms_of(log.as_community()).await.ok().filter(|rooms| !rooms.is_empty())?;
         let open: Vec<RoomId> = rooms.iter().filter(|room| !room.own_membership()).map(|room| room.id).collect();
-        let heads = self.directory.heads(&open).await.unwrap_or_default();
+        let heads = self.metadata_cache.heads(&open).await.unwrap_or_default();
         Some(open.into_iter().zip(heads).filter(|(_, head)| *head > Seq(0)).collect())
     }
 

@@ -13,9 +13,9 @@ use super::{
     Invalidator, Notifier, Peers,
     room_links::RoomLinks,
     wire::{
-        Ack, BeganToRead, Commits, ConnectedUsers, Deliver, FactsChanged, GetAudience, GetCommits,
-        GetConnectedUsers, GetHotRooms, GetMovedMarkers, GetNodeStatus, Head, HotRoomsReport, Mentioned,
-        MentionsChanged, Missed, MovedMarkers, NodeStatus, OldTakeOver, OldTakeOverReply, People, PeopleElsewhere,
+        Ack, BeganToRead, Commits, ConnectedUsers, Deliver, GetAudience, GetCommits, GetConnectedUsers,
+        GetHotRooms, GetMovedMarkers, GetNodeStatus, Head, HotRoomsReport, Mentioned, MentionsChanged,
+        MetadataChanged, Missed, MovedMarkers, NodeStatus, OldTakeOver, OldTakeOverReply, People, PeopleElsewhere,
         PushToUsers, Recheck, Revoke, RoomOpened, RoomReplies, RoomRequests, SignOut, Spread, Subscribe,
         Subscribed, TakeOver, TakeOverReply, Typing, Unsubscribe, UserReports, ViaHome,
     },
@@ -42,7 +42,7 @@ pub struct Dependencies {
     pub(crate) heads: Arc<Heads>,
     /// What is for users.
     pub(crate) notifier: Arc<Notifier>,
-    /// Changed facts and lost rights.
+    /// Changed metadata and lost permissions.
     pub(crate) invalidator: Arc<Invalidator>,
     /// Sessions whose client is back elsewhere, or was signed out.
     pub(crate) sessions: Arc<SessionRegistry>,
@@ -108,8 +108,8 @@ impl HubInbox {
         Ok(match envelope.kind {
             RoomRequests::KIND => self.room_requests(envelope.open()?),
             Subscribe::KIND => self.subscribe(from, envelope.open()?),
-            FactsChanged::KIND => {
-                self.deps.invalidator.forget(&envelope.open::<FactsChanged>()?.facts);
+            MetadataChanged::KIND => {
+                self.deps.invalidator.forget(&envelope.open::<MetadataChanged>()?.metadata);
                 ready(self.packed(&Ack {}))
             }
             Revoke::KIND => {

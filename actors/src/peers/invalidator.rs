@@ -1,4 +1,4 @@
-//! Makes every node forget changed facts and enforce lost rights, before the change is answered.
+//! Makes every node forget changed metadata and enforce lost permissions, before the change is answered.
 //!
 //! A node that a change cannot be told to is gone, or cut off. One that is cut off finds its links broken within 4 s,
 //! and from then on believes no fact for longer than [`DISTRUST_EVERY`]: it forgets all it knows and checks its
@@ -29,13 +29,13 @@ use tokio::{
 use super::{
     Peers,
     reachability::Reachability,
-    wire::{Ack, Fact, FactsChanged},
+    wire::{Ack, MetadataChange, MetadataChanged},
 };
 use crate::{
     appender::Appenders,
-    directory::Directory,
     env::{Callbacks, Env},
     member_lists::MemberLists,
+    metadata_cache::MetadataCache,
     relay::RelayMessage,
     room::{RoomMessage, core::Rules},
     session::{SessionMessage, SessionRegistry},
@@ -62,7 +62,7 @@ pub struct Invalidator {
     pub(crate) env: Arc<Env>,
     pub(crate) peers: Peers,
     pub(crate) reachability: Arc<Reachability>,
-    pub(crate) directory: Arc<Directory>,
+    pub(crate) metadata_cache: Arc<MetadataCache>,
     pub(crate) member_lists: Arc<MemberLists>,
     pub(crate) slots: Arc<Slots>,
     pub(crate) appenders: Arc<Appenders>,
@@ -84,43 +84,45 @@ impl Default for Checks {
 }
 
 impl Invalidator {
-    /// Forgets facts that have changed, here and on every other node; returns once nobody acts on the old ones.
-    pub async fn facts_changed(&self, facts: Vec<Fact>) {
-        self.forget(&facts);
-        self.peers.request_all::<Ack>(&FactsChanged { facts }).await;
+    /// Forgets metadata that has changed, here and on every other node; returns once nobody acts on the old ones.
+    pub async fn metadata_changed(&self, metadata: Vec<MetadataChange>) {
+        self.forget(&metadata);
+        self.peers.request_all::<Ack>(&MetadataChanged { metadata }).await;
     }
 
-    /// Forgets facts here.
-    pub(super) fn forget(&self, facts: &[Fact]) {
-        let directory = &self.directory;
-        self.member_lists.facts_changed(facts);
-        for fact in facts {
-            match fact {
-                Fact::Room { room, community } => directory.forget_room(*room, *community),
-                Fact::Rules { room, archived, slow_mode_s } => {
+    /// Forgets metadata here.
+    pub(super) fn forget(&self, metadata: &[MetadataChange]) {
+        let metadata_cache = &self.metadata_cache;
+        self.member_lists.metadata_changed(metadata);
+        for changed_item in metadata {
+            match changed_item {
+                MetadataChange::Room { room, community } => metadata_cache.forget_room(*room, *community),
+                MetadataChange::Rules { room, archived, slow_mode_s } => {
                     let rules = Rules { archived: *archived, slow_mode_s: *slow_mode_s };
                     self.slots.with_room(*room, |actor| actor.cast(RoomMessage::Rules(rules)).is_ok());
                     self.callbacks.room_changed(*room);
                 }
-                Fact::Community(community) => directory.forget_community(*community),
-                Fact::User(user) => {
-                    directory.forget_user(*user);
+                MetadataChange::Community(community) => metadata_cache.forget_community(*community),
+                MetadataChange::User(user) => {
+                    metadata_cache.forget_user(*user);
                     self.callbacks.user_changed(*user);
                 }
-                Fact::Member { community, user } => directory.forget_member(*community, *user),
-                Fact::RoomMember { room, user } => directory.forget_room_member(*room, *user),
-                Fact::RoomsOfMember { rooms, user } => directory.forget_rooms_of_member(rooms, *user),
+                MetadataChange::Member { community, user } => metadata_cache.forget_member(*community, *user),
+                MetadataChange::RoomMember { room, user } => metadata_cache.forget_room_member(*room, *user),
+                MetadataChange::RoomsOfMember { rooms, user } => {
+                    metadata_cache.forget_rooms_of_member(rooms, *user)
+                }
             }
         }
-        self.syncer.facts_changed(facts);
+        self.syncer.metadata_changed(metadata);
     }
 
     fn forget_everything(&self) {
-        self.directory.forget_everything();
+        self.metadata_cache.forget_everything();
         self.syncer.everything_changed();
     }
 
-    /// Checks the followers of a relay by facts read now, and takes those out that have lost the right; `then` tells
+    /// Checks the followers of a relay by metadata read now, and takes those out that have lost the right; `then` tells
     /// the relay of a newer seq in the log.
     pub(crate) async fn check_followers(
         self: Arc<Self>,
@@ -130,10 +132,10 @@ impl Invalidator {
         then: Option<Seq>,
     ) {
         let users: Vec<UserId> = users.into_iter().collect();
-        self.directory.read_ahead(&users).await;
+        self.metadata_cache.read_ahead(&users).await;
         for user in users {
             let Ok(_turn) = self.checks.0.acquire().await else { return };
-            let access = self.directory.access(user, room).await;
+            let access = self.metadata_cache.access(user, room).await;
             if access.is_err_and(|refusal| refusal.code != ErrorCode::Unavailable) {
                 let (done, _) = oneshot::channel();
                 let _ = relay.cast(RelayMessage::Revoke { user, done });

@@ -33,9 +33,9 @@ use super::{
     wire::{Mentioned, MentionsChanged, PushToUsers, UserUpdate, ViaHome},
 };
 use crate::{
-    directory::Directory,
     env::Env,
     markers::Markers,
+    metadata_cache::MetadataCache,
     relay::RelayMessage,
     room::mentions::MentionChange,
     session::SessionRegistry,
@@ -58,7 +58,7 @@ pub struct Notifier {
     pub(crate) sessions: Arc<SessionRegistry>,
     pub(crate) markers: Arc<Markers>,
     pub(crate) first_markers: FirstMarkers,
-    pub(crate) directory: Arc<Directory>,
+    pub(crate) metadata_cache: Arc<MetadataCache>,
     pub(crate) slots: Arc<Slots>,
 }
 

@@ -1,4 +1,4 @@
-//! Which nodes cannot be reached, and whether facts are distrusted because of that.
+//! Which nodes cannot be reached, and whether metadata is distrusted because of that.
 
 use std::{
     collections::HashSet,
@@ -8,7 +8,7 @@ use std::{
 use hubbub_protocol::ids::NodeId;
 use parking_lot::Mutex;
 
-/// Rounds for which facts are distrusted after a link has changed: what happened while it was broken was told to nobody
+/// Rounds for which metadata is distrusted after a link has changed: what happened while it was broken was told to nobody
 /// here, and the far end may find the new link some moments later than this one, so one is too little.
 const DISTRUST_ROUNDS: u32 = 2;
 
@@ -17,7 +17,7 @@ const DISTRUST_ROUNDS: u32 = 2;
 pub struct Reachability {
     /// Nodes whose link is broken, of those that are members and not down.
     unreachable: Mutex<HashSet<NodeId>>,
-    /// Rounds for which facts are still distrusted though every link stands again.
+    /// Rounds for which metadata is still distrusted though every link stands again.
     rounds_left: AtomicU32,
 }
 
@@ -54,7 +54,7 @@ impl Reachability {
         self.unreachable.lock().clone()
     }
 
-    /// Whether facts are distrusted in this round.
+    /// Whether metadata is distrusted in this round.
     pub(super) fn next_round_distrusts(&self) -> bool {
         let left = self.rounds_left.load(Ordering::Acquire);
         if left == 0 && self.unreachable.lock().is_empty() {

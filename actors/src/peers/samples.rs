@@ -62,7 +62,7 @@ pub fn envelopes() -> Vec<Envelope> {
         packed(&Unsubscribe { room }),
         packed(&Deliver { room, events }),
         packed(&Head { room, head: seq }),
-        packed(&FactsChanged { facts: facts() }),
+        packed(&MetadataChanged { metadata: metadata() }),
         packed(&Revoke { users: vec![user], rooms: vec![room], community: Some(CommunityId::from_raw(2)) }),
         packed(&Ack {}),
         packed(&GetConnectedUsers { community: None }),
@@ -153,16 +153,16 @@ fn thumb() -> Emoji {
     Emoji::parse("👍").expect("an emoji")
 }
 
-fn facts() -> Vec<Fact> {
+fn metadata() -> Vec<MetadataChange> {
     let (room, user, community) = (RoomId::from_raw(5), UserId::from_raw(7), CommunityId::from_raw(2));
     vec![
-        Fact::Room { room, community: Some(community) },
-        Fact::Rules { room, archived: true, slow_mode_s: 30 },
-        Fact::Community(community),
-        Fact::User(user),
-        Fact::Member { community, user },
-        Fact::RoomMember { room, user },
-        Fact::RoomsOfMember { rooms: vec![room], user },
+        MetadataChange::Room { room, community: Some(community) },
+        MetadataChange::Rules { room, archived: true, slow_mode_s: 30 },
+        MetadataChange::Community(community),
+        MetadataChange::User(user),
+        MetadataChange::Member { community, user },
+        MetadataChange::RoomMember { room, user },
+        MetadataChange::RoomsOfMember { rooms: vec![room], user },
     ]
 }
 

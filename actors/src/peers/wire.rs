@@ -95,10 +95,10 @@ messages! {
         /// The seq.
         head: Seq,
     }
-    /// To every node: these facts have changed. Answered by [`Ack`] once they are forgotten.
-    107 FactsChanged {
-        /// The facts.
-        facts: Vec<Fact>,
+    /// To every node: this metadata has changed. Answered by [`Ack`] once they are forgotten.
+    107 MetadataChanged {
+        /// The metadata.
+        metadata: Vec<MetadataChange>,
     }
     /// To every node: hand nothing more of these rooms to these users. Answered by [`Ack`] once that is so.
     108 Revoke {
@@ -284,7 +284,7 @@ messages! {
         /// In order.
         commits: Vec<Commit>,
     }
-    /// To every node: rights may have been lost; end the subscriptions that have none. Answered by [`Ack`] once that is so.
+    /// To every node: permissions may have been lost; end the subscriptions that have none. Answered by [`Ack`] once that is so.
     137 Recheck {
         /// Where.
         scope: Scope,
@@ -311,7 +311,7 @@ messages! {
     }
 }
 
-/// The rooms in which rights may have been lost, each with its threads.
+/// The rooms in which permissions may have been lost, each with its threads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Scope {
     /// All of a community's, and its log.
@@ -337,8 +337,8 @@ pub enum Who {
 
 /// A fact that has changed in the store. New variants go to the end.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Fact {
-    /// A room's facts, and the list of its community's rooms.
+pub enum MetadataChange {
+    /// A room's metadata, and the list of its community's rooms.
     Room { room: RoomId, community: Option<CommunityId> },
     /// What a room allows.
     Rules { room: RoomId, archived: bool, slow_mode_s: u32 },

@@ -1,5 +1,5 @@
 //! Scheduled messages. One is sent with its key and only then removed, so a crash in between cannot send it twice.
-//! Rights, slow mode and automod apply at the time of sending.
+//! Permissions, slow mode and automod apply at the time of sending.
 
 use futures_util::future::join_all;
 use hubbub_protocol::{
@@ -106,7 +106,7 @@ impl Personal {
         let store = &self.env.store;
         for scheduled in due {
             let Scheduled { user, message, .. } = scheduled;
-            let sent = if self.directory.user(*user).await?.is_some_and(|account| !account.disabled) {
+            let sent = if self.metadata_cache.user(*user).await?.is_some_and(|account| !account.disabled) {
                 let post = NewPost { retry: true, ..NewPost::of(message.key, message.text.clone()) };
                 self.rooms.post(Caller::without_device(*user), message.room, post).await
             } else {

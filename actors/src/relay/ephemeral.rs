@@ -67,7 +67,7 @@ impl RelayState {
                 continue;
             }
             let mut may_know = |user: &UserId| {
-                let shared = self.deps.directory.is_known_to_share_a_community(follower.user, *user);
+                let shared = self.deps.metadata_cache.is_known_to_share_a_community(follower.user, *user);
                 unknown |= shared.is_none();
                 *user == follower.user || shared == Some(true)
             };
@@ -80,9 +80,10 @@ impl RelayState {
         if unknown {
             // It is in memory when the next push is due.
             self.typing_changed = true;
-            let (directory, people) = (self.deps.directory.clone(), self.people.keys().copied().chain(users));
+            let (metadata_cache, people) =
+                (self.deps.metadata_cache.clone(), self.people.keys().copied().chain(users));
             let people: Vec<UserId> = people.collect();
-            tokio::spawn(async move { directory.read_ahead(&people).await });
+            tokio::spawn(async move { metadata_cache.read_ahead(&people).await });
         }
     }
 

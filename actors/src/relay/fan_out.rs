@@ -101,7 +101,7 @@ impl RelayState {
             self.deps.markers.everyone_mentioned(self.room, delivery.seq, by);
         }
         if let Some(user) = delivery.former_member
-            && !self.deps.directory.is_known_to_see_unlisted(user, self.room)
+            && !self.deps.metadata_cache.is_known_to_see_unlisted(user, self.room)
         {
             // Devices that follow the room for its count alone learn of its end, too.
             let counting = self.unread.values().map(|unread| &unread.follower);

@@ -11,7 +11,7 @@ use hubbub_protocol::{
     op::Mode,
     permissions::Permissions,
 };
-use hubbub_storage::{ErrorChain, StoreError, StoredEvent, facts::Room};
+use hubbub_storage::{ErrorChain, StoreError, StoredEvent, metadata::Room};
 use ractor::ActorRef;
 use tokio::sync::oneshot;
 
@@ -26,7 +26,8 @@ impl RelayState {
     pub(super) fn follow(&mut self, pending: PendingFollower) {
         self.forget(pending.follower.session);
         // Asked here, not before: a right that is taken away from now on is followed by a `Revoke`.
-        let Some(rights) = self.deps.directory.current_permissions(&pending.follower.access, pending.follower.user)
+        let Some(permissions) =
+            self.deps.metadata_cache.current_permissions(&pending.follower.access, pending.follower.user)
         else {
             self.end_if_unused();
             return;
@@ -41,7 +42,7 @@ impl RelayState {
         };
         if after > head {
             self.read_head(pending);
-        } else if head.0 - after.0 > REPLAY_EVENTS_MAX || !rights.has(Permissions::HISTORY) {
+        } else if head.0 - after.0 > REPLAY_EVENTS_MAX || !permissions.has(Permissions::HISTORY) {
             self.admit(pending, head, None);
         } else if after == head || self.ring.front().is_some_and(|oldest| oldest.seq <= after.next()) {
             self.admit(pending, head, Some(Vec::new()));

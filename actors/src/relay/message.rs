@@ -9,14 +9,14 @@ use hubbub_protocol::{
     permissions::Permissions,
     push::Subscribed,
 };
-use hubbub_storage::{NewestMessage, StoreError, StoredEvent, facts::Room};
+use hubbub_storage::{NewestMessage, StoreError, StoredEvent, metadata::Room};
 use ractor::RpcReplyPort;
 use tokio::sync::oneshot;
 
 use super::Delivery;
 use crate::{
     connection::{Connection, Visibility},
-    directory::Access,
+    metadata_cache::Access,
     permit::Permit,
 };
 
@@ -27,7 +27,7 @@ pub struct Follower {
     pub session: SessionId,
     /// Whose it is.
     pub user: UserId,
-    /// The rights by which it follows.
+    /// The permissions by which it follows.
     pub access: Access,
     /// Where events go.
     pub connection: Arc<dyn Connection>,
@@ -81,7 +81,7 @@ pub enum RelayMessage {
     Replayed { after: Seq, read: Result<Vec<StoredEvent>, StoreError> },
     /// The newest seq on disk was read for one who knows more than the relay has heard of.
     HeadRead { session: SessionId, read: Result<Seq, StoreError> },
-    /// Tells who follows or is about to, or whether `only` does, with the room's facts; `None` if nobody does.
+    /// Tells who follows or is about to, or whether `only` does, with the room's metadata; `None` if nobody does.
     ListFollowers { only: Option<UserId>, reply: oneshot::Sender<Option<(Arc<Room>, BTreeSet<UserId>)>> },
     /// Hand nothing more to this user; answered when that is so.
     Revoke { user: UserId, done: oneshot::Sender<()> },
@@ -105,7 +105,7 @@ pub enum RelayMessage {
     ReportCost,
     /// Whether to end.
     EmptyCheck,
-    /// Judge every follower anew, by facts read now, and `then` go on to this seq.
+    /// Judge every follower anew, by metadata read now, and `then` go on to this seq.
     CheckFollowers { then: Option<Seq> },
     /// Tells how the relay stands.
     Observe(RpcReplyPort<RelayStatus>),

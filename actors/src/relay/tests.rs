@@ -17,11 +17,11 @@ async fn a_follower_judged_before_a_kick_who_arrives_after_it_is_not_let_in() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
-    let access = world.hub.directory().access(bob.user, general).await.expect("a member");
-    world.hub.communities().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    let access = world.hub.metadata_cache().access(bob.user, general).await.expect("a member");
+    world.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
 
     let (told, connection) = (Arc::new(Mutex::new(0)), world.recorder());
-    let of_ada = world.hub.directory().access(ada.user, general).await.expect("a member");
+    let of_ada = world.hub.metadata_cache().access(ada.user, general).await.expect("a member");
     for (session, caller, access) in [(1, bob, access), (2, ada, of_ada)] {
         let (user, connection) = (caller.user, connection.clone());
         let session = SessionId::from_raw(session);

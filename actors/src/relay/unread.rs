@@ -51,9 +51,9 @@ impl RelayState {
         self.news.reading = Some(std::mem::take(&mut self.news.newest));
         // It holds unless the read fails or another message is deleted meanwhile.
         self.news.is_complete = true;
-        let (directory, room, me) = (self.deps.directory.clone(), self.room, self.me.clone());
+        let (metadata_cache, room, me) = (self.deps.metadata_cache.clone(), self.room, self.me.clone());
         tokio::spawn(async move {
-            let read = directory.newest(&[room]).await.ok().and_then(|newest| newest.first().copied());
+            let read = metadata_cache.newest(&[room]).await.ok().and_then(|newest| newest.first().copied());
             let _ = me.cast(RelayMessage::NewestRead(read));
         });
     }

@@ -22,7 +22,7 @@ pub enum Verdict {
     Repeat,
 }
 
-/// Judges `change` by `user`, who has `rights` in the room, of `message` as it stands.
+/// Judges `change` by `user`, who has `permissions` in the room, of `message` as it stands.
 /// `pins` is how many pins the room has.
 ///
 /// # Errors
@@ -30,7 +30,7 @@ pub enum Verdict {
 pub fn decide(
     change: &Change,
     user: UserId,
-    rights: Permissions,
+    permissions: Permissions,
     message: &MessageState,
     pins: usize,
     now: Timestamp,
@@ -39,8 +39,8 @@ pub fn decide(
         return Err(Refusal::not_found("message"));
     }
     let (target, is_author) = (message.seq, message.by == user);
-    let may = || match needed_right(change, is_author) {
-        Some((right, what)) if !rights.has(right) => Err(Refusal::forbidden(what)),
+    let may = || match needed_permission(change, is_author) {
+        Some((right, what)) if !permissions.has(right) => Err(Refusal::forbidden(what)),
         _ => Ok(()),
     };
     Ok(Verdict::Store(match change {
@@ -65,7 +65,7 @@ pub fn decide(
             may()?;
             let parse = if message.files.is_empty() { Text::parse } else { Text::parse_caption };
             let text = parse(text.clone())?.into_string();
-            let mentions = Mentions::allowed(&text, rights);
+            let mentions = Mentions::allowed(&text, permissions);
             EventBody::MessageEdited { target, text, mentions }
         }
         Change::Delete(reason) => {
@@ -102,7 +102,7 @@ pub fn decide(
 }
 
 /// The right that a change needs, and what is forbidden to who lacks it. Nobody needs one to take back what is their own.
-const fn needed_right(change: &Change, is_author: bool) -> Option<(Permissions, &'static str)> {
+const fn needed_permission(change: &Change, is_author: bool) -> Option<(Permissions, &'static str)> {
     match change {
         Change::Edit(_) => Some((Permissions::SEND, "send here")),
         Change::Delete(_) if !is_author => Some((Permissions::MANAGE_MESSAGES, "delete messages of others")),
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_author_edits_and_others_need_a_right_to_delete() {
+    fn only_the_author_edits_and_others_need_a_permission_to_delete() {
         let message = message();
         assert_eq!(judge(Change::Edit("x".into()), BOB, &message), Err(ErrorCode::NotAuthor));
         assert_eq!(judge(Change::Edit(" ".into()), ADA, &message), Err(ErrorCode::Empty));
@@ -179,14 +179,14 @@ mod tests {
     }
 
     #[test]
-    fn pins_need_the_right_and_end_at_a_hundred() {
+    fn pins_need_the_permission_and_end_at_a_hundred() {
         let message = message();
         assert_eq!(judge(Change::Pin, ADA, &message), Err(ErrorCode::Forbidden));
-        let rights = Permissions::MEMBER | Permissions::PIN;
-        assert!(decide(&Change::Pin, ADA, rights, &message, 99, Timestamp(0)).is_ok());
-        let full = decide(&Change::Pin, ADA, rights, &message, 100, Timestamp(0)).expect_err("full");
+        let permissions = Permissions::MEMBER | Permissions::PIN;
+        assert!(decide(&Change::Pin, ADA, permissions, &message, 99, Timestamp(0)).is_ok());
+        let full = decide(&Change::Pin, ADA, permissions, &message, 100, Timestamp(0)).expect_err("full");
         assert_eq!(full.code, ErrorCode::TooManyPins);
-        assert_eq!(decide(&Change::Unpin, ADA, rights, &message, 1, Timestamp(0)), Ok(Verdict::Repeat));
+        assert_eq!(decide(&Change::Unpin, ADA, permissions, &message, 1, Timestamp(0)), Ok(Verdict::Repeat));
     }
 
     #[test]

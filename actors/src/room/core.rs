@@ -120,7 +120,7 @@ impl RoomCore {
     pub fn decide_post(
         &self,
         author: UserId,
-        rights: Permissions,
+        permissions: Permissions,
         post: &NewPost,
         now: Timestamp,
         searched: bool,
@@ -131,7 +131,7 @@ impl RoomCore {
             Seen::MaybeSince(since) if !searched => return Ok(Decision::Search(since)),
             Seen::MaybeSince(_) | Seen::Never => {}
         }
-        self.may_send(author, rights, now)?;
+        self.may_send(author, permissions, now)?;
         if let Some(refusal) = post.extras.as_ref().and_then(|extras| extras.files_refused.clone()) {
             return Err(refusal);
         }
@@ -142,25 +142,25 @@ impl RoomCore {
         if post.files.len() != post.attachments().len() {
             return Err(Refusal::not_found("file"));
         }
-        if !post.files.is_empty() && !rights.has(Permissions::ATTACH) {
+        if !post.files.is_empty() && !permissions.has(Permissions::ATTACH) {
             return Err(Refusal::forbidden("attach files here"));
         }
-        let created = content_of(post, text.into_string(), rights, now)?;
+        let created = content_of(post, text.into_string(), permissions, now)?;
         let body = EventBody::MessageCreated(Box::new(created));
         Ok(Decision::Accept(Box::new(self.event(author, Some(post.key), body, now))))
     }
 
-    fn may_send(&self, author: UserId, rights: Permissions, now: Timestamp) -> Result<(), Refusal> {
+    fn may_send(&self, author: UserId, permissions: Permissions, now: Timestamp) -> Result<(), Refusal> {
         if self.rules.archived {
             return Err(archived());
         }
-        if !rights.has(Permissions::SEND) {
+        if !permissions.has(Permissions::SEND) {
             return Err(Refusal::forbidden("send here"));
         }
         let wait_ms = u64::from(self.rules.slow_mode_s) * 1_000;
         // A time that is still to come is none of this clock's: nobody waits for it.
         let last = self.last_sent.get(&author).filter(|last| **last <= now);
-        if let Some(last) = last.filter(|_| !rights.has(Permissions::BYPASS_SLOW_MODE)) {
+        if let Some(last) = last.filter(|_| !permissions.has(Permissions::BYPASS_SLOW_MODE)) {
             let passed_ms = now.ms_since(*last);
             if passed_ms < wait_ms {
                 let message = format!("this room takes one message in {} s", self.rules.slow_mode_s);
@@ -250,12 +250,12 @@ pub(super) fn text_of(post: &NewPost) -> Result<Text, Refusal> {
 pub(super) fn content_of(
     post: &NewPost,
     text: String,
-    rights: Permissions,
+    permissions: Permissions,
     now: Timestamp,
 ) -> Result<MessageContent, Refusal> {
     let mut content = MessageContent {
         reply_to: post.reply_to,
-        mentions: Mentions::allowed(&text, rights),
+        mentions: Mentions::allowed(&text, permissions),
         text,
         ..MessageContent::default()
     };

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use crate::{
     appender::Appenders,
-    directory::Directory,
     env::Env,
     hot::HotRooms,
+    metadata_cache::MetadataCache,
     peers::{Invalidator, Notifier, queues::RequestQueues, room_links::RoomLinks},
     slots::Slots,
     tails::Tails,
@@ -21,8 +21,8 @@ pub struct Dependencies {
     pub appenders: Arc<Appenders>,
     /// Which rooms and relays are in memory.
     pub slots: Arc<Slots>,
-    /// Facts and rights.
-    pub directory: Arc<Directory>,
+    /// Metadata and permissions.
+    pub metadata_cache: Arc<MetadataCache>,
     /// The newest events, for the cache.
     pub tails: Arc<Tails>,
     /// What rooms cost.
@@ -31,7 +31,7 @@ pub struct Dependencies {
     pub queues: Arc<RequestQueues>,
     /// The way to the nodes that subscribe to a room.
     pub links: Arc<RoomLinks>,
-    /// Tells all nodes of changed facts.
+    /// Tells all nodes of changed metadata.
     pub invalidator: Arc<Invalidator>,
     /// Tells people what concerns them.
     pub notifier: Arc<Notifier>,

@@ -11,14 +11,14 @@ use hubbub_protocol::{
     rest::{ForwardMessage, Thread},
     text::Mentions,
 };
-use hubbub_storage::facts;
+use hubbub_storage::metadata;
 
 use super::{
     Change, NewPost, PostExtras, Rooms,
     json::Json,
     request::{NewThread, RoomRequest},
 };
-use crate::{answer::OrUnavailable, caller::Caller, directory::Access};
+use crate::{answer::OrUnavailable, caller::Caller, metadata_cache::Access};
 
 /// How long before a reply its copy may be dated, by the clock of another node.
 const COPY_SKEW_MS: i64 = 120_000;
@@ -30,7 +30,7 @@ impl Rooms {
         self.with_files(user, access, post).await
     }
 
-    /// Checks the rights that a post's extras need; the room checks the rest.
+    /// Checks the permissions that a post's extras need; the room checks the rest.
     async fn check_extras(&self, user: UserId, access: &Access, post: &NewPost) -> Result<(), Refusal> {
         let Some(extras) = &post.extras else { return Ok(()) };
         if extras.poll.is_some()
@@ -48,7 +48,7 @@ impl Rooms {
                 "`also_to_room` is for replies in a thread, other than polls",
             ));
         };
-        let above = self.directory().access(user, parent.room).await?;
+        let above = self.metadata_cache().access(user, parent.room).await?;
         // The copy is sent later, when nobody could be told to wait.
         let must_wait = above.room.slow_mode_s > 0 && !above.permissions.has(Permissions::BYPASS_SLOW_MODE);
         let may_attach = post.files.is_empty() || above.permissions.has(Permissions::ATTACH);
@@ -127,7 +127,7 @@ impl Rooms {
             self.shared().deps.check_title(screening, forum, &title).await?;
         }
         let seq = self.post(caller, forum, post).await?.seq;
-        let room = facts::Room { tags, ..self.new_thread(&access.room, seq, title) };
+        let room = metadata::Room { tags, ..self.new_thread(&access.room, seq, title) };
         let thread = Json::Value(Box::new(NewThread { room, is_untitled: false }));
         self.ask(forum, RoomRequest::Thread { by: caller.user, seq, thread }, Some(access)).await?.thread()
     }

@@ -15,8 +15,8 @@ use hubbub_storage::files::{File, FileUse};
 use super::{handle::Rooms, request::NewPost};
 use crate::{
     answer::{OrUnavailable, unless_refused},
-    directory::Access,
-    rights::is_published,
+    metadata_cache::Access,
+    permissions::is_published,
 };
 
 /// How long a member without the right `history` can read the files of a message that has just arrived.
@@ -93,7 +93,7 @@ impl Rooms {
             found.push(file.attachment);
         }
         if let Some(community) = access.room.community {
-            let policy = self.directory().policy(community).await?;
+            let policy = self.metadata_cache().policy(community).await?;
             found.iter().try_for_each(|file| policy.policy.file_rules.admit(file))?;
         }
         self.check_room_for(access, found.iter().map(|file| file.size).sum()).await?;
@@ -129,7 +129,9 @@ impl Rooms {
 
     async fn may_read_one(&self, user: UserId, uses: &[FileUse]) -> Result<bool, Refusal> {
         for used in uses {
-            let Some(access) = unless_refused(self.directory().access(user, used.room).await)? else { continue };
+            let Some(access) = unless_refused(self.metadata_cache().access(user, used.room).await)? else {
+                continue;
+            };
             if access.permissions.has(Permissions::HISTORY) || self.env().now().ms_since(used.ts) < LIVE_MS {
                 return Ok(true);
             }
@@ -151,10 +153,14 @@ impl Rooms {
     }
 
     async fn is_published(&self, room: RoomId) -> Result<bool, Refusal> {
-        let Some(room) = self.directory().room(room).await? else { return Ok(false) };
-        let above = self.directory().above(&room).await?;
+        let Some(room) = self.metadata_cache().room(room).await? else { return Ok(false) };
+        let above = self.metadata_cache().above(&room).await?;
         let Some(community) = above.community else { return Ok(false) };
-        Ok(self.directory().community(community).await?.is_some_and(|community| is_published(&above, &community)))
+        Ok(self
+            .metadata_cache()
+            .community(community)
+            .await?
+            .is_some_and(|community| is_published(&above, &community)))
     }
 
     /// Appends an event for each message of this node's rooms whose file has reached another state.

@@ -21,7 +21,7 @@ use hubbub_protocol::{
     room::{Parent, RoomKind},
     thread_title,
 };
-use hubbub_storage::{Effect, Store, facts};
+use hubbub_storage::{Effect, Store, metadata};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
@@ -34,11 +34,11 @@ use super::{
 use crate::{
     answer::{Answer, OrUnavailable as _, unavailable},
     caller::Caller,
-    directory::{Access, Directory},
     env::Env,
     local_shards::LocalShards,
     markers::Markers,
-    peers::{Fact, Peers},
+    metadata_cache::{Access, MetadataCache},
+    peers::{MetadataChange, Peers},
     supervision::Supervisors,
 };
 
@@ -99,8 +99,8 @@ impl Rooms {
         &*self.0.deps.env.store
     }
 
-    pub(super) fn directory(&self) -> &Directory {
-        &self.0.deps.directory
+    pub(super) fn metadata_cache(&self) -> &MetadataCache {
+        &self.0.deps.metadata_cache
     }
 
     /// Whether this node orders a room.
@@ -121,7 +121,7 @@ impl Rooms {
     }
 
     async fn access(&self, caller: Caller, room: RoomId) -> Result<Access, Refusal> {
-        self.directory().access(caller.user, room).await
+        self.metadata_cache().access(caller.user, room).await
     }
 
     /// Sends a message; `answer` is given once it is on disk. Two calls that are awaited one after
@@ -188,7 +188,7 @@ impl Rooms {
     /// An edit may change a thread's title, and the room's actor cannot wait for the names in it to be loaded.
     async fn read_names_for(&self, request: &RoomRequest) {
         if let RoomRequest::Change { change: Change::Edit(text), .. } = request {
-            self.directory().read_names(text).await;
+            self.metadata_cache().read_names(text).await;
         }
     }
 
@@ -276,21 +276,22 @@ impl Rooms {
         }
         let is_untitled = title.is_none();
         if is_untitled {
-            self.directory().read_names(&message.text).await;
+            self.metadata_cache().read_names(&message.text).await;
         }
-        let beginning = || thread_title::title_of(&message.text, |named| self.directory().cached_name(room, named));
+        let beginning =
+            || thread_title::title_of(&message.text, |named| self.metadata_cache().cached_name(room, named));
         let thread = self.new_thread(&access.room, seq, title.unwrap_or_else(beginning));
         let thread = NewThread { room: thread, is_untitled };
         let request = RoomRequest::Thread { by: caller.user, seq, thread: Json::Value(Box::new(thread)) };
         self.ask(room, request, Some(access)).await?.thread()
     }
 
-    /// The facts for a new thread on message `seq` of `room`.
+    /// The metadata for a new thread on message `seq` of `room`.
     #[must_use]
-    pub fn new_thread(&self, room: &facts::Room, seq: Seq, title: String) -> facts::Room {
-        facts::Room {
+    pub fn new_thread(&self, room: &metadata::Room, seq: Seq, title: String) -> metadata::Room {
+        metadata::Room {
             parent: Some(Parent { room: room.id, seq }),
-            ..facts::Room::new(
+            ..metadata::Room::new(
                 RoomId::from_raw(self.env().next_id()),
                 room.community,
                 RoomKind::Thread,
@@ -314,7 +315,7 @@ impl Rooms {
     /// Moves the caller's read marker on this node; returns the new position if it moved.
     pub(crate) async fn move_marker(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Option<Seq>, Refusal> {
         self.access(caller, room).await?;
-        let seq = self.directory().heads.at_most_head(room, seq).await?;
+        let seq = self.metadata_cache().heads.at_most_head(room, seq).await?;
         Ok(self.0.markers.read(caller.user, room, seq).then_some(seq))
     }
 
@@ -323,10 +324,10 @@ impl Rooms {
     /// # Errors
     /// `unavailable`.
     pub async fn head(&self, room: RoomId) -> Result<Seq, Refusal> {
-        Ok(self.directory().heads(&[room]).await?.first().copied().unwrap_or_default())
+        Ok(self.metadata_cache().heads(&[room]).await?.first().copied().unwrap_or_default())
     }
 
-    /// Atomically stores an event that the caller has validated, together with its facts.
+    /// Atomically stores an event that the caller has validated, together with its metadata.
     ///
     /// # Errors
     /// `busy`, `unavailable`.
@@ -351,7 +352,7 @@ impl Rooms {
         self.ask(room, request, None).await?.seq()
     }
 
-    /// Atomically stores archive events and their facts. `build` creates them given the first event's seq, which is
+    /// Atomically stores archive events and their metadata. `build` creates them given the first event's seq, which is
     /// also returned.
     ///
     /// # Errors
@@ -365,12 +366,12 @@ impl Rooms {
     }
 
     /// Call after the settings of a room or its parent have changed.
-    pub async fn settings_changed(&self, room: &facts::Room) {
+    pub async fn settings_changed(&self, room: &metadata::Room) {
         // If this read fails, the value is read when the room is next loaded.
-        let archived = self.directory().is_archived(room).await.unwrap_or(room.archived);
-        let facts = Fact::Room { room: room.id, community: room.community };
-        let rules = Fact::Rules { room: room.id, archived, slow_mode_s: room.slow_mode_s };
-        self.0.deps.invalidator.facts_changed(vec![facts, rules]).await;
+        let archived = self.metadata_cache().is_archived(room).await.unwrap_or(room.archived);
+        let metadata = MetadataChange::Room { room: room.id, community: room.community };
+        let rules = MetadataChange::Rules { room: room.id, archived, slow_mode_s: room.slow_mode_s };
+        self.0.deps.invalidator.metadata_changed(vec![metadata, rules]).await;
     }
 }
 

@@ -51,7 +51,7 @@ impl MentionChange {
         (mention_change.before != mention_change.after).then_some(mention_change)
     }
 
-    /// Mentions are facts beside the log, so that unread counts need not read texts.
+    /// Mentions are metadata beside the log, so that unread counts need not read texts.
     pub fn effects(&self) -> impl Iterator<Item = Effect> {
         let room = self.room;
         let gone = self.before.iter().filter(|mention| !self.after.contains(mention));

@@ -14,14 +14,16 @@ use super::{
     keys::KeyWindow,
     request::{RoomReply, RoomRequest},
 };
-use crate::{answer::Answer, claims::Claims, directory::Access, meter::Stamp, permit::Permit, relay::RelayMessage};
+use crate::{
+    answer::Answer, claims::Claims, metadata_cache::Access, meter::Stamp, permit::Permit, relay::RelayMessage,
+};
 
 /// A request at the room that carries it out.
 #[derive(Debug)]
 pub struct PendingRequest {
     /// What is asked.
     pub request: RoomRequest,
-    /// The author's rights, if they were read before.
+    /// The author's permissions, if they were read before.
     pub access: Option<Access>,
     /// Given once it is on disk, or refused.
     pub answer: Answer<RoomReply>,
@@ -43,7 +45,7 @@ pub enum RoomMessage {
     Loaded(Box<Result<Loaded, LoadError>>, Option<Rules>),
     /// The log was searched for the key of the author's oldest waiting post.
     KeySearched { author: UserId, found: Result<Option<RecentKey>, StoreError> },
-    /// The rights of the author of the oldest waiting post were read.
+    /// The permissions of the author of the oldest waiting post were read.
     AccessRead { author: UserId, key_searched: bool, access: Box<Result<Access, Refusal>> },
     /// A message that requests are about was read, and the pins.
     MessageRead { seq: Seq, read: Box<Result<MessageRead, StoreError>> },

@@ -31,7 +31,7 @@ const EDITS_MAX: usize = 100;
 
 impl Rooms {
     async fn may_read(&self, caller: Caller, room: RoomId) -> Result<(), Refusal> {
-        let access = self.directory().access(caller.user, room).await?;
+        let access = self.metadata_cache().access(caller.user, room).await?;
         if access.permissions.has(Permissions::HISTORY) {
             Ok(())
         } else {
@@ -73,7 +73,7 @@ impl Rooms {
         let mentioned = messages.iter().flat_map(|message| message.mentions.users.iter().copied());
         let mut seen = HashSet::new();
         let people = authors.chain(mentioned).filter(|user| seen.insert(*user)).take(USERS_MAX);
-        let found = join_all(people.map(|user| self.directory().user(user))).await;
+        let found = join_all(people.map(|user| self.metadata_cache().user(user))).await;
         found.into_iter().filter_map(|user| Some(user_brief(&*user.ok()??))).collect()
     }
 
@@ -168,7 +168,7 @@ impl Rooms {
         emoji: &Emoji,
     ) -> Result<Vec<UserId>, Refusal> {
         let mut state = self.state(caller, room, seq).await?;
-        Claims::in_messages(self.directory(), std::slice::from_ref(&state)).await.apply(&mut state);
+        Claims::in_messages(self.metadata_cache(), std::slice::from_ref(&state)).await.apply(&mut state);
         let emoji = state.as_reacted(emoji).clone();
         let reacted = state.reactions.into_iter().find(|reacted| reacted.emoji == emoji);
         Ok(reacted.map(|reacted| reacted.users).unwrap_or_default())
@@ -201,13 +201,13 @@ impl Rooms {
             if threads.is_empty() { Vec::new() } else { self.store().counts(&threads).await.or_unavailable()? };
         let counts: std::collections::HashMap<_, _> = threads.into_iter().zip(counts).collect();
         let mut seen = Vec::with_capacity(states.len());
-        let claims = Claims::in_messages(self.directory(), &states).await;
+        let claims = Claims::in_messages(self.metadata_cache(), &states).await;
         for mut state in states {
             claims.apply(&mut state);
             let mut thread = None;
             if let Some((room, title)) = state.thread.clone() {
-                let facts = self.directory().room(room).await?;
-                let title = facts.map_or(title, |facts| facts.name.clone());
+                let metadata = self.metadata_cache().room(room).await?;
+                let title = metadata.map_or(title, |metadata| metadata.name.clone());
                 let (replies, last_ts) = counts.get(&room).copied().unwrap_or_default();
                 thread = Some(ThreadSummary { room, title, replies, last_ts });
             }

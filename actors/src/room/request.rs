@@ -21,7 +21,7 @@ use hubbub_protocol::{
     rest::{Changed, Sent, Thread},
     time::Timestamp,
 };
-use hubbub_storage::{Effect, facts, jobs::Job};
+use hubbub_storage::{Effect, jobs::Job, metadata};
 use serde::{Deserialize, Serialize};
 
 use super::json::{AsJson, Json};
@@ -36,7 +36,7 @@ pub enum RoomRequest {
     Change { caller: Caller, seq: Seq, change: Change },
     /// Start a thread from a message, or return the existing one.
     Thread { by: UserId, seq: Seq, thread: Json<Box<NewThread>> },
-    /// Store an event that was validated elsewhere, with its facts.
+    /// Store an event that was validated elsewhere, with its metadata.
     Record { record: Json<Record>, effects: Json<Vec<Effect>> },
     /// Store archive events starting at seq `first`, or refuse with `busy`. With no events, only return the next
     /// seq.
@@ -122,9 +122,9 @@ impl PostExtras {
 /// A thread on its way to the room of its message. Sent as the JSON of its room, which earlier releases can read.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct NewThread {
-    /// Its facts.
+    /// Its metadata.
     #[serde(flatten)]
-    pub room: facts::Room,
+    pub room: metadata::Room,
     /// Whether its name was taken from the message, which may be edited before the thread arrives.
     #[serde(default)]
     pub is_untitled: bool,
@@ -192,7 +192,7 @@ pub struct ImportedEvent {
 
 type Build = dyn Fn(Seq) -> (Vec<ImportedEvent>, Vec<Effect>) + Send + Sync;
 
-/// Builds an archive's events and their facts, given the first event's seq.
+/// Builds an archive's events and their metadata, given the first event's seq.
 #[derive(Clone)]
 pub struct ImportBuilder(Arc<Build>);
 

@@ -1,4 +1,4 @@
-//! What follows from an event: facts that are stored with it, and what is done once it is on disk.
+//! What follows from an event: metadata that is stored with it, and what is done once it is on disk.
 
 use hubbub_protocol::{
     attachment::Attachment,
@@ -48,7 +48,7 @@ impl SideEffects {
         }
     }
 
-    /// The facts that are stored with the event.
+    /// The metadata that is stored with the event.
     pub fn to_store(&self) -> impl Iterator<Item = Effect> {
         let renamed = self.renamed_thread.iter().flat_map(|renamed| renamed.effects.iter().cloned());
         self.mention_change.iter().flat_map(MentionChange::effects).chain(renamed)

@@ -1,17 +1,17 @@
 //! Resume hints: what a session followed when that was last saved, so that a node to which its client comes back can
-//! read the facts of those rooms while it still asks who has the session.
+//! read the metadata of those rooms while it still asks who has the session.
 //!
 //! # Invariants
 //!
 //! * A hint is never what a session is restored from: that is with the node that has the session, or in the store. A
-//!   hint that is old names rooms whose facts are read in vain, or not early.
-//! * The facts themselves come from the store, and rights are judged by them.
+//!   hint that is old names rooms whose metadata is read in vain, or not early.
+//! * The metadata themselves come from the store, and permissions are judged by them.
 
 use std::collections::HashMap;
 
 use bytes::Bytes;
 use hubbub_protocol::ids::SessionId;
-use hubbub_storage::{Hint, HintCache, facts::ResumeState};
+use hubbub_storage::{Hint, HintCache, metadata::ResumeState};
 use parking_lot::Mutex;
 
 /// Hints that wait to be put: at about 500 bytes each, 5 MB. Past it the newest are left out.

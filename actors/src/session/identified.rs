@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{frame::Frame, ids::Seq, permissions::Permissions, push::RoomState, rest::User};
-use hubbub_storage::facts::{Community, Room};
+use hubbub_storage::metadata::{Community, Room};
 use serde::Serialize;
 
 use crate::briefs::community_brief;
@@ -23,7 +23,7 @@ pub(super) struct Identified {
     /// The session's token.
     pub(super) session: String,
     pub(super) user: User,
-    /// The user's communities, with the user's rights in each.
+    /// The user's communities, with the user's permissions in each.
     pub(super) communities: Vec<(Arc<Community>, Permissions)>,
     /// The rooms the user sees, and their newest seq.
     pub(super) rooms: Vec<(Arc<Room>, Seq)>,
@@ -76,8 +76,8 @@ impl Identified {
         let mut text = Text(Vec::with_capacity(REST_BYTES + ROOM_BYTES * self.rooms.len()));
         text.put(r#"{"re":"#).value(&re);
         text.put(r#","ok":{"session":"#).value(&self.session).put(r#","user":"#).value(&self.user);
-        text.put(r#","communities":"#).list(&self.communities, |text, (community, rights)| {
-            text.value(&community_brief(community, *rights));
+        text.put(r#","communities":"#).list(&self.communities, |text, (community, permissions)| {
+            text.value(&community_brief(community, *permissions));
         });
         let rooms = self.rooms.iter().zip(&self.markers);
         text.put(r#","rooms":"#).list(rooms, |text, ((room, head), marker)| text.room(room, *head, *marker));

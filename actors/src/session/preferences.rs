@@ -6,7 +6,7 @@ use futures_util::FutureExt as _;
 use hubbub_protocol::{error::Refusal, ids::UserId, rest::RoomNotificationLevel, sync::Preferences};
 use hubbub_storage::{
     BatchLoader, StoreError,
-    facts::User,
+    metadata::User,
     notifications::ChosenLevel,
     preferences::{PreferenceLimits, StoredPreferences},
 };

@@ -23,10 +23,10 @@ use super::{
 use crate::{
     answer::{Answer, OrUnavailable, busy},
     connection::Connection,
-    directory::Access,
     heads::table::Activity,
     markers::read_up_to,
-    peers::Fact,
+    metadata_cache::Access,
+    peers::MetadataChange,
     relay::{Follower, Subscription},
     room::{Change, NewPost, PostExtras, Rooms},
     user::UserMessage,
@@ -73,7 +73,7 @@ impl SessionState {
                 connection.reply(Frame::ok(id, &Empty {}));
             }
             Op::Typing { room } => {
-                let typed = self.deps.directory.access(caller.user, room).await.map(|access| {
+                let typed = self.deps.metadata_cache.access(caller.user, room).await.map(|access| {
                     if access.permissions.has(Permissions::SEND) {
                         self.deps.relays.typing(room, caller.user);
                     }
@@ -123,9 +123,9 @@ impl SessionState {
     /// Stores whether the user is invisible, so that the next connection does not show them for a moment.
     async fn keep_invisible(&self, invisible: bool) -> Result<(), Refusal> {
         let (deps, user) = (&self.deps, self.caller.user);
-        if deps.directory.user(user).await?.is_some_and(|account| account.invisible != invisible) {
+        if deps.metadata_cache.user(user).await?.is_some_and(|account| account.invisible != invisible) {
             deps.env.store.set_invisible(user, invisible).await.or_unavailable()?;
-            deps.invalidator.facts_changed(vec![Fact::User(user)]).await;
+            deps.invalidator.metadata_changed(vec![MetadataChange::User(user)]).await;
         }
         Ok(())
     }
@@ -176,22 +176,23 @@ impl SessionState {
         after: Option<Seq>,
         mode: Mode,
     ) -> Result<(), Refusal> {
-        let access = self.deps.directory.access(self.caller.user, room).await?;
+        let access = self.deps.metadata_cache.access(self.caller.user, room).await?;
         if self.snapshot.rooms.len() >= SUBSCRIPTIONS_MAX && !self.snapshot.rooms.contains_key(&room) {
             let message = format!("a session follows at most {SUBSCRIPTIONS_MAX} rooms");
             return Err(Refusal::new(ErrorCode::TooLarge, message));
         }
-        let members = self.deps.directory.member_count(&access.room).await?;
+        let members = self.deps.metadata_cache.member_count(&access.room).await?;
         let marker = self.deps.markers.of(self.caller.user, room);
         // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened or was never read.
-        let heads = &self.deps.directory.heads;
+        let heads = &self.deps.metadata_cache.heads;
         let without_news = match mode {
             Mode::Live => self.without_news(heads.activity(&[room]).await, marker),
             Mode::Unread if marker.0 == Seq(0) => self.end_of_import(room, marker).await,
             Mode::Unread => marker.0,
         };
         let permissions = access.permissions;
-        let may_count = self.deps.directory.may_count_people(self.caller.user, &access.room).await.unwrap_or(false);
+        let may_count =
+            self.deps.metadata_cache.may_count_people(self.caller.user, &access.room).await.unwrap_or(false);
         let answer: Answer<Subscribed> = answer_to(connection.clone(), id);
         let reply = move |begun: Subscription| {
             // Alone, as far as they may know.
@@ -219,7 +220,7 @@ impl SessionState {
 
     /// The same for a room that has messages, which may all be imported; otherwise the marker.
     async fn end_of_import(&self, room: RoomId, marker: (Seq, u64)) -> Seq {
-        let end = self.without_news(self.deps.directory.heads.recent_activity(&[room]).await, marker);
+        let end = self.without_news(self.deps.metadata_cache.heads.recent_activity(&[room]).await, marker);
         if end == marker.0 {
             return end;
         }

@@ -81,12 +81,12 @@ impl SessionState {
         let rooms: Vec<(RoomId, Mode)> = self.snapshot.rooms.iter().map(|(room, mode)| (*room, *mode)).collect();
         let ids: Vec<RoomId> =
             rooms.iter().map(|(room, _)| *room).filter(|room| cursors.contains_key(room)).collect();
-        let heads = self.deps.directory.heads.recent_heads(&ids).await.unwrap_or_default();
+        let heads = self.deps.metadata_cache.heads.recent_heads(&ids).await.unwrap_or_default();
         let heads: BTreeMap<RoomId, Seq> = ids.into_iter().zip(heads).collect();
         let mut budget = RESUME_EVENTS_MAX;
         let mut all = Vec::with_capacity(rooms.len());
         for (room, mode) in rooms {
-            let Ok(access) = self.deps.directory.access(self.caller.user, room).await else {
+            let Ok(access) = self.deps.metadata_cache.access(self.caller.user, room).await else {
                 Arc::make_mut(&mut self.snapshot.rooms).remove(&room);
                 continue;
             };
@@ -123,7 +123,7 @@ impl SessionState {
         let further: Vec<_> = marked.filter(|(_, head, (read, _))| head > read).collect();
         let rooms: Vec<RoomId> = further.iter().map(|(room, ..)| *room).collect();
         // Without an answer of the store, their heads alone are told.
-        let newest = self.deps.directory.newest(&rooms).await.unwrap_or_default();
+        let newest = self.deps.metadata_cache.newest(&rooms).await.unwrap_or_default();
         let push = |((room, head, marker), newest): ((RoomId, Seq, (Seq, u64)), NewestMessage)| {
             if markers::read_up_to(user, marker, head, newest) < head {
                 Push::Unread { room, head, mentions: marker.1 }

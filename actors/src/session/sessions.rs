@@ -188,16 +188,16 @@ impl Sessions {
         caller: Caller,
         intents: Intents,
     ) -> Result<Identified, Refusal> {
-        let directory = &self.deps.directory;
-        let user = directory.user(caller.user).await?.ok_or_else(|| Refusal::not_found("user"))?;
+        let metadata_cache = &self.deps.metadata_cache;
+        let user = metadata_cache.user(caller.user).await?.ok_or_else(|| Refusal::not_found("user"))?;
         arrival.load().await?;
         let threads = threads::with_mentions(&self.deps, caller.user).await?;
         let (mut communities, mut rooms, mut markers) = (Vec::new(), Vec::new(), Vec::new());
         if !intents.has(Intents::SYNC) {
-            communities = directory.communities_with_rights(caller.user).await?;
-            let visible = directory.visible_rooms(caller.user).await?;
+            communities = metadata_cache.communities_with_permissions(caller.user).await?;
+            let visible = metadata_cache.visible_rooms(caller.user).await?;
             let ids: Vec<RoomId> = visible.iter().map(|room| room.id).collect();
-            let activity = directory.heads.activity(&ids).await?;
+            let activity = metadata_cache.heads.activity(&ids).await?;
             markers = self.deps.markers.of_all(caller.user, ids.into_iter());
             for (marker, room) in markers.iter_mut().zip(&activity) {
                 marker.0 = markers::read_up_to(caller.user, *marker, room.head, room.newest);

@@ -16,7 +16,7 @@ use hubbub_protocol::{
     op::Mode,
     time::Timestamp,
 };
-use hubbub_storage::{BatchLoadError, BatchLoader, Hint, StoreError, facts::ResumeState};
+use hubbub_storage::{BatchLoadError, BatchLoader, Hint, StoreError, metadata::ResumeState};
 use parking_lot::Mutex;
 
 use super::{hints::Hints, snapshot::Snapshot};

@@ -8,7 +8,7 @@ use hubbub_protocol::{
     ids::{RoomId, UserId},
     push::RoomState,
 };
-use hubbub_storage::facts::Room;
+use hubbub_storage::metadata::Room;
 
 use super::Dependencies;
 use crate::answer::unless_refused;
@@ -29,7 +29,7 @@ pub(super) async fn unread(
     user: UserId,
     threads: &[RoomId],
 ) -> Result<Vec<RoomState>, Refusal> {
-    let newest = deps.directory.newest(threads).await?;
+    let newest = deps.metadata_cache.newest(threads).await?;
     let markers = deps.markers.of_all(user, threads.iter().copied());
     let all = threads.iter().zip(newest).zip(markers);
     let unread = all.filter(|((_, newest), (read, _))| newest.for_reader(user) > *read);
@@ -40,14 +40,14 @@ pub(super) async fn unread(
 async fn states(deps: &Dependencies, user: UserId, rooms: Vec<RoomId>) -> Result<Vec<RoomState>, Refusal> {
     let mut threads: Vec<Arc<Room>> = Vec::new();
     for room in rooms {
-        let access = unless_refused(deps.directory.access(user, room).await)?;
+        let access = unless_refused(deps.metadata_cache.access(user, room).await)?;
         threads.extend(access.map(|access| access.room).filter(|room| room.parent.is_some()));
         if threads.len() == THREADS_MAX {
             break;
         }
     }
     let ids: Vec<RoomId> = threads.iter().map(|thread| thread.id).collect();
-    let heads = deps.directory.heads(&ids).await?;
+    let heads = deps.metadata_cache.heads(&ids).await?;
     let markers = deps.markers.of_all(user, ids.into_iter());
     let states = threads.iter().zip(heads).zip(markers).map(|((thread, head), (read, mentions))| RoomState {
         room: thread.id,

@@ -28,18 +28,18 @@ impl SessionState {
         let (users, member_list) = match watched {
             WatchTarget::Users(users) => (users, None),
             WatchTarget::UsersAndList { users, room } => {
-                self.deps.directory.access(self.caller.user, room).await?;
+                self.deps.metadata_cache.access(self.caller.user, room).await?;
                 (users, Some((self.deps.member_lists.of_room(room).await?, room)))
             }
             WatchTarget::Members { room, from, to } => {
-                self.deps.directory.access(self.caller.user, room).await?;
+                self.deps.metadata_cache.access(self.caller.user, room).await?;
                 let lists = &self.deps.member_lists;
                 let of_room = lists.of_room(room).await?;
                 (lists.window(of_room.current, from, to).await?, Some((of_room, room)))
             }
         };
-        let version = self.deps.directory.version();
-        self.deps.directory.read_ahead(&users).await;
+        let version = self.deps.metadata_cache.version();
+        self.deps.metadata_cache.read_ahead(&users).await;
         let mut watched = Vec::with_capacity(users.len());
         for user in users {
             if !watched.contains(&user) && self.may_watch(user).await? {
@@ -49,7 +49,7 @@ impl SessionState {
         self.watch_members(member_list, connection);
         // A recheck since the check above has not found this session among the watchers.
         if let Some((_, room)) = self.member_list
-            && let Err(refusal) = self.deps.directory.access(self.caller.user, room).await
+            && let Err(refusal) = self.deps.metadata_cache.access(self.caller.user, room).await
         {
             self.unwatch_members();
             return Err(refusal);
@@ -63,7 +63,7 @@ impl SessionState {
         if self.visibility.is_hidden() {
             self.pause_watching();
         }
-        if self.deps.directory.version() != version {
+        if self.deps.metadata_cache.version() != version {
             // Somebody may have left after the check above, and before this session was among their watchers.
             self.stop_watching_strangers().await;
             presences.retain(|presence| self.watched.contains(&presence.user));
@@ -106,7 +106,7 @@ impl SessionState {
     }
 
     async fn may_watch(&self, user: UserId) -> Result<bool, Refusal> {
-        Ok(user == self.caller.user || self.deps.directory.share_a_community(self.caller.user, user).await?)
+        Ok(user == self.caller.user || self.deps.metadata_cache.share_a_community(self.caller.user, user).await?)
     }
 
     /// The user has lost these rooms, and the community if one is named: nothing more of them is told.
@@ -116,7 +116,7 @@ impl SessionState {
         for room in self.snapshot.rooms.clone().keys() {
             let is_refused = |refusal: Refusal| refusal.code != ErrorCode::Unavailable;
             if rooms.contains(room)
-                || self.deps.directory.access(self.caller.user, *room).await.is_err_and(is_refused)
+                || self.deps.metadata_cache.access(self.caller.user, *room).await.is_err_and(is_refused)
             {
                 lost.push(*room);
             }

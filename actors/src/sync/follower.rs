@@ -68,7 +68,7 @@ pub(super) struct Follower {
     /// Tells it from a later follower in the same slot.
     pub(super) serial: u64,
     pub(super) views: Vec<Arc<View>>,
-    /// Whether facts have changed since `views` were built. It then gets no badge, as it may have lost the room.
+    /// Whether metadata has changed since `views` were built. It then gets no badge, as it may have lost the room.
     pub(super) is_stale: bool,
     pub(super) expires_at: Option<Timestamp>,
     pub(super) mentions: Vec<ToldMentions>,

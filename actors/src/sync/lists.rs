@@ -1,4 +1,4 @@
-//! Gives followers their views: the first ones with the answer to `sync`, and new ones after facts have changed.
+//! Gives followers their views: the first ones with the answer to `sync`, and new ones after metadata has changed.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -28,9 +28,9 @@ use crate::{
     heads::table::Activity,
 };
 
-/// How often `sync` builds views while their facts keep changing, before it answers `busy`.
+/// How often `sync` builds views while their metadata keep changing, before it answers `busy`.
 const TRIES_MAX: usize = 20;
-/// Followers whose facts are read together.
+/// Followers whose metadata is read together.
 const REFRESHED_AT_ONCE: usize = 256;
 /// The pause after a failed read or a full connection, and how late the end of a timeout may be pushed.
 const RETRY_AFTER: Duration = Duration::from_millis(500);
@@ -85,7 +85,7 @@ impl Shared {
         for community in
             new.views.iter().filter(|view| counterpart(old, view).is_none()).filter_map(|view| view.community())
         {
-            member_counts.insert(community, self.directory.community_member_count(community).await?);
+            member_counts.insert(community, self.metadata_cache.community_member_count(community).await?);
         }
         Ok(Loaded { user, began, new, activity: gained.into_iter().zip(activity).collect(), member_counts })
     }

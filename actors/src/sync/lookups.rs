@@ -18,7 +18,7 @@ const RETRY_AFTER: Duration = Duration::from_millis(500);
 impl Shared {
     /// Those of `rooms` that are threads.
     pub(super) async fn threads(&self, rooms: &[RoomId]) -> Result<Vec<Thread>, Refusal> {
-        let found = try_join_all(rooms.iter().map(|room| self.directory.room(*room))).await?;
+        let found = try_join_all(rooms.iter().map(|room| self.metadata_cache.room(*room))).await?;
         let (ids, parents): (Vec<RoomId>, Vec<RoomId>) =
             found.into_iter().flatten().filter_map(|room| Some((room.id, room.parent?.room))).unzip();
         let activity = self.heads.recent_activity(&ids).await?;
@@ -39,7 +39,7 @@ impl Shared {
             sleep(RETRY_AFTER).await;
             let lookups = &mut self.state.lock().lookups;
             lookups.activity.extend(wanted.activity);
-            lookups.facts.extend(wanted.facts);
+            lookups.metadata.extend(wanted.metadata);
             wanted.mentions.into_iter().for_each(|(of, seq)| _ = lookups.mentions.entry(of).or_insert(seq));
             self.has_lookups.notify_one();
         }
@@ -49,7 +49,7 @@ impl Shared {
         // What is read comes back as a change.
         self.heads.recent_activity(&wanted.activity.iter().copied().collect::<Vec<_>>()).await?;
         self.changes.rooms(wanted.activity.iter().copied());
-        self.read_facts(&wanted.facts).await?;
+        self.read_metadata(&wanted.metadata).await?;
 
         let rooms: HashSet<RoomId> = wanted.mentions.keys().map(|(_, room)| *room).collect();
         let mut threads = self.threads(&Vec::from_iter(rooms)).await?;
@@ -65,15 +65,15 @@ impl Shared {
     }
 
     /// Finds out what rooms in no list are: somebody may see them now, or they were threads with mentions.
-    async fn read_facts(&self, rooms: &HashSet<RoomId>) -> Result<(), Refusal> {
-        let found = try_join_all(rooms.iter().map(|room| self.directory.room(*room))).await?;
+    async fn read_metadata(&self, rooms: &HashSet<RoomId>) -> Result<(), Refusal> {
+        let found = try_join_all(rooms.iter().map(|room| self.metadata_cache.room(*room))).await?;
         let gone: HashSet<RoomId> =
             rooms.iter().zip(&found).filter(|(_, room)| room.is_none()).map(|(id, _)| *id).collect();
         let listed = || found.iter().flatten().filter(|room| room.parent.is_none());
         let communities: HashSet<_> = listed().filter_map(|room| room.community).collect();
         let conversations: Vec<RoomId> =
             listed().filter(|room| room.community.is_none()).map(|room| room.id).collect();
-        let people = self.directory.people_of(&conversations).await?;
+        let people = self.metadata_cache.people_of(&conversations).await?;
 
         let state = &mut *self.state.lock();
         communities.into_iter().for_each(|community| state.community_changed(community));

@@ -1,4 +1,4 @@
-//! What the tasks of [`super::Syncer`] share, and how changed facts make followers stale.
+//! What the tasks of [`super::Syncer`] share, and how changed metadata make followers stale.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -16,7 +16,8 @@ use super::{
     views::Views,
 };
 use crate::{
-    badge_changes::BadgeChanges, directory::Directory, env::Env, heads::Heads, markers::Markers, peers::wire::Fact,
+    badge_changes::BadgeChanges, env::Env, heads::Heads, markers::Markers, metadata_cache::MetadataCache,
+    peers::wire::MetadataChange,
 };
 
 /// What has to be read before followers can be told.
@@ -26,8 +27,8 @@ pub(super) struct Lookups {
     pub(super) activity: HashSet<RoomId>,
     /// Rooms in no list whose mentions have changed, for whom, and by which event. Most are threads.
     pub(super) mentions: HashMap<(Option<UserId>, RoomId), Seq>,
-    /// Rooms in no list whose facts have changed: new ones, hidden ones and threads.
-    pub(super) facts: HashSet<RoomId>,
+    /// Rooms in no list whose metadata has changed: new ones, hidden ones and threads.
+    pub(super) metadata: HashSet<RoomId>,
 }
 
 /// Everything under the one lock.
@@ -42,7 +43,7 @@ pub(super) struct State {
 #[derive(Debug)]
 pub(super) struct Shared {
     pub(super) env: Arc<Env>,
-    pub(super) directory: Arc<Directory>,
+    pub(super) metadata_cache: Arc<MetadataCache>,
     pub(super) heads: Arc<Heads>,
     pub(super) markers: Arc<Markers>,
     pub(super) changes: Arc<BadgeChanges>,
@@ -75,33 +76,35 @@ impl State {
         self.followers.make_stale(slots);
     }
 
-    pub(super) fn fact_changed(&mut self, fact: &Fact) {
-        match *fact {
-            Fact::Community(community) => self.community_changed(community),
-            Fact::Room { room, community: Some(community) } if self.followers.audiences.contains_key(&room) => {
+    pub(super) fn changed_metadata(&mut self, changed_item: &MetadataChange) {
+        match *changed_item {
+            MetadataChange::Community(community) => self.community_changed(community),
+            MetadataChange::Room { room, community: Some(community) }
+                if self.followers.audiences.contains_key(&room) =>
+            {
                 self.community_changed(community);
             }
             // Nobody here sees the room, so nobody can lose it. If it is a thread, no list changes at all.
-            Fact::Room { room, community: Some(community) } => {
+            MetadataChange::Room { room, community: Some(community) } => {
                 self.invalidations.note(community.raw());
                 if self.followers.of_community.contains_key(&community) {
-                    self.lookups.facts.insert(room);
+                    self.lookups.metadata.insert(room);
                 }
             }
-            Fact::Room { room, community: None } => {
+            MetadataChange::Room { room, community: None } => {
                 self.conversation_changed(room);
                 if self.followers.count() > 0 {
-                    self.lookups.facts.insert(room);
+                    self.lookups.metadata.insert(room);
                 }
             }
-            Fact::RoomMember { room, user } => {
+            MetadataChange::RoomMember { room, user } => {
                 self.conversation_changed(room);
                 self.user_changed(user);
             }
-            Fact::Member { user, .. } | Fact::RoomsOfMember { user, .. } | Fact::User(user) => {
-                self.user_changed(user)
-            }
-            Fact::Rules { .. } => {}
+            MetadataChange::Member { user, .. }
+            | MetadataChange::RoomsOfMember { user, .. }
+            | MetadataChange::User(user) => self.user_changed(user),
+            MetadataChange::Rules { .. } => {}
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Builds a user's views from cached facts. Members with the same permissions share one view of a community.
+//! Builds a user's views from cached metadata. Members with the same permissions share one view of a community.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -11,15 +11,15 @@ use hubbub_protocol::{
     sync::ListedRoom,
     time::Timestamp,
 };
-use hubbub_storage::facts::{Community, Policy, Room};
+use hubbub_storage::metadata::{Community, Policy, Room};
 use parking_lot::Mutex;
 
 use super::view::{CommunityParts, Json, View, json};
 use crate::{
     bounded_cache::BoundedCache,
     briefs::community_brief,
-    directory::Directory,
-    rights::{MemberContext, in_conversation},
+    metadata_cache::MetadataCache,
+    permissions::{MemberContext, in_conversation},
 };
 
 /// Communities whose encoded rooms are kept.
@@ -36,7 +36,7 @@ pub(super) struct UserViews {
     pub(super) expires_at: Option<Timestamp>,
 }
 
-/// One version of a community's facts, with the views that were built from it: at most one for each member here.
+/// One version of a community's metadata, with the views that were built from it: at most one for each member here.
 #[derive(Debug)]
 struct Catalog {
     community: Arc<Community>,
@@ -56,16 +56,16 @@ struct Built {
 /// See the module.
 #[derive(Debug)]
 pub(super) struct Views {
-    directory: Arc<Directory>,
+    metadata_cache: Arc<MetadataCache>,
     catalogs: BoundedCache<CommunityId, Arc<Catalog>>,
     by_cursor: BoundedCache<String, Arc<View>>,
     no_conversations: Arc<View>,
 }
 
 impl Views {
-    pub(super) fn new(directory: Arc<Directory>) -> Self {
+    pub(super) fn new(metadata_cache: Arc<MetadataCache>) -> Self {
         Self {
-            directory,
+            metadata_cache,
             catalogs: BoundedCache::new(CATALOGS_MAX),
             by_cursor: BoundedCache::weighted(REMEMBERED_ROOMS_MAX, |view| view.rooms().len() as u64 + 10),
             no_conversations: Arc::new(View::new(None, Vec::new())),
@@ -81,11 +81,11 @@ impl Views {
     }
 
     pub(super) async fn of(&self, user: UserId) -> Result<UserViews, Refusal> {
-        let own = self.directory.own_rooms(user).await?;
+        let own = self.metadata_cache.own_rooms(user).await?;
         let (mut views, mut expires_at) = (Vec::new(), None);
-        for community in self.directory.communities_of(user).await? {
-            let Some(context) = self.directory.context(user, community.id).await? else { continue };
-            let catalog = self.catalog(&context, self.directory.rooms_of(community.id).await?);
+        for community in self.metadata_cache.communities_of(user).await? {
+            let Some(context) = self.metadata_cache.context(user, community.id).await? else { continue };
+            let catalog = self.catalog(&context, self.metadata_cache.rooms_of(community.id).await?);
             let is_listed = |room: &Room| own.binary_search_by_key(&room.id, |own| own.id).is_ok();
             let in_room = |room: &Arc<Room>| match room.kind {
                 RoomKind::Community => Permissions::NONE,
@@ -135,9 +135,9 @@ impl Views {
             return Ok(self.no_conversations.clone());
         }
         let ids: Vec<RoomId> = rooms.iter().map(|room| room.id).collect();
-        let people = self.directory.people_of(&ids).await?;
+        let people = self.metadata_cache.people_of(&ids).await?;
         let blocked =
-            futures_util::future::join_all(rooms.iter().map(|room| self.directory.is_blocked(room))).await;
+            futures_util::future::join_all(rooms.iter().map(|room| self.metadata_cache.is_blocked(room))).await;
         let mut encoded = Vec::with_capacity(rooms.len());
         for ((room, people), is_blocked) in rooms.iter().zip(people).zip(blocked) {
             encoded.push((room.id, listed(room, in_conversation(true, is_blocked?), &people)));

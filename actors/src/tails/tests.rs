@@ -31,7 +31,7 @@ async fn newest(world: &World, caller: Caller, room: RoomId, limit: usize) -> Hi
 /// The newest page as a node without a cache gives it.
 async fn plain(world: &World, caller: Caller, room: RoomId, limit: usize) -> History {
     let cache = Arc::new(MemCache::new());
-    cache.set_away(true);
+    cache.set_unavailable(true);
     newest(&node(&world.store, &cache).await, caller, room, limit).await
 }
 

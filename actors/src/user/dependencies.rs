@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use super::message::UserRegistry;
 use crate::{
-    directory::Directory,
     env::Env,
     markers::Markers,
+    metadata_cache::MetadataCache,
     peers::{homes::Homes, reachability::Reachability},
     session::SessionRegistry,
     supervision::Supervisors,
@@ -30,5 +30,5 @@ pub struct Dependencies {
     /// Tell whether a user has a session here.
     pub(crate) markers: Arc<Markers>,
     /// Tells who may watch whom.
-    pub(crate) directory: Arc<Directory>,
+    pub(crate) metadata_cache: Arc<MetadataCache>,
 }

@@ -226,7 +226,7 @@ impl UserState {
 
     /// Restores the stored choice to be invisible, as older than any other choice.
     fn stay_invisible(&mut self) {
-        if self.chosen.is_none() && self.deps.directory.is_known_to_be_invisible(self.user) {
+        if self.chosen.is_none() && self.deps.metadata_cache.is_known_to_be_invisible(self.user) {
             let at = (Timestamp(0), self.deps.env.this_node());
             self.chosen = Some(ChosenStatus { status: Status::Invisible, text: None, emoji: None, at });
         }
@@ -292,10 +292,10 @@ impl UserState {
         let watchers: Vec<(SessionId, UserId)> = others.collect();
         tokio::spawn(async move {
             let people: Vec<UserId> = watchers.iter().map(|(_, watcher)| *watcher).collect();
-            deps.directory.read_ahead(&people).await;
+            deps.metadata_cache.read_ahead(&people).await;
             let mut sessions = Vec::new();
             for (session, watcher) in watchers {
-                if deps.directory.share_a_community(watcher, user).await != Ok(true) {
+                if deps.metadata_cache.share_a_community(watcher, user).await != Ok(true) {
                     sessions.push(session);
                     // One that has ended watches nobody.
                     let _ = deps.sessions.send(session, SessionMessage::StopWatching { user });

@@ -64,7 +64,7 @@ async fn new_messages_search_no_log_and_a_forgotten_key_is_still_a_repeat() {
     for first in (1..KEYS_MAX + 2 * BURST).step_by(BURST) {
         reads += burst(&world, room, &authors, first).await;
     }
-    // Rights may be read again meanwhile, once for each author.
+    // Permissions may be read again meanwhile, once for each author.
     assert!(reads < 50, "{reads} reads");
 
     let next_owner = World::with_cache(HubConfig::default(), world.store.clone(), Arc::new(NoCache)).await;

@@ -11,8 +11,8 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     Effect, EffectStore as _, InboxStore as _, NoCache, PushStore as _, ReadStateStore as _, SessionStore as _,
-    facts::{Member, Session},
     inbox::{Decisions, Notification},
+    metadata::{Member, Session},
     push::PushSubscription,
 };
 use tokio::task::JoinHandle;
@@ -39,7 +39,7 @@ impl Stage {
         let (ada, bob) = (world.user("ada").await, world.user("bob").await);
         let (community, room) = world.community(ada, &[bob]).await;
         let (owner, wanted) = (Action { by: ada.user, community, reason: None }, CreateRole::default());
-        let role = world.hub.communities().create_role(&owner, CreateRole { name: "crowd".into(), ..wanted }).await;
+        let role = world.hub.roles().create_role(&owner, CreateRole { name: "crowd".into(), ..wanted }).await;
         let role = role.expect("she owns it").id;
         let mut holders = Vec::new();
         for number in 0..HOLDERS {

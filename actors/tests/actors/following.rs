@@ -10,7 +10,7 @@ use hubbub_protocol::{
     limits::SUBSCRIPTIONS_MAX,
     op::{Intents, Mode, Op},
 };
-use hubbub_storage::{Effect, EffectStore as _, RoomStore as _, facts};
+use hubbub_storage::{Effect, EffectStore as _, RoomStore as _, metadata};
 use tokio::sync::mpsc;
 
 use crate::support::World;
@@ -42,7 +42,7 @@ async fn a_session_follows_as_many_rooms_as_it_may_and_not_one_more() {
     let like = world.store.room(general).await.expect("a read").expect("it is there");
     let rooms: Vec<RoomId> = (0..SUBSCRIPTIONS_MAX + 2).map(|_| RoomId::from_raw(world.hub.next_id())).collect();
     let put = |room: &RoomId| {
-        let room = facts::Room { id: *room, name: room.to_string(), ..like.clone() };
+        let room = metadata::Room { id: *room, name: room.to_string(), ..like.clone() };
         Effect::PutRoom(Box::new(room))
     };
     world.store.apply(&rooms.iter().map(put).collect::<Vec<_>>()).await.expect("a write");

@@ -2,7 +2,6 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::support::World;
 use hubbub_actors::Caller;
 use hubbub_protocol::{
     error::ErrorCode,
@@ -11,7 +10,9 @@ use hubbub_protocol::{
     permissions::Permissions,
     rest,
 };
-use hubbub_storage::{Effect, EffectStore as _, MemberStore as _, facts};
+use hubbub_storage::{Effect, EffectStore as _, MemberStore as _, metadata};
+
+use crate::support::World;
 
 fn private(private: bool) -> rest::UpdateRoom {
     rest::UpdateRoom { private: Some(private), ..rest::UpdateRoom::default() }
@@ -36,7 +37,7 @@ async fn a_kicked_member_is_sent_nothing_after_the_answer() {
     // Keep the session busy, so that only the relay's unsubscription is tested.
     phone.keep_busy(100);
     let kick = async {
-        hub.communities().remove_member(ada, community, bob.user, Some("spam".into())).await.expect("ada owns it");
+        hub.members().remove_member(ada, community, bob.user, Some("spam".into())).await.expect("ada owns it");
         let seen = phone.events_of(general).len();
         busy.store(false, Ordering::Relaxed);
         seen
@@ -59,10 +60,10 @@ async fn a_member_who_is_just_subscribing_when_kicked_is_sent_nothing_either() {
     let (community, general) = world.community(ada, &[]).await;
     for round in 0..40 {
         let bob = world.user(&format!("bob{round}")).await;
-        world.hub.communities().join(bob, community).await.expect("it is public");
+        world.hub.members().join(bob, community).await.expect("it is public");
         let phone = world.connect(bob).await;
         let follow = phone.follow(2, general);
-        let kick = world.hub.communities();
+        let kick = world.hub.members();
         let kick = async {
             kick.remove_member(ada, community, bob.user, None).await.expect("ada owns it");
             world.say(ada, general, "after").await;
@@ -74,31 +75,31 @@ async fn a_member_who_is_just_subscribing_when_kicked_is_sent_nothing_either() {
 }
 
 #[tokio::test]
-async fn only_those_with_the_right_kick_and_nobody_kicks_the_owner() {
+async fn only_those_with_the_permission_kick_and_nobody_kicks_the_owner() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
-    let communities = world.hub.communities();
+    let members = world.hub.members();
     let code = |refused: Result<(), hubbub_protocol::error::Refusal>| refused.expect_err("no right").code;
-    assert_eq!(code(communities.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
+    assert_eq!(code(members.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
     promote(&world, community, bob).await;
     promote(&world, community, eve).await;
-    assert_eq!(code(communities.remove_member(bob, community, ada.user, None).await), ErrorCode::Forbidden);
-    assert_eq!(code(communities.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
-    assert_eq!(code(communities.remove_member(ada, community, ada.user, None).await), ErrorCode::Forbidden);
-    communities.remove_member(ada, community, eve.user, None).await.expect("the owner may");
-    assert_eq!(code(communities.remove_member(ada, community, eve.user, None).await), ErrorCode::NotFound);
-    assert_eq!(code(communities.remove_member(eve, community, bob.user, None).await), ErrorCode::Forbidden);
-    communities.remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
+    assert_eq!(code(members.remove_member(bob, community, ada.user, None).await), ErrorCode::Forbidden);
+    assert_eq!(code(members.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
+    assert_eq!(code(members.remove_member(ada, community, ada.user, None).await), ErrorCode::Forbidden);
+    members.remove_member(ada, community, eve.user, None).await.expect("the owner may");
+    assert_eq!(code(members.remove_member(ada, community, eve.user, None).await), ErrorCode::NotFound);
+    assert_eq!(code(members.remove_member(eve, community, bob.user, None).await), ErrorCode::Forbidden);
+    members.remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
 }
 
 async fn promote(world: &World, community: hubbub_protocol::ids::CommunityId, who: Caller) {
-    let member = facts::Member {
+    let member = metadata::Member {
         extra_permissions: Permissions::KICK | Permissions::MANAGE_ROOM,
-        ..facts::Member::new(community, who.user, world.hub.now())
+        ..metadata::Member::new(community, who.user, world.hub.now())
     };
     world.store.apply(&[Effect::PutMember(member)]).await.expect("the store works");
-    world.hub.directory().forget_member(community, who.user);
+    world.hub.metadata_cache().forget_member(community, who.user);
 }
 
 #[tokio::test]
@@ -109,9 +110,9 @@ async fn a_kick_that_cannot_be_carried_out_changes_nothing() {
     let phone = world.connect(bob).await;
     phone.follow(2, general).await;
     // From here on, permissions are checked from the cache.
-    world.hub.directory().access(ada.user, general).await.expect("ada is a member");
+    world.hub.metadata_cache().access(ada.user, general).await.expect("ada is a member");
     world.store.faults().fail_reads(true);
-    let refused = world.hub.communities().remove_member(ada, community, bob.user, None).await;
+    let refused = world.hub.members().remove_member(ada, community, bob.user, None).await;
     world.store.faults().fail_reads(false);
     assert_eq!(refused.expect_err("nothing can be read").code, ErrorCode::Unavailable);
     // Refused before anything was committed: bob is still a member and still receives events.
@@ -133,7 +134,7 @@ async fn a_room_that_turns_private_lets_go_of_everyone_else_before_the_answer() 
         assert!(client.follow(id + 1, thread).await["ok"].is_object());
     }
     let change = rest::UpdateRoom { name: Some("hidden".into()), ..private(true) };
-    world.hub.communities().update_room(ada, general, change).await.expect("ada owns it");
+    world.hub.room_manager().update_room(ada, general, change).await.expect("ada owns it");
     world.say(ada, general, "secret").await;
     world.say(ada, thread, "secret too").await;
     desk.until("told", |frame| frame["data"]["text"] == "secret too").await;
@@ -157,14 +158,14 @@ async fn members_of_an_earlier_private_time_are_none_when_a_room_turns_private_a
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
     let room = world.private_room(ada, community).await.id;
-    let communities = world.hub.communities();
-    communities.add_room_member(ada, room, bob.user).await.expect("bob is of the community");
-    world.hub.directory().access(bob.user, room).await.expect("a member now");
-    communities.update_room(ada, room, private(false)).await.expect("ada owns it");
-    communities.update_room(ada, room, private(true)).await.expect("ada owns it");
-    let refused = world.hub.directory().access(bob.user, room).await.expect_err("nobody let bob in");
+    let hub = world.hub.clone();
+    hub.members().add_room_member(ada, room, bob.user).await.expect("bob is of the community");
+    world.hub.metadata_cache().access(bob.user, room).await.expect("a member now");
+    hub.room_manager().update_room(ada, room, private(false)).await.expect("ada owns it");
+    hub.room_manager().update_room(ada, room, private(true)).await.expect("ada owns it");
+    let refused = world.hub.metadata_cache().access(bob.user, room).await.expect_err("nobody let bob in");
     assert_eq!(refused.code, ErrorCode::NotFound);
-    let members = communities.room_members(ada, room, None, 10, None).await.expect("ada sees them");
+    let members = hub.members().room_members(ada, room, None, 10, None).await.expect("ada sees them");
     assert_eq!(members.iter().map(|member| member.user.id).collect::<Vec<_>>(), [ada.user]);
 }
 
@@ -175,10 +176,10 @@ async fn nobody_outside_is_told_of_a_private_room() {
     let (community, _) = world.community(ada, &[bob]).await;
     let phone = world.connect(bob).await;
     let room = world.private_room(ada, community).await.id;
-    let communities = world.hub.communities();
+    let room_manager = world.hub.room_manager();
     let change = rest::UpdateRoom { topic: Some("very secret".into()), ..rest::UpdateRoom::default() };
-    communities.update_room(ada, room, change).await.expect("ada owns it");
-    communities.delete_room(ada, room).await.expect("ada owns it");
+    room_manager.update_room(ada, room, change).await.expect("ada owns it");
+    room_manager.delete_room(ada, room).await.expect("ada owns it");
     phone.settle(2).await;
     let id = room.to_string();
     assert!(!phone.frames().iter().any(|frame| frame.to_string().contains(&id)), "{:?}", phone.frames());
@@ -191,7 +192,7 @@ async fn the_removal_is_the_last_that_a_removed_member_is_sent_of_a_room() {
     let (community, _) = world.community(ada, &[bob]).await;
     let room: RoomId = world.private_room(ada, community).await.id;
     for round in 0..10 {
-        world.hub.communities().add_room_member(ada, room, bob.user).await.expect("bob is of the community");
+        world.hub.members().add_room_member(ada, room, bob.user).await.expect("bob is of the community");
         let phone = world.connect(bob).await;
         assert!(phone.follow(2, room).await["ok"].is_object());
         let tablet = world.connect(bob).await;
@@ -204,7 +205,7 @@ async fn the_removal_is_the_last_that_a_removed_member_is_sent_of_a_room() {
         };
         let remove = async {
             tokio::task::yield_now().await;
-            hub.communities().remove_room_member(ada, room, bob.user).await.expect("ada owns it");
+            hub.members().remove_room_member(ada, room, bob.user).await.expect("ada owns it");
             busy.store(false, Ordering::Relaxed);
         };
         tokio::join!(remove, talk);
@@ -226,7 +227,7 @@ async fn an_owner_who_leaves_a_private_room_still_follows_it() {
     let room = world.private_room(ada, community).await.id;
     let desk = world.connect(ada).await;
     desk.follow(2, room).await;
-    world.hub.communities().remove_room_member(ada, room, ada.user).await.expect("anyone may leave");
+    world.hub.members().remove_room_member(ada, room, ada.user).await.expect("anyone may leave");
     world.say(ada, room, "I own the place").await;
     desk.until("told", |frame| frame["data"]["text"] == "I own the place").await;
 }
@@ -238,13 +239,13 @@ async fn a_deleted_community_is_gone_for_everyone() {
     let (community, general) = world.community(ada, &[bob]).await;
     let phone = world.connect(bob).await;
     phone.follow(2, general).await;
-    let communities = world.hub.communities();
-    assert_eq!(communities.delete(bob, community).await.expect_err("not his").code, ErrorCode::Forbidden);
-    communities.delete(ada, community).await.expect("hers");
+    let hub = world.hub.clone();
+    assert_eq!(hub.communities().delete(bob, community).await.expect_err("not his").code, ErrorCode::Forbidden);
+    hub.communities().delete(ada, community).await.expect("hers");
     phone.until("told", |frame| frame["ev"] == "community" && frame["removed"] == true).await;
     for caller in [ada, bob] {
-        assert_eq!(communities.get(caller, community).await.expect_err("gone").code, ErrorCode::NotFound);
-        assert_eq!(communities.room(caller, general).await.expect_err("gone").code, ErrorCode::NotFound);
+        assert_eq!(hub.communities().get(caller, community).await.expect_err("gone").code, ErrorCode::NotFound);
+        assert_eq!(hub.room_manager().room(caller, general).await.expect_err("gone").code, ErrorCode::NotFound);
     }
 }
 
@@ -253,17 +254,17 @@ async fn a_cached_access_expires_with_the_timeout_that_restricted_it() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
-    let (directory, now) = (world.hub.directory(), world.hub.now());
-    let member = facts::Member {
+    let (metadata_cache, now) = (world.hub.metadata_cache(), world.hub.now());
+    let member = metadata::Member {
         timed_out_until: Some(now.plus_ms(60_000)),
-        ..facts::Member::new(community, bob.user, now)
+        ..metadata::Member::new(community, bob.user, now)
     };
     world.store.apply(&[Effect::PutMember(member)]).await.expect("the store works");
-    directory.forget_member(community, bob.user);
+    metadata_cache.forget_member(community, bob.user);
 
-    let access = directory.access(bob.user, general).await.expect("bob may still read");
-    assert_eq!(directory.current_permissions(&access, bob.user), Some(Permissions::TIMED_OUT));
+    let access = metadata_cache.access(bob.user, general).await.expect("bob may still read");
+    assert_eq!(metadata_cache.current_permissions(&access, bob.user), Some(Permissions::TIMED_OUT));
     world.advance(60_000);
-    assert_eq!(directory.current_permissions(&access, bob.user), Some(Permissions::MEMBER));
+    assert_eq!(metadata_cache.current_permissions(&access, bob.user), Some(Permissions::MEMBER));
     world.say(bob, general, "back again").await;
 }

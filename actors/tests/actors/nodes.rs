@@ -1,4 +1,4 @@
-//! Rooms, followers, facts and sessions on several nodes: what is promised on one node holds on all of them.
+//! Rooms, followers, metadata and sessions on several nodes: what is promised on one node holds on all of them.
 
 mod badges;
 mod cluster;
@@ -172,7 +172,7 @@ async fn a_kick_through_one_node_holds_on_every_node() {
     assert!(phone.follow(2, general).await["ok"].is_object());
     one.say(ada, general, "#0").await;
     phone.until("told of it", |frame| frame["data"]["text"] == "#0").await;
-    two.hub.communities().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    two.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     let seen = phone.events_of(general).len();
     for _ in 0..20 {
         one.say(ada, general, "after").await;
@@ -209,7 +209,7 @@ async fn a_kick_that_a_cut_off_node_is_not_told_of_holds_there_soon() {
     let phone = two.connect(bob).await;
     assert!(phone.follow(2, elsewhere).await["ok"].is_object());
     nodes.cut(1, 2, true);
-    one.hub.communities().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     // Links break within 4 s, and the rest of the 6 s that a right may outlive its end is this.
     tokio::time::sleep(Duration::from_secs(4)).await;
     for _ in 0..5 {
@@ -228,7 +228,7 @@ async fn a_kick_while_a_link_is_broken_for_a_moment_holds_on_the_other_side_soon
     let phone = two.connect(bob).await;
     assert!(phone.follow(2, general).await["ok"].is_object());
     nodes.cut(1, 2, true);
-    one.hub.communities().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     nodes.cut(1, 2, false);
     // Nobody told the second node, whose links all stand again.
     tokio::time::sleep(Duration::from_secs(5)).await;

@@ -31,20 +31,20 @@ async fn two_rooms_of_one_community_never_read_the_same() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, general) = world.community(ada, &[]).await;
-    let communities = world.hub.communities();
-    let create = |name: &str| communities.create_room(ada, community, called(name));
+    let room_manager = world.hub.room_manager();
+    let create = |name: &str| room_manager.create_room(ada, community, called(name));
     let cafe = create("Caf\u{e9} talk").await.expect("a free name").id;
     for same in ["general", "General", " general", "gen\u{200b}eral", "cafe\u{301}  TALK"] {
         assert_eq!(code(create(same).await), ErrorCode::Conflict, "{same:?}");
     }
-    assert_eq!(code(communities.update_room(ada, general, renamed("café talk")).await), ErrorCode::Conflict);
-    communities.update_room(ada, general, renamed("GENERAL")).await.expect("its own name in other letters");
+    assert_eq!(code(room_manager.update_room(ada, general, renamed("café talk")).await), ErrorCode::Conflict);
+    room_manager.update_room(ada, general, renamed("GENERAL")).await.expect("its own name in other letters");
     let private = world.private_room(ada, community).await;
     assert_eq!(code(create(&private.name).await), ErrorCode::Conflict);
-    communities.delete_room(ada, cafe).await.expect("ada owns it");
+    room_manager.delete_room(ada, cafe).await.expect("ada owns it");
     create("CAFÉ talk").await.expect("the name is free again");
     let (other, _) = world.community(ada, &[]).await;
-    communities.create_room(ada, other, called("café talk")).await.expect("names are those of one community");
+    room_manager.create_room(ada, other, called("café talk")).await.expect("names are those of one community");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -54,8 +54,8 @@ async fn of_many_who_make_a_room_of_one_name_at_once_one_does() {
     let (community, _) = world.community(ada, &[]).await;
     for round in 0..10 {
         let name = format!("room {round}");
-        let communities = world.hub.communities();
-        let made = (0..8).map(|_| Box::pin(communities.create_room(ada, community, called(&name))));
+        let room_manager = world.hub.room_manager();
+        let made = (0..8).map(|_| Box::pin(room_manager.create_room(ada, community, called(&name))));
         let made = futures_util::future::join_all(made).await;
         assert_eq!(made.iter().filter(|made| made.is_ok()).count(), 1);
         for refused in made.into_iter().filter(Result::is_err) {
@@ -71,21 +71,21 @@ async fn rooms_that_have_one_name_already_stay_two_and_can_be_used() {
     let ada = world.user("ada").await;
     let (community, general) = world.community(ada, &[]).await;
     let other = world.public_room(ada, community, "other").await;
-    let facts = world.store.room(other).await.expect("a read").expect("it is there");
-    let facts = hubbub_storage::facts::Room { name: "general".into(), ..facts };
-    world.store.apply(&[Effect::PutRoom(Box::new(facts))]).await.expect("a write");
-    world.hub.directory().forget_room(other, Some(community));
-    let communities = world.hub.communities();
+    let metadata = world.store.room(other).await.expect("a read").expect("it is there");
+    let metadata = hubbub_storage::metadata::Room { name: "general".into(), ..metadata };
+    world.store.apply(&[Effect::PutRoom(Box::new(metadata))]).await.expect("a write");
+    world.hub.metadata_cache().forget_room(other, Some(community));
+    let room_manager = world.hub.room_manager();
     for room in [general, other] {
         let change = rest::UpdateRoom { topic: Some("t".into()), ..renamed("General") };
         let changed =
-            communities.update_room(ada, room, change).await.expect("nothing that matters of its name changes");
+            room_manager.update_room(ada, room, change).await.expect("nothing that matters of its name changes");
         assert_eq!((changed.name.as_str(), changed.topic.as_str()), ("General", "t"));
         world.say(ada, room, "hi").await;
     }
-    assert_eq!(communities.rooms(ada, community).await.expect("a list").len(), 2);
-    communities.update_room(ada, other, renamed("lobby")).await.expect("a free name");
-    assert_eq!(code(communities.update_room(ada, other, renamed("general")).await), ErrorCode::Conflict);
+    assert_eq!(room_manager.rooms(ada, community).await.expect("a list").len(), 2);
+    room_manager.update_room(ada, other, renamed("lobby")).await.expect("a free name");
+    assert_eq!(code(room_manager.update_room(ada, other, renamed("general")).await), ErrorCode::Conflict);
 }
 
 #[tokio::test]
@@ -102,7 +102,7 @@ async fn what_a_form_sends_as_it_was_is_no_change() {
         ..archived(false)
     };
     for change in [all.clone(), all, renamed("harbour")] {
-        world.hub.communities().update_room(ada, general, change).await.expect("it is hers");
+        world.hub.room_manager().update_room(ada, general, change).await.expect("it is hers");
     }
     client.until("told of the name", |frame| frame["data"]["name"] == "harbour").await;
     let frames = client.frames();
@@ -124,12 +124,12 @@ async fn of_changes_of_a_room_that_come_at_once_none_undoes_another() {
             rest::UpdateRoom { category: Some(text.clone()), ..rest::UpdateRoom::default() },
             rest::UpdateRoom { position: Some(round), ..rest::UpdateRoom::default() },
         ];
-        let communities = world.hub.communities();
-        let changes = changes.map(|change| Box::pin(communities.update_room(ada, general, change)));
+        let room_manager = world.hub.room_manager();
+        let changes = changes.map(|change| Box::pin(room_manager.update_room(ada, general, change)));
         for changed in futures_util::future::join_all(changes).await {
             changed.expect("ada owns it");
         }
-        let room = communities.room(ada, general).await.expect("it is there");
+        let room = room_manager.room(ada, general).await.expect("it is there");
         assert_eq!(
             (&room.name, &room.topic, room.category.as_ref(), room.position),
             (&text, &text, Some(&text), round)
@@ -155,7 +155,7 @@ async fn threads_are_archived_with_their_room_and_come_back_with_it() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, general) = world.community(ada, &[bob]).await;
-    let (rooms, communities) = (world.hub.rooms(), world.hub.communities());
+    let (rooms, room_manager) = (world.hub.rooms(), world.hub.room_manager());
     let mut threads = Vec::new();
     for text in ["used", "asleep", "closed"] {
         let seq = world.say(ada, general, text).await;
@@ -163,15 +163,15 @@ async fn threads_are_archived_with_their_room_and_come_back_with_it() {
     }
     let [used, asleep, closed] = threads[..] else { panic!("three threads") };
     assert_eq!(may_write(&world, bob, used).await, Ok(()), "this one is in memory");
-    communities.update_room(ada, closed, archived(true)).await.expect("ada owns it");
-    communities.update_room(ada, general, archived(true)).await.expect("ada owns it");
+    room_manager.update_room(ada, closed, archived(true)).await.expect("ada owns it");
+    room_manager.update_room(ada, general, archived(true)).await.expect("ada owns it");
     for thread in [used, asleep, closed] {
         assert_eq!(may_write(&world, bob, thread).await, Err(ErrorCode::Archived));
-        assert!(communities.room(bob, thread).await.expect("a member may read").archived);
+        assert!(room_manager.room(bob, thread).await.expect("a member may read").archived);
     }
-    let alone = communities.update_room(ada, used, archived(false)).await;
+    let alone = room_manager.update_room(ada, used, archived(false)).await;
     assert_eq!(code(alone), ErrorCode::Archived, "the room comes back first");
-    communities.update_room(ada, general, archived(false)).await.expect("ada owns it");
+    room_manager.update_room(ada, general, archived(false)).await.expect("ada owns it");
     assert_eq!(may_write(&world, bob, used).await, Ok(()));
     assert_eq!(may_write(&world, bob, asleep).await, Ok(()));
     assert_eq!(may_write(&world, bob, closed).await, Err(ErrorCode::Archived), "it was closed by itself");

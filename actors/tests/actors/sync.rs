@@ -36,13 +36,13 @@ async fn stage() -> Stage {
 
 /// A new room that only the holders of a new role see.
 pub(crate) async fn room_for_a_role(world: &World, owner: Caller, community: CommunityId) -> (RoomId, RoleId) {
-    let (communities, action) = (world.hub.communities(), Action { by: owner.user, community, reason: None });
+    let (roles, action) = (world.hub.roles(), Action { by: owner.user, community, reason: None });
     let wanted = serde_json::from_value(json!({"name": "crew", "permissions": "0"})).expect("a request");
-    let role = communities.create_role(&action, wanted).await.expect("a role").id;
+    let role = roles.create_role(&action, wanted).await.expect("a role").id;
     let room = world.public_room(owner, community, "bridge").await;
     let (view, none) = (Permissions::VIEW, Permissions::NONE);
     for (subject, allow, deny) in [(role, view, none), (community.everyone(), none, view)] {
-        let set = communities.set_overwrite(owner, room, subject.into(), SetOverwrite { allow, deny }, None);
+        let set = roles.set_overwrite(owner, room, subject.into(), SetOverwrite { allow, deny }, None);
         set.await.expect("the owner may");
     }
     (room, role)
@@ -55,7 +55,7 @@ impl Stage {
 
     async fn rename(&self, room: RoomId, name: &str) {
         let change = UpdateRoom { name: Some(name.to_owned()), ..UpdateRoom::default() };
-        self.world.hub.communities().update_room(self.ada, room, change).await.expect("the owner may");
+        self.world.hub.room_manager().update_room(self.ada, room, change).await.expect("the owner may");
     }
 }
 
@@ -136,11 +136,11 @@ async fn a_change_is_pushed_with_its_contents_and_a_resume_gets_only_what_change
     let unchanged = device.resume(world, false).await;
     assert_eq!(fields(&unchanged["lists"][0]), ["community", "cursor", "member_count"]);
     device.disconnect();
-    world.hub.communities().delete_room(*ada, other).await.expect("the owner may");
+    world.hub.room_manager().delete_room(*ada, other).await.expect("the owner may");
     let changed = device.resume(world, false).await;
     assert_eq!((&changed["lists"][0]["removed"], &changed["lists"][0]["rooms"]), (&json!([other]), &Value::Null));
     device.disconnect();
-    world.hub.communities().remove_member(*ada, *community, bob.user, None).await.expect("the owner may");
+    world.hub.members().remove_member(*ada, *community, bob.user, None).await.expect("the owner may");
     assert_eq!(device.resume(world, false).await["left"], json!([community]));
 }
 
@@ -158,12 +158,12 @@ async fn nothing_of_a_room_reaches_who_may_not_see_it() {
     stage.rename(room, "secret").await;
     assert_eq!(device.settled().await, [] as [Value; 0], "not even the cursor changes");
 
-    let communities = world.hub.communities();
-    communities.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
+    let roles = world.hub.roles();
+    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
     device.settled().await;
     assert_eq!((device.badge(room), device.badge(thread)), ((true, 1), (true, 1)));
 
-    communities.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
     world.say(*ada, room, "@everyone").await;
     world.say(*ada, thread, "@everyone").await;
     let frames = device.settled().await;
@@ -177,12 +177,12 @@ async fn a_lost_room_gets_no_badge_while_the_new_list_cannot_be_sent() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, .. } = &stage;
     let (room, role) = room_for_a_role(world, *ada, *community).await;
-    let communities = world.hub.communities();
-    communities.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
+    let roles = world.hub.roles();
+    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
     let device = Device::open(world, *bob, false).await;
     device.settled().await;
     device.line.is_full.store(true, Ordering::SeqCst);
-    communities.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
     tokio::time::sleep(Duration::from_millis(50)).await;
     device.line.is_full.store(false, Ordering::SeqCst);
     world.say(*ada, room, &format!("<@{}>", bob.user)).await;
@@ -209,7 +209,7 @@ async fn the_end_of_a_timeout_is_pushed() {
     let stage = stage().await;
     let device = Device::open(&stage.world, stage.bob, false).await;
     let may_send = || device.lists().room(stage.general).map(|room| room.permissions.has(Permissions::SEND));
-    stage.world.hub.communities().time_out(&stage.action(), stage.bob.user, 600).await.expect("the owner may");
+    stage.world.hub.moderation().time_out(&stage.action(), stage.bob.user, 600).await.expect("the owner may");
     device.settled().await;
     assert_eq!(may_send(), Some(false));
     stage.world.advance(600_000);
@@ -221,12 +221,12 @@ async fn the_end_of_a_timeout_is_pushed() {
 async fn a_new_conversation_comes_with_its_people_and_its_badge() {
     let Stage { world, ada, bob, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
-    let room = world.hub.communities().create_dm(ada, vec![bob.user]).await.expect("they share a community").id;
+    let room = world.hub.conversations().create_dm(ada, vec![bob.user]).await.expect("they share a community").id;
     world.say(ada, room, "hello").await;
     device.settled().await;
     let listed = || device.lists().room(room).cloned().expect("it is listed");
     assert_eq!((listed().people, device.badge(room)), (vec![ada.user, bob.user], (true, 0)));
-    world.hub.communities().set_block(ada, bob.user, true).await.expect("anyone may");
+    world.hub.conversations().set_block(ada, bob.user, true).await.expect("anyone may");
     device.settled().await;
     assert!(!listed().permissions.has(Permissions::SEND));
 }
@@ -267,13 +267,13 @@ async fn there_is_no_limit_of_a_thousand_rooms() {
     let Stage { world, ada, bob, community, .. } = stage().await;
     let room = |number| {
         let (id, kind) = (RoomId::from_raw(world.hub.next_id()), hubbub_protocol::room::RoomKind::Text);
-        hubbub_storage::facts::Room::new(id, Some(community), kind, format!("room {number}"), world.hub.now())
+        hubbub_storage::metadata::Room::new(id, Some(community), kind, format!("room {number}"), world.hub.now())
     };
     let rooms: Vec<_> = (0..1_200).map(room).collect();
     let last = rooms[1_199].id;
     let effects: Vec<_> = rooms.into_iter().map(|room| hubbub_storage::Effect::PutRoom(Box::new(room))).collect();
     world.hub.store().apply(&effects).await.expect("a store in memory works");
-    world.hub.changed(vec![hubbub_actors::peers::Fact::Community(community)]).await;
+    world.hub.changed(vec![hubbub_actors::peers::MetadataChange::Community(community)]).await;
     let device = Device::open(&world, bob, false).await;
     world.say(ada, last, "news").await;
     device.settled().await;

@@ -65,7 +65,7 @@ async fn who_sends_when_the_store_is_back_does_not_wait_for_the_room() {
     }
     // The shard is this node's now, so that it is the room's log that cannot be read.
     world.say(ada, first, "before").await;
-    world.hub.directory().access(ada.user, room).await.expect("she may send there");
+    world.hub.metadata_cache().access(ada.user, room).await.expect("she may send there");
     let post = || NewPost {
         key: MessageKey(uuid::Uuid::now_v7()),
         text: "meanwhile".to_owned(),

@@ -23,7 +23,7 @@ use hubbub_protocol::{
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::{AccountStore as _, HintCache, NoCache, facts, mem::MemStore};
+use hubbub_storage::{AccountStore as _, HintCache, NoCache, mem::MemStore, metadata};
 use parking_lot::Mutex;
 use serde_json::Value;
 
@@ -151,7 +151,7 @@ impl World {
     /// Creates a user.
     pub(crate) async fn user(&self, name: &str) -> Caller {
         let id = UserId::from_raw(self.hub.next_id());
-        let user = facts::User::new(id, name, self.hub.now());
+        let user = metadata::User::new(id, name, self.hub.now());
         self.store.create_user(&user, None).await.expect("a free name");
         Caller { user: id, device: DeviceId::from_raw(self.hub.next_id()) }
     }
@@ -161,9 +161,9 @@ impl World {
         let wanted = rest::CreateCommunity { name: "lab".into(), description: String::new(), public: true };
         let made = self.hub.communities().create(owner, wanted).await.expect("a community");
         for other in others {
-            self.hub.communities().join(*other, made.id).await.expect("it is public");
+            self.hub.members().join(*other, made.id).await.expect("it is public");
         }
-        let rooms = self.hub.communities().rooms(owner, made.id).await.expect("its rooms");
+        let rooms = self.hub.room_manager().rooms(owner, made.id).await.expect("its rooms");
         assert_eq!(rooms.iter().map(|room| room.name.as_str()).collect::<Vec<_>>(), ["general"]);
         (made.id, rooms[0].id)
     }
@@ -177,7 +177,7 @@ impl World {
             private: true,
             category: None,
         };
-        self.hub.communities().create_room(owner, community, wanted).await.expect("a room")
+        self.hub.room_manager().create_room(owner, community, wanted).await.expect("a room")
     }
 
     /// A room that every member of the community sees.
@@ -189,7 +189,7 @@ impl World {
             private: false,
             category: None,
         };
-        self.hub.communities().create_room(owner, community, wanted).await.expect("a room").id
+        self.hub.room_manager().create_room(owner, community, wanted).await.expect("a room").id
     }
 
     /// Waits for a condition.

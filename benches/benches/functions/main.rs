@@ -5,7 +5,7 @@
 mod codec;
 mod frames;
 mod outbox;
-mod rights;
+mod permissions;
 mod room;
 mod samples;
 
@@ -24,6 +24,6 @@ fn settings() -> Criterion {
 criterion_group! {
     name = functions;
     config = settings();
-    targets = frames::all, codec::all, rights::all, room::all, outbox::all
+    targets = frames::all, codec::all, permissions::all, room::all, outbox::all
 }
 criterion_main!(functions);

@@ -22,7 +22,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     Effect, SqliteStore,
-    facts::{Member, User},
+    metadata::{Member, User},
 };
 use tempfile::TempDir;
 use tokio::sync::Notify;
@@ -129,7 +129,7 @@ impl World {
             };
             hub.store().apply(&(first..members.min(first + BATCH)).flat_map(of).collect::<Vec<_>>()).await?;
         }
-        let room = hub.communities().rooms(owner, community).await?.first().context("a community has a room")?.id;
+        let room = hub.room_manager().rooms(owner, community).await?.first().context("a community has a room")?.id;
         let mut runner = Runner::new(hub.jobs());
         hub.register_jobs(&mut runner);
         tokio::spawn(runner.run(CancellationToken::new()));

@@ -8,16 +8,19 @@
 
 mod unasked;
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{
+    Arc,
+    atomic::{AtomicU64, Ordering},
+};
 
-use hubbub_protocol::event::{Event, EventBody, MessageContent};
-use hubbub_protocol::ids::{RoomId, Seq, ShardSeq, UserId};
-use hubbub_protocol::room::RoomKind;
-use hubbub_protocol::shard::{ShardBits, ShardId};
-use hubbub_protocol::time::Timestamp;
-use hubbub_storage::StoredEvent;
-use hubbub_storage::facts::Room;
+use hubbub_protocol::{
+    event::{Event, EventBody, MessageContent},
+    ids::{RoomId, Seq, ShardSeq, UserId},
+    room::RoomKind,
+    shard::{ShardBits, ShardId},
+    time::Timestamp,
+};
+use hubbub_storage::{StoredEvent, metadata::Room};
 
 use crate::texts::Texts;
 

@@ -135,7 +135,7 @@ async fn update(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(mut change): ApiJson<rest::UpdateCommunity>,
 ) -> ApiResult<Json<rest::Community>> {
-    app.files.hold(caller.user, "avatar", &mut change.avatar, id.raw()).await?;
+    app.files.reference(caller.user, "avatar", &mut change.avatar, id.raw()).await?;
     Ok(Json(app.hub.communities().update(caller, id, change).await?))
 }
 
@@ -198,7 +198,7 @@ async fn members(
 ) -> ApiResult<Json<rest::Page<rest::Member>>> {
     let limit = limit_of(query.limit)?;
     let after = query.after()?;
-    let members = app.hub.communities().members(caller, id, after, limit + 1, query.q.as_deref()).await?;
+    let members = app.hub.members().members(caller, id, after, limit + 1, query.q.as_deref()).await?;
     Ok(Json(page(members, limit, |member| member.user.id)))
 }
 
@@ -228,7 +228,7 @@ async fn join_or_own(
     if user_of(&user, caller.user)? != caller.user {
         return Err(hubbub_protocol::error::Refusal::forbidden("make others members; send them an invite").into());
     }
-    Ok(Json(app.hub.communities().join(caller, id).await?))
+    Ok(Json(app.hub.members().join(caller, id).await?))
 }
 
 /// One member.
@@ -246,7 +246,7 @@ async fn member(
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Member>> {
     let user = user_of(&user, caller.user)?;
-    Ok(Json(app.hub.communities().member(caller, id, user).await?))
+    Ok(Json(app.hub.members().member(caller, id, user).await?))
 }
 
 /// The query of a change that the audit log records.
@@ -304,7 +304,7 @@ async fn remove_member(
     if let Some(next) = successor.filter(|next| user == caller.user && *next != user) {
         app.hub.communities().hand_over(caller, id, next).await?;
     }
-    app.hub.communities().remove_member(caller, id, user, reason).await?;
+    app.hub.members().remove_member(caller, id, user, reason).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

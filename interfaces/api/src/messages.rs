@@ -278,7 +278,9 @@ async fn reactors(
     let rest::Page { items: users, next } = paginate_by_arrival(users, &query, |user| *user)?;
     let mut items = Vec::with_capacity(users.len());
     for user in users {
-        items.extend(app.hub.directory().user(user).await?.map(|user| hubbub_actors::briefs::user_brief(&user)));
+        items.extend(
+            app.hub.metadata_cache().user(user).await?.map(|user| hubbub_actors::briefs::user_brief(&user)),
+        );
     }
     Ok(Json(rest::Page { items, next }))
 }

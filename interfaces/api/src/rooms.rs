@@ -59,7 +59,7 @@ async fn create(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(wanted): ApiJson<rest::CreateRoom>,
 ) -> ApiResult<(StatusCode, Json<Room>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.communities().create_room(caller, id, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.room_manager().create_room(caller, id, wanted).await?)))
 }
 
 /// The rooms of a community that the caller may see, excluding threads.
@@ -78,7 +78,7 @@ async fn list(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<rest::Page<Room>>> {
-    let rooms = app.hub.communities().rooms(caller, id).await?;
+    let rooms = app.hub.room_manager().rooms(caller, id).await?;
     Ok(Json(paginate(rooms, &query, |room| Cursor(room.position, room.id))?))
 }
 
@@ -116,7 +116,7 @@ async fn get(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<Json<Room>> {
-    Ok(Json(app.hub.communities().room(caller, room).await?))
+    Ok(Json(app.hub.room_manager().room(caller, room).await?))
 }
 
 /// Changes a room's settings.
@@ -137,7 +137,7 @@ async fn update(
     ApiPath(room): ApiPath<RoomId>,
     ApiJson(change): ApiJson<rest::UpdateRoom>,
 ) -> ApiResult<Json<Room>> {
-    Ok(Json(app.hub.communities().update_room(caller, room, change).await?))
+    Ok(Json(app.hub.room_manager().update_room(caller, room, change).await?))
 }
 
 /// Deletes a room and its threads.
@@ -155,7 +155,7 @@ async fn delete(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().delete_room(caller, room).await?;
+    app.hub.room_manager().delete_room(caller, room).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -176,7 +176,7 @@ async fn members(
 ) -> ApiResult<Json<rest::Page<rest::Member>>> {
     let limit = limit_of(query.limit)?;
     let after = query.after()?;
-    let members = app.hub.communities().room_members(caller, room, after, limit + 1, query.q.as_deref()).await?;
+    let members = app.hub.members().room_members(caller, room, after, limit + 1, query.q.as_deref()).await?;
     Ok(Json(page(members, limit, |member| member.user.id)))
 }
 
@@ -198,7 +198,7 @@ async fn add_member(
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<StatusCode> {
     let user = user_of(&user, caller.user)?;
-    app.hub.communities().add_room_member(caller, room, user).await?;
+    app.hub.members().add_room_member(caller, room, user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -219,7 +219,7 @@ async fn remove_member(
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<StatusCode> {
     let user = user_of(&user, caller.user)?;
-    app.hub.communities().remove_room_member(caller, room, user).await?;
+    app.hub.members().remove_room_member(caller, room, user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -239,7 +239,7 @@ async fn explain(
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<Json<rest::Explained>> {
     let user: UserId = user_of(&user, caller.user)?;
-    Ok(Json(app.hub.communities().explain(caller, room, user).await?))
+    Ok(Json(app.hub.roles().explain(caller, room, user).await?))
 }
 
 /// Starts a conversation, or returns the existing one between two people.
@@ -258,7 +258,7 @@ async fn create_dm(
 ) -> ApiResult<(StatusCode, Json<Room>)> {
     Ok((
         StatusCode::CREATED,
-        Json(app.hub.communities().create_conversation(caller, wanted.users, wanted.name).await?),
+        Json(app.hub.conversations().create_conversation(caller, wanted.users, wanted.name).await?),
     ))
 }
 
@@ -276,5 +276,5 @@ async fn dms(
     SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<rest::Page<Room>>> {
-    Ok(Json(paginate(app.hub.communities().dms(caller).await?, &query, |room| room.id)?))
+    Ok(Json(paginate(app.hub.conversations().dms(caller).await?, &query, |room| room.id)?))
 }

@@ -9,7 +9,7 @@ use hubbub_protocol::{
     ids::{CommunityId, ID_CHARS, RoomId, Seq},
     names,
 };
-use hubbub_storage::facts::{Community, Room};
+use hubbub_storage::metadata::{Community, Room};
 
 use super::day::Day;
 

@@ -143,7 +143,7 @@ impl Cache {
 
 impl Made {
     async fn has_current_facts(&self, app: &App) -> Result<bool, Refusal> {
-        let directory = app.hub.directory();
+        let directory = app.hub.metadata_cache();
         let version = directory.version();
         if self.version.load(Ordering::Acquire) == version {
             return Ok(true);
@@ -157,7 +157,7 @@ impl Made {
 }
 
 async fn make(app: &App, shared: &Shared, key: &Key) -> Result<Option<Made>, Refusal> {
-    let (at, version) = (app.now(), app.hub.directory().version());
+    let (at, version) = (app.now(), app.hub.metadata_cache().version());
     let mut source = Source::new(app, shared, &key.origin);
     let Some(Written { path, kind, text, is_listed }) = source.write(key.page).await? else { return Ok(None) };
     let Source { facts, logs, .. } = source;

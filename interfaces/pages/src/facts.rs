@@ -3,14 +3,14 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use futures_util::future::try_join_all;
-use hubbub_actors::directory::Directory;
+use hubbub_actors::metadata_cache::MetadataCache;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, UserId},
 };
 use hubbub_storage::{
     StoreError,
-    facts::{Community, Room, User},
+    metadata::{Community, Room, User},
     refusal::store_refusal,
 };
 
@@ -28,23 +28,31 @@ pub(super) struct Facts {
 impl Facts {
     pub(super) async fn community(
         &mut self,
-        directory: &Directory,
+        metadata_cache: &MetadataCache,
         id: CommunityId,
     ) -> Result<Option<Arc<Community>>, Refusal> {
-        let found = directory.community(id).await?;
+        let found = metadata_cache.community(id).await?;
         self.communities.insert(id, found.clone());
         Ok(found)
     }
 
-    pub(super) async fn room(&mut self, directory: &Directory, id: RoomId) -> Result<Option<Arc<Room>>, Refusal> {
-        let found = directory.room(id).await?;
+    pub(super) async fn room(
+        &mut self,
+        metadata_cache: &MetadataCache,
+        id: RoomId,
+    ) -> Result<Option<Arc<Room>>, Refusal> {
+        let found = metadata_cache.room(id).await?;
         self.rooms.insert(id, found.clone());
         Ok(found)
     }
 
     /// The rooms of a community, excluding threads.
-    pub(super) async fn rooms_of(&mut self, directory: &Directory, id: CommunityId) -> Result<Rooms, Refusal> {
-        let found = directory.rooms_of(id).await?;
+    pub(super) async fn rooms_of(
+        &mut self,
+        metadata_cache: &MetadataCache,
+        id: CommunityId,
+    ) -> Result<Rooms, Refusal> {
+        let found = metadata_cache.rooms_of(id).await?;
         self.lists.insert(id, found.clone());
         Ok(found)
     }
@@ -52,33 +60,33 @@ impl Facts {
     /// Reads accounts in one batch, in the order requested.
     pub(super) async fn users(
         &mut self,
-        directory: &Directory,
+        metadata_cache: &MetadataCache,
         ids: &[UserId],
     ) -> Result<Vec<Option<Arc<User>>>, Refusal> {
-        let found = try_join_all(ids.iter().map(|id| directory.user(*id))).await?;
+        let found = try_join_all(ids.iter().map(|id| metadata_cache.user(*id))).await?;
         self.users.extend(ids.iter().copied().zip(found.iter().cloned()));
         Ok(found)
     }
 
     /// Whether all the facts are unchanged.
-    pub(super) async fn are_current(&self, directory: &Directory) -> Result<bool, Refusal> {
+    pub(super) async fn are_current(&self, metadata_cache: &MetadataCache) -> Result<bool, Refusal> {
         for (id, known) in &self.communities {
-            if directory.community(*id).await? != *known {
+            if metadata_cache.community(*id).await? != *known {
                 return Ok(false);
             }
         }
         for (id, known) in &self.rooms {
-            if directory.room(*id).await? != *known {
+            if metadata_cache.room(*id).await? != *known {
                 return Ok(false);
             }
         }
         for (id, known) in &self.lists {
-            if directory.rooms_of(*id).await? != *known {
+            if metadata_cache.rooms_of(*id).await? != *known {
                 return Ok(false);
             }
         }
         for (id, known) in &self.users {
-            if directory.user(*id).await? != *known {
+            if metadata_cache.user(*id).await? != *known {
                 return Ok(false);
             }
         }

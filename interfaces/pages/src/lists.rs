@@ -5,12 +5,12 @@ use std::{
     sync::Arc,
 };
 
-use hubbub_actors::rights::is_published;
+use hubbub_actors::permissions::is_published;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, Seq},
 };
-use hubbub_storage::{Window, facts::Community};
+use hubbub_storage::{Window, metadata::Community};
 
 use super::{
     address::{self, ROOMS_SITEMAP},
@@ -81,7 +81,7 @@ impl Source<'_> {
 
     /// The page of a community's published rooms; `None` when there are none.
     pub(super) async fn community(&mut self, id: CommunityId) -> Result<Option<Written>, Refusal> {
-        let directory = self.directory();
+        let directory = self.metadata_cache();
         let Some(community) = self.facts.community(directory, id).await? else { return Ok(None) };
         let rooms = self.facts.rooms_of(directory, id).await?;
         let mut list = Html::default();

@@ -10,7 +10,7 @@ use hubbub_protocol::{
     markdown::{Named, named_in, parse},
     message::MessageState,
 };
-use hubbub_storage::{StoreError, Window, facts::Room, refusal::store_refusal};
+use hubbub_storage::{StoreError, Window, metadata::Room, refusal::store_refusal};
 
 use super::{
     html::Html,
@@ -58,7 +58,7 @@ fn read<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
 
 impl Writer<'_> {
     async fn load_people(&mut self, messages: &mut [MessageState]) -> Result<(), Refusal> {
-        let claims = Claims::in_messages(self.hub.directory(), messages).await;
+        let claims = Claims::in_messages(self.hub.metadata_cache(), messages).await;
         messages.iter_mut().for_each(|message| claims.apply(message));
         let mentioned = messages.iter().flat_map(|message| named_in(&message.text));
         let mentioned = mentioned.filter_map(|named| if let Named::User(user) = named { Some(user) } else { None });

@@ -11,7 +11,7 @@ use hubbub_protocol::{
     names::folded,
     time::Timestamp,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 
 /// The label for a person whose name is not published.
 pub(super) const UNNAMED: &str = "a member";

@@ -8,7 +8,7 @@ use hubbub_protocol::{
     markdown::{Inline, visit},
     message::MessageState,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 
 use super::{
     facts::read,
@@ -38,7 +38,7 @@ impl Source<'_> {
             let mut thread = None;
             if let Some((id, _)) = &state.thread
                 && let Some(replies) = replies.next().filter(|replies| *replies > 0)
-                && let Some(room) = self.facts.room(self.directory(), *id).await?
+                && let Some(room) = self.facts.room(self.metadata_cache(), *id).await?
             {
                 thread = Some((self.thread_link(path, &room, Some(&state)).await?, replies));
             }
@@ -86,13 +86,13 @@ impl Source<'_> {
             });
         }
         let people = distinct(people);
-        let written = self.facts.users(self.directory(), &people).await?;
+        let written = self.facts.users(self.metadata_cache(), &people).await?;
         let shown_as = |(id, account): (&UserId, &Option<Arc<User>>)| {
             (*id, account.as_ref().and_then(|user| user.claimed_by).unwrap_or(*id))
         };
         let shown_as: Vec<(UserId, UserId)> = people.iter().zip(&written).map(shown_as).collect();
         let people = distinct(shown_as.iter().map(|(_, shown)| *shown).collect());
-        let accounts = self.facts.users(self.directory(), &people).await?;
+        let accounts = self.facts.users(self.metadata_cache(), &people).await?;
         let shared = self.shared_names(place.community.id).await?;
         let shown = named(&people, &accounts, &shared);
         let people =

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use hubbub_actors::{directory::Directory, rights::is_published};
+use hubbub_actors::{metadata_cache::MetadataCache, permissions::is_published};
 use hubbub_app::state::App;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, Seq},
     room::RoomKind,
 };
-use hubbub_storage::facts::{Community, Room};
+use hubbub_storage::metadata::{Community, Room};
 
 use super::{
     address::{self, Page, Part},
@@ -83,22 +83,22 @@ impl<'a> Source<'a> {
         }
     }
 
-    pub(super) fn directory(&self) -> &'a Directory {
-        self.app.hub.directory()
+    pub(super) fn metadata_cache(&self) -> &'a MetadataCache {
+        self.app.hub.metadata_cache()
     }
 
     /// A room, if it is published.
     pub(super) async fn place(&mut self, community: CommunityId, room: RoomId) -> Result<Option<Place>, Refusal> {
-        let directory = self.directory();
-        let Some(room) = self.facts.room(directory, room).await? else { return Ok(None) };
-        let Some(community) = self.facts.community(directory, community).await? else { return Ok(None) };
+        let metadata_cache = self.metadata_cache();
+        let Some(room) = self.facts.room(metadata_cache, room).await? else { return Ok(None) };
+        let Some(community) = self.facts.community(metadata_cache, community).await? else { return Ok(None) };
         let path = address::of_room(&community, &room);
         Ok(is_published(&room, &community).then_some(Place { community, room, path }))
     }
 
     /// A room of any community, if it is published.
     pub(super) async fn published(&mut self, room: RoomId) -> Result<Option<Place>, Refusal> {
-        match self.facts.room(self.directory(), room).await?.and_then(|room| room.community) {
+        match self.facts.room(self.metadata_cache(), room).await?.and_then(|room| room.community) {
             Some(community) => self.place(community, room).await,
             None => Ok(None),
         }
@@ -106,7 +106,7 @@ impl<'a> Source<'a> {
 
     /// A thread that was started in a room.
     pub(super) async fn thread_of(&mut self, place: &Place, thread: RoomId) -> Result<Option<Arc<Room>>, Refusal> {
-        let found = self.facts.room(self.directory(), thread).await?;
+        let found = self.facts.room(self.metadata_cache(), thread).await?;
         let is_here = |thread: &Arc<Room>| {
             thread.kind == RoomKind::Thread && thread.parent.is_some_and(|parent| parent.room == place.room.id)
         };
@@ -114,7 +114,7 @@ impl<'a> Source<'a> {
     }
 
     pub(super) async fn head(&self, log: RoomId) -> Result<Seq, Refusal> {
-        Ok(self.directory().heads(&[log]).await?.first().copied().unwrap_or_default())
+        Ok(self.metadata_cache().heads(&[log]).await?.first().copied().unwrap_or_default())
     }
 
     /// Notes that a part of a log is on the page. `seen` was its head before it was read.

@@ -16,7 +16,7 @@ use hubbub_protocol::{
     room::THREAD_NAME,
     thread_title::{is_beginning_of, title_of, updated},
 };
-use hubbub_storage::facts::Room;
+use hubbub_storage::metadata::Room;
 
 use super::{
     address,
@@ -81,7 +81,7 @@ impl Source<'_> {
         for named in named_in(text).into_iter().take(NAMED_MAX) {
             let name = match named {
                 Named::User(id) => {
-                    let account = self.facts.users(self.directory(), &[id]).await?.pop().flatten();
+                    let account = self.facts.users(self.metadata_cache(), &[id]).await?.pop().flatten();
                     account.filter(|user| is_named(user)).map(|user| user.display.clone())
                 }
                 Named::Room(id) => self.published(id).await?.map(|place| place.room.name.clone()),

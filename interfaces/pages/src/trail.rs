@@ -143,7 +143,7 @@ impl Default for Trails {
 impl Trails {
     /// What a page has missed since it was rendered.
     pub(super) async fn missed_by(&self, app: &App, page: &Shown) -> Result<Missed, Refusal> {
-        let head = app.hub.directory().heads(&[page.log]).await?.first().copied().unwrap_or_default();
+        let head = app.hub.metadata_cache().heads(&[page.log]).await?.first().copied().unwrap_or_default();
         let seen = Seq(page.seen.load(Ordering::Relaxed));
         if head == seen {
             return Ok(Missed::Nothing);

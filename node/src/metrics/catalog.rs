@@ -10,7 +10,7 @@
 //!   [`PEERS_MAX`] are shown. No label names a room, a user or anything a client may choose.
 //! * So all series together are at most [`SERIES_MAX`]; a test adds them up.
 
-use hubbub_actors::{directory::CACHES, meter::BOUNDS_US};
+use hubbub_actors::{metadata_cache::CACHES, meter::BOUNDS_US};
 use hubbub_app::meters::{
     ops::{CODES, LEFT_OUT, OPS},
     routes::{CLASSES, ROUTES_MAX},

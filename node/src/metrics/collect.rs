@@ -93,7 +93,7 @@ fn actors(page: &mut Page, hub: &Hub) {
     page.count(name::EVENTS_DELIVERED, &[], status.delivered);
     page.count(name::ACTORS_FAILED, &[], status.actors_failed);
     page.count(name::ACTORS_PASSIVATED, &[], status.passivated);
-    for cache in hub.directory().caches() {
+    for cache in hub.metadata_cache().caches() {
         page.count(name::CACHE_HITS, &[cache.name], cache.hits);
         page.count(name::CACHE_MISSES, &[cache.name], cache.misses);
         page.count(name::CACHE_ENTRIES, &[cache.name], cache.entries);

@@ -28,7 +28,7 @@ use std::{
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use hubbub_actors::rights::is_open;
+use hubbub_actors::permissions::is_open;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::{Event, EventBody},
@@ -37,9 +37,10 @@ use hubbub_protocol::{
     permissions::Permissions,
     room::RoomKind,
 };
-use hubbub_storage::{Store, effect::ImportKind, facts::Room, log::Window};
+use hubbub_storage::{Store, effect::ImportKind, log::Window, metadata::Room};
 use tokio::sync::mpsc;
 
+pub use self::exporter::Exporter;
 use self::{
     reactions::{ImportedReaction, ReactionBy},
     sort::{RUN_BYTES_MAX, Sorter},
@@ -55,8 +56,6 @@ use crate::{
     files::ArchiveFiles,
     refusals::or_unavailable,
 };
-
-pub use self::exporter::Exporter;
 
 /// Messages read at once.
 const PAGE: usize = 500;
@@ -77,9 +76,9 @@ impl Exporter {
     pub async fn begin(store: Arc<dyn Store>, community: CommunityId, private: bool) -> Result<Self, Refusal> {
         let mut listed = or_unavailable(store.rooms_of(community, true).await)?;
         // Archives have no roles, so a room that only some roles may read counts as private.
-        if let Some(facts) = or_unavailable(store.community(community).await)? {
+        if let Some(metadata) = or_unavailable(store.community(community).await)? {
             let rooms = listed.iter_mut().filter(|room| room.parent.is_none());
-            rooms.for_each(|room| room.private = !is_open(room, &facts, Permissions::HISTORY));
+            rooms.for_each(|room| room.private = !is_open(room, &metadata, Permissions::HISTORY));
         }
         let hidden: HashSet<RoomId> =
             listed.iter().filter(|room| room.private && !private).map(|room| room.id).collect();
@@ -224,7 +223,7 @@ impl Exporter {
 
     /// The parent room of a thread, or the room itself if it is not a thread.
     fn parent_room(&self, room: RoomId) -> RoomId {
-        self.rooms.get(&room).and_then(|facts| facts.parent).map_or(room, |parent| parent.room)
+        self.rooms.get(&room).and_then(|metadata| metadata.parent).map_or(room, |parent| parent.room)
     }
 
     fn label(&self, room: RoomId) -> String {

@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::UserId,
     rest,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedSemaphorePermit;
 
@@ -64,7 +64,7 @@ impl Erasure {
             return Err(Refusal::new(ErrorCode::Conflict, message));
         }
         self.auth.ensure_other_owner(user.id, None).await?;
-        self.hub.communities().check_owns_none(user.id).await?;
+        self.hub.personal_data().check_owns_none(user.id).await?;
         let (this, jobs, job) = (self.clone(), self.hub.jobs(), EraseAccount { user: user.id, messages });
         let work = async move {
             let _turn = turn;
@@ -74,9 +74,9 @@ impl Erasure {
     }
 
     async fn carry_out(&self, EraseAccount { user, messages }: EraseAccount) -> Result<rest::Erased, JobError> {
-        let communities = self.hub.communities();
-        let erased = Box::pin(communities.erase_activity(user, messages)).await?;
-        communities.erase_account(self.auth.disable(user, None).await?).await?;
+        let personal_data = self.hub.personal_data();
+        let erased = Box::pin(personal_data.erase_activity(user, messages)).await?;
+        personal_data.erase_account(self.auth.disable(user, None).await?).await?;
         tracing::info!(user.id = %user, "erased account {user}");
         Ok(erased)
     }

@@ -1,4 +1,4 @@
-//! The security log: sign-ins, refused attempts, and changes of rights and keys, as a chain of hashes.
+//! The security log: sign-ins, refused attempts, and changes of permissions and keys, as a chain of hashes.
 //!
 //! Each entry holds the hash of the one before, so none can be changed or removed without changing all that follow. A
 //! node keeps the newest entry that it wrote in its data directory, where somebody with access to the database alone

@@ -75,9 +75,10 @@ impl Webhooks {
 
     /// Whether the creator of a webhook still manages webhooks, and can read `room`.
     async fn may_send(&self, webhook: &Integration, room: RoomId) -> Result<bool, Refusal> {
-        let directory = self.hub.directory();
+        let directory = self.hub.metadata_cache();
         let asked = async {
-            let manages = directory.rights(webhook.by, webhook.community).await?.has(Permissions::MANAGE_WEBHOOKS);
+            let manages =
+                directory.permissions(webhook.by, webhook.community).await?.has(Permissions::MANAGE_WEBHOOKS);
             Ok(manages && directory.access(webhook.by, room).await?.permissions.has(Permissions::HISTORY))
         };
         is_allowed(asked.await)
@@ -86,7 +87,7 @@ impl Webhooks {
     /// Pauses a webhook in the name of its creator.
     async fn pause(&self, webhook: &Integration, why: &str) -> Result<(), Refusal> {
         let action = Action { by: webhook.by, community: webhook.community, reason: Some(why.to_owned()) };
-        self.hub.communities().pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
+        self.hub.integrations().pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
     }
 
     /// Registers the following of the logs, the sending of deliveries, and the removal of old ones.

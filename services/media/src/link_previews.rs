@@ -83,7 +83,7 @@ impl LinkPreviews {
 
     /// The previews for a message that the caller can read, if its room has them and its author may embed links.
     pub async fn of_message(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Vec<LinkPreview>, Refusal> {
-        let (message, directory) = (self.hub.rooms().message(caller, room, seq).await?, self.hub.directory());
+        let (message, directory) = (self.hub.rooms().message(caller, room, seq).await?, self.hub.metadata_cache());
         let above = directory.above(&directory.access(caller.user, room).await?.room).await?;
         if !self.is_on || !above.link_previews {
             return Ok(Vec::new());

@@ -157,7 +157,7 @@ impl SearchService {
         let Some(state) = state.filter(|state| !state.deleted) else { return Ok(None) };
         let mentioned: BTreeSet<UserId> = people_in(&state.text).collect();
         let read: Vec<_> =
-            mentioned.into_iter().take(USERS_MAX).map(|user| self.hub.directory().user(user)).collect();
+            mentioned.into_iter().take(USERS_MAX).map(|user| self.hub.metadata_cache().user(user)).collect();
         let mut names = Vec::new();
         for user in join_all(read).await {
             let Some(user) = user? else { continue };
@@ -169,7 +169,7 @@ impl SearchService {
     async fn shown(&self, page: Page, question: &Question) -> Result<SearchAnswer, Refusal> {
         let Page { mut messages, highlights, gone, found, next } = page;
         let Found { total, mut counts, corrections, complete, indexed_through, hits: _ } = found;
-        claimed::credit(self.hub.directory(), &mut messages, counts.as_mut()).await;
+        claimed::credit(self.hub.metadata_cache(), &mut messages, counts.as_mut()).await;
         let threads = self.threads_of(&messages).await?;
         let users = self.people_of(&messages, counts.as_ref()).await;
         let best = messages.first().map_or(0.0, |(hit, _)| hit.score);
@@ -205,7 +205,7 @@ impl SearchService {
         let rooms: BTreeSet<_> = messages.iter().map(|(_, state)| state.room).collect();
         let mut threads = Vec::new();
         for room in rooms {
-            let Some(facts) = self.hub.directory().room(room).await? else { continue };
+            let Some(facts) = self.hub.metadata_cache().room(room).await? else { continue };
             let thread = facts.parent.map(|parent| SearchedThread { room, title: facts.name.clone(), parent });
             threads.extend(thread);
         }
@@ -220,7 +220,7 @@ impl SearchService {
         let mut seen = BTreeSet::new();
         let people: Vec<UserId> =
             authors.chain(counted).chain(mentioned).filter(|user| seen.insert(*user)).take(USERS_MAX).collect();
-        let read: Vec<_> = people.into_iter().map(|user| self.hub.directory().user(user)).collect();
+        let read: Vec<_> = people.into_iter().map(|user| self.hub.metadata_cache().user(user)).collect();
         join_all(read).await.into_iter().filter_map(|user| Some(user_brief(&*user.ok()??))).collect()
     }
 }

@@ -1,6 +1,6 @@
 //! Makes the history of claimed people their claimants' in a search. The index has it under the imported accounts.
 
-use hubbub_actors::{claims::Claims, directory::Directory};
+use hubbub_actors::{claims::Claims, metadata_cache::MetadataCache};
 use hubbub_protocol::{error::Refusal, ids::UserId, message::MessageState};
 use hubbub_search::{
     Counts, Hit,
@@ -29,14 +29,14 @@ pub(super) async fn widen(store: &dyn Store, mut query: Query) -> Result<Query, 
 
 /// Puts claimants in place of imported people in the messages found, and in the counts by author.
 pub(super) async fn credit(
-    directory: &Directory,
+    metadata_cache: &MetadataCache,
     messages: &mut [(Hit, MessageState)],
     counts: Option<&mut Counts>,
 ) {
     let named = messages.iter().flat_map(|(_, message)| message.mentions.users.iter().copied().chain([message.by]));
     let counted = counts.iter().flat_map(|counts| counts.authors.iter().map(|(user, _)| *user));
     let people: Vec<UserId> = named.chain(counted).collect();
-    let claims = Claims::of(directory, people).await;
+    let claims = Claims::of(metadata_cache, people).await;
     messages.iter_mut().for_each(|(_, message)| claims.apply(message));
     let Some(counts) = counts else { return };
     for (user, count) in std::mem::take(&mut counts.authors) {

@@ -19,7 +19,7 @@ use hubbub_search::{
     ALIASES_MAX, Request, Scope, Sought,
     query::{Alias, FilterKind, Names, Query},
 };
-use hubbub_storage::{facts::Room, refusal::store_refusal};
+use hubbub_storage::{metadata::Room, refusal::store_refusal};
 
 use super::{
     SearchService,
@@ -42,7 +42,7 @@ pub(super) struct Reader<'a> {
 
 /// Whether a user may read a room's messages.
 pub(super) async fn may_read(hub: &Hub, user: UserId, room: RoomId) -> Result<bool, Refusal> {
-    match hub.directory().access(user, room).await {
+    match hub.metadata_cache().access(user, room).await {
         Ok(access) => Ok(access.permissions.has(Permissions::HISTORY)),
         Err(refusal) if refusal.code == ErrorCode::Unavailable => Err(refusal),
         Err(_) => Ok(false),
@@ -52,7 +52,7 @@ pub(super) async fn may_read(hub: &Hub, user: UserId, room: RoomId) -> Result<bo
 impl<'a> Reader<'a> {
     pub(super) async fn of(hub: &'a Hub, caller: Caller) -> Result<Self, Refusal> {
         let mut rooms = Vec::new();
-        for room in hub.directory().visible_rooms(caller.user).await? {
+        for room in hub.metadata_cache().visible_rooms(caller.user).await? {
             if may_read(hub, caller.user, room.id).await? {
                 rooms.push(room);
             }
@@ -89,7 +89,7 @@ impl<'a> Reader<'a> {
         let mut rooms: Vec<RoomId> = self.rooms.iter().filter(in_community).map(|room| room.id).collect();
         let Some(room) = question.room else { return Ok(Some((query, rooms.into_iter().collect()))) };
 
-        let access = self.hub.directory().access(self.caller.user, room).await?;
+        let access = self.hub.metadata_cache().access(self.caller.user, room).await?;
         let Some(parent) = access.room.parent else {
             rooms.retain(|id| *id == room);
             return Ok(Some((query, rooms.into_iter().collect())));
@@ -112,8 +112,8 @@ impl<'a> Reader<'a> {
             let (community, name) = (folded(community), folded(name));
             for room in self.rooms.iter().filter(|room| folded(&room.name) == name) {
                 let Some(id) = room.community else { continue };
-                let facts = self.hub.directory().community(id).await?;
-                found.extend(facts.filter(|facts| folded(&facts.name) == community).map(|_| room.id));
+                let metadata = self.hub.metadata_cache().community(id).await?;
+                found.extend(metadata.filter(|metadata| folded(&metadata.name) == community).map(|_| room.id));
             }
         }
         Ok(found)
@@ -134,10 +134,10 @@ impl<'a> Reader<'a> {
         limit: usize,
     ) -> Result<Vec<(UserId, String, String)>, Refusal> {
         let mut people: Vec<(UserId, String, String)> = Vec::new();
-        let communities = self.hub.directory().communities_of(self.caller.user).await?;
+        let communities = self.hub.metadata_cache().communities_of(self.caller.user).await?;
         let prefix = Some(beginning).filter(|text| !text.is_empty());
         for community in communities.iter().take(COMMUNITIES_MAX) {
-            let members = self.hub.communities().members(self.caller, community.id, None, limit, prefix).await;
+            let members = self.hub.members().members(self.caller, community.id, None, limit, prefix).await;
             let members = match members {
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
                 members => members.unwrap_or_default(),

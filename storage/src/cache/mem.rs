@@ -41,7 +41,7 @@ impl MemCache {
     }
 
     /// Answers nothing from now on, or answers again.
-    pub fn set_away(&self, away: bool) {
+    pub fn set_unavailable(&self, away: bool) {
         let mut state = self.0.lock();
         state.away = away;
         state.status.open = away;

@@ -6,7 +6,7 @@ use hubbub_protocol::{ids::UserId, time::Timestamp};
 use tokio::task::JoinSet;
 
 use super::world::{ADA, BOB, EVE};
-use crate::{Aftermath, Effect, Store, StoreError, facts::User};
+use crate::{Aftermath, Effect, Store, StoreError, metadata::User};
 
 /// An account with every field set.
 pub(super) fn user(id: UserId, name: &str) -> User {

@@ -13,7 +13,7 @@ use super::world::{
     ADA, BOB, EVE, MANY, OTHER_ROOM, OTHER_SHARD, Owner, ROOM, SHARD, activate, append, append_all, key, pins,
     reacts, says,
 };
-use crate::{AppendBatch, AppendOutcome, Effect, Store, facts::User};
+use crate::{AppendBatch, AppendOutcome, Effect, Store, metadata::User};
 
 fn batch(owners: &[&Owner]) -> AppendBatch {
     let shards = owners.iter().map(|owner| owner.part()).collect();

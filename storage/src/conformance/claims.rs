@@ -16,7 +16,7 @@ use crate::{
     Effect, Store,
     claims::{Claim, ClaimLink, ClaimRequest},
     effect::ImportKind,
-    facts::User,
+    metadata::User,
 };
 
 /// A claim shows in the account, and survives a change of it.

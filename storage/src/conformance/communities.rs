@@ -16,7 +16,7 @@ use super::{
 };
 use crate::{
     Effect, Store,
-    facts::{Community, Member, User},
+    metadata::{Community, Member, User},
 };
 
 async fn people(store: &Arc<dyn Store>) {

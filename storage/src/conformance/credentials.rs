@@ -12,7 +12,7 @@ use crate::{
     Effect, Store,
     credentials::{Credential, CredentialChange, SECOND_FACTOR},
     error::StoreError,
-    facts::{Member, User},
+    metadata::{Member, User},
     security_log::SecurityEntry,
 };
 

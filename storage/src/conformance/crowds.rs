@@ -20,8 +20,8 @@ use super::{
 use crate::{
     Effect, ModerationEffect, Store,
     effect::but_for,
-    facts::{Invite, Member, Sanction, SanctionKind, Session, User},
     members::Person,
+    metadata::{Invite, Member, Sanction, SanctionKind, Session, User},
     notifications::ChosenLevel,
     preferences::{PreferenceLimits, StoredPreferences},
     read_state::{MentionedRoom, ReadState},

@@ -12,7 +12,7 @@ use hubbub_protocol::{
 use super::world::ADA;
 use crate::{
     Effect, Store,
-    facts::{Community, Member, Room},
+    metadata::{Community, Member, Room},
 };
 
 pub(super) const OWLS: CommunityId = CommunityId::from_raw(70);

@@ -18,9 +18,9 @@ use super::{
 };
 use crate::{
     Effect, Store,
-    facts::Session,
     inbox::{Decisions, Deferred, Notification},
     jobs::Lease,
+    metadata::Session,
     notifications::ChosenLevel,
     push::PushSubscription,
 };

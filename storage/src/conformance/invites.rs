@@ -9,7 +9,7 @@ use super::{
     fixtures::{CATS, OWLS, apply},
     world::{ADA, BOB},
 };
-use crate::{Effect, Store, facts::Invite};
+use crate::{Effect, Store, metadata::Invite};
 
 pub(super) fn invite(code: &str, community: CommunityId) -> Invite {
     Invite::new(code, community, ADA, Timestamp(10))

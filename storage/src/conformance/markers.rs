@@ -124,7 +124,7 @@ pub async fn a_mention_that_is_taken_back_counts_no_more(store: Arc<dyn Store>) 
 pub async fn a_room_loses_the_name_that_was_words_of_a_message(store: Arc<dyn Store>) {
     let (secret, chosen) =
         (room(ROOM, Some(OWLS), RoomKind::Thread), room(OTHER_ROOM, Some(OWLS), RoomKind::Thread));
-    let named = |mut room: crate::facts::Room, name: &str| {
+    let named = |mut room: crate::metadata::Room, name: &str| {
         name.clone_into(&mut room.name);
         room
     };

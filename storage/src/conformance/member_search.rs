@@ -14,8 +14,8 @@ use super::{
 };
 use crate::{
     Effect, Store,
-    facts::{Member, User},
     members::Grants,
+    metadata::{Member, User},
 };
 
 pub async fn members_are_found_by_prefix_in_a_community_of_any_size(store: Arc<dyn Store>) {

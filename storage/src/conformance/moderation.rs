@@ -24,7 +24,7 @@ use crate::{
         PutOverwrites, PutPersonalPermissions, PutPolicy, PutSanction, RemoveRole,
     },
     Store,
-    facts::{
+    metadata::{
         Invite, Member, Policy, Report, Room, Sanction,
         SanctionKind::{Ban, Timeout},
     },

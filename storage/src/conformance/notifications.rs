@@ -13,7 +13,7 @@ use super::{
     fixtures::{CATS, OWLS, apply},
     world::{ADA, BOB, OTHER_ROOM, ROOM},
 };
-use crate::{Effect, Store, facts::Room, notifications::ChosenLevel};
+use crate::{Effect, Store, metadata::Room, notifications::ChosenLevel};
 
 async fn set(store: &Arc<dyn Store>, user: UserId, room: RoomId, level: Option<NotificationLevel>) {
     let written = match level {

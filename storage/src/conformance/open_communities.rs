@@ -8,7 +8,7 @@ use super::{
     fixtures::{CATS, OWLS, apply, community, joins, member, puts},
     world::{ADA, BOB, EVE},
 };
-use crate::{Effect, Store, facts::Community};
+use crate::{Effect, Store, metadata::Community};
 
 const MOLES: CommunityId = CommunityId::from_raw(65);
 

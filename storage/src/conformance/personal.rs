@@ -15,9 +15,9 @@ use super::{
 };
 use crate::{
     Effect, Store,
-    facts::{Room, User},
     inbox::Decisions,
     jobs::Lease,
+    metadata::{Room, User},
     saved::Saved,
     scheduled::Scheduled,
     threads::{Follow, ThreadFilter},

@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     Effect, Store,
-    facts::{Room, User},
+    metadata::{Room, User},
 };
 
 fn opens(room: &Room) -> Effect {
@@ -183,7 +183,7 @@ pub async fn a_deleted_room_is_forgotten_and_its_log_stays(store: Arc<dyn Store>
     assert_eq!(store.room_member_count(room.id).await.expect("a read"), 0);
 }
 
-pub async fn a_deleted_community_takes_its_facts_along_and_its_logs_stay(store: Arc<dyn Store>) {
+pub async fn a_deleted_community_takes_its_metadata_along_and_its_logs_stay(store: Arc<dyn Store>) {
     let rooms = [private(1, OWLS), private(2, CATS)];
     apply(&store, &rooms.clone().map(|room| opens(&room))).await;
     let effects = [

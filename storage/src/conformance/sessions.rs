@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     Store,
-    facts::{ResumeState, Session},
+    metadata::{ResumeState, Session},
 };
 
 const PHONE: DeviceId = DeviceId::from_raw(1);

@@ -12,7 +12,7 @@ use super::{
     fixtures::{OWLS, apply, room},
     world::{ADA, BOB, OTHER_ROOM, Owner, ROOM, SHARD, edits, says},
 };
-use crate::{Effect, Store, facts::Room};
+use crate::{Effect, Store, metadata::Room};
 
 const PARENT: Parent = Parent { room: ROOM, seq: Seq(1) };
 

@@ -9,73 +9,73 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 
-use super::{MemStore, facts::distinct};
-use crate::{LogStore as _, StoredEvent, accounts::AccountStore, error::StoreError, facts::User};
+use super::{MemStore, metadata::distinct};
+use crate::{LogStore as _, StoredEvent, accounts::AccountStore, error::StoreError, metadata::User};
 
 #[async_trait]
 impl AccountStore for MemStore {
     async fn create_user(&self, user: &User, password_hash: Option<&str>) -> Result<(), StoreError> {
-        let facts = &mut self.write("an account").await?.facts;
-        if facts.names.contains_key(&user.name) {
+        let metadata = &mut self.write("an account").await?.metadata;
+        if metadata.names.contains_key(&user.name) {
             return Err(StoreError::Taken { what: "the name" });
         }
-        if facts.users.contains_key(&user.id) {
+        if metadata.users.contains_key(&user.id) {
             return Err(StoreError::Taken { what: "the id" });
         }
-        facts.put_user(user);
+        metadata.put_user(user);
         if let Some(hash) = password_hash {
-            facts.password_hashes.insert(user.id, hash.to_owned());
+            metadata.password_hashes.insert(user.id, hash.to_owned());
         }
         Ok(())
     }
 
     async fn password_hash(&self, user: UserId) -> Result<Option<String>, StoreError> {
         let state = self.read("a password hash").await?;
-        Ok(state.facts.password_hashes.get(&user).cloned())
+        Ok(state.metadata.password_hashes.get(&user).cloned())
     }
 
     async fn set_password_hash(&self, user: UserId, hash: &str) -> Result<(), StoreError> {
-        let facts = &mut self.write("a password hash").await?.facts;
-        facts.password_hashes.insert(user, hash.to_owned());
+        let metadata = &mut self.write("a password hash").await?.metadata;
+        metadata.password_hashes.insert(user, hash.to_owned());
         Ok(())
     }
 
     async fn users(&self, ids: &[UserId]) -> Result<Vec<User>, StoreError> {
-        let facts = &self.read("accounts").await?.facts;
-        Ok(distinct(ids).filter_map(|id| facts.users.get(id)).cloned().collect())
+        let metadata = &self.read("accounts").await?.metadata;
+        Ok(distinct(ids).filter_map(|id| metadata.users.get(id)).cloned().collect())
     }
 
     async fn user_by_name(&self, name: &str) -> Result<Option<User>, StoreError> {
-        let facts = &self.read("an account").await?.facts;
-        let id = facts.names.get(name);
-        Ok(id.and_then(|id| facts.users.get(id)).cloned())
+        let metadata = &self.read("an account").await?.metadata;
+        let id = metadata.names.get(name);
+        Ok(id.and_then(|id| metadata.users.get(id)).cloned())
     }
 
     async fn users_by_email(&self, email: &str, limit: usize) -> Result<Vec<User>, StoreError> {
         let has_it = |user: &&User| user.email.as_ref().is_some_and(|own| own.eq_ignore_ascii_case(email));
-        Ok(self.read("users").await?.facts.users.values().filter(has_it).take(limit).cloned().collect())
+        Ok(self.read("users").await?.metadata.users.values().filter(has_it).take(limit).cloned().collect())
     }
 
     async fn list_users(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {
-        let facts = &self.read("accounts").await?.facts;
-        let users = facts.users.range((after.map_or(Unbounded, Excluded), Unbounded));
+        let metadata = &self.read("accounts").await?.metadata;
+        let users = metadata.users.range((after.map_or(Unbounded, Excluded), Unbounded));
         Ok(users.take(limit).map(|(_, user)| user.clone()).collect())
     }
 
     async fn count_users(&self) -> Result<u64, StoreError> {
-        let facts = &self.read("accounts").await?.facts;
-        Ok(facts.users.values().filter(|user| !user.imported).count() as u64)
+        let metadata = &self.read("accounts").await?.metadata;
+        Ok(metadata.users.values().filter(|user| !user.imported).count() as u64)
     }
 
     async fn owners(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {
-        let facts = &self.read("owners").await?.facts;
-        let users = facts.users.range((after.map_or(Unbounded, Excluded), Unbounded)).map(|(_, user)| user);
+        let metadata = &self.read("owners").await?.metadata;
+        let users = metadata.users.range((after.map_or(Unbounded, Excluded), Unbounded)).map(|(_, user)| user);
         let owners = users.filter(|user| user.owner && !user.disabled && !user.imported);
         Ok(owners.take(limit).cloned().collect())
     }
 
     async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError> {
-        let users = &mut self.write("an account").await?.facts.users;
+        let users = &mut self.write("an account").await?.metadata.users;
         let Some(known) = users.get_mut(&before.id) else { return Ok(false) };
         let unchanged = User { name: known.name.clone(), created_at: known.created_at, ..before.clone() } == *known;
         if unchanged {

@@ -9,7 +9,7 @@ use crate::{
     claims::{Claim, ClaimLink, ClaimRequest},
     effect::ImportKind,
     error::StoreError,
-    facts::User,
+    metadata::User,
 };
 
 #[async_trait]
@@ -21,13 +21,15 @@ impl ClaimStore for MemStore {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(String, User)>, StoreError> {
-        let facts = &self.read("imported people").await?.facts;
+        let metadata = &self.read("imported people").await?.metadata;
         let has_part = |name: &str| name.to_ascii_lowercase().contains(&part.to_ascii_lowercase());
-        let here =
-            facts.imported.iter().filter(|((of, kind, _), _)| *of == community && *kind == ImportKind::User as u8);
+        let here = metadata
+            .imported
+            .iter()
+            .filter(|((of, kind, _), _)| *of == community && *kind == ImportKind::User as u8);
         let mut people: Vec<(String, User)> = here
             .filter_map(|((_, _, name), (id, _))| {
-                Some((name.clone(), facts.users.get(&UserId::from_raw(*id))?.clone()))
+                Some((name.clone(), metadata.users.get(&UserId::from_raw(*id))?.clone()))
             })
             .filter(|(name, user)| {
                 user.imported && Some(user.id) > after && (has_part(name) || has_part(&user.display))
@@ -39,7 +41,7 @@ impl ClaimStore for MemStore {
     }
 
     async fn claim(&self, person: UserId) -> Result<Option<Claim>, StoreError> {
-        Ok(self.read("claims").await?.facts.claims.get(&person).cloned())
+        Ok(self.read("claims").await?.metadata.claims.get(&person).cloned())
     }
 
     async fn claims(
@@ -48,28 +50,36 @@ impl ClaimStore for MemStore {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<Claim>, StoreError> {
-        let all = &self.read("claims").await?.facts.claims;
+        let all = &self.read("claims").await?.metadata.claims;
         let here =
             all.values().filter(|claim| claim.person.community == community && Some(claim.person.user) > after);
         Ok(here.take(limit).cloned().collect())
     }
 
     async fn claims_of(&self, user: UserId) -> Result<Vec<Claim>, StoreError> {
-        Ok(self.read("claims").await?.facts.claims.values().filter(|claim| claim.user == user).cloned().collect())
+        Ok(self
+            .read("claims")
+            .await?
+            .metadata
+            .claims
+            .values()
+            .filter(|claim| claim.user == user)
+            .cloned()
+            .collect())
     }
 
     async fn put_claim_links(&self, links: &[ClaimLink]) -> Result<(), StoreError> {
-        let all = &mut self.write("claim links").await?.facts.claim_links;
+        let all = &mut self.write("claim links").await?.metadata.claim_links;
         all.extend(links.iter().map(|link| (link.person, link.clone())));
         Ok(())
     }
 
     async fn claim_link(&self, hash: &str) -> Result<Option<ClaimLink>, StoreError> {
-        Ok(self.read("a claim link").await?.facts.claim_links.values().find(|link| link.hash == hash).cloned())
+        Ok(self.read("a claim link").await?.metadata.claim_links.values().find(|link| link.hash == hash).cloned())
     }
 
     async fn put_claim_request(&self, request: &ClaimRequest) -> Result<(), StoreError> {
-        let all = &mut self.write("a claim request").await?.facts.claim_requests;
+        let all = &mut self.write("a claim request").await?.metadata.claim_requests;
         all.retain(|_, other| (other.person, other.user) != (request.person, request.user));
         all.insert(request.id, request.clone());
         Ok(())
@@ -82,7 +92,7 @@ impl ClaimStore for MemStore {
         after: Option<EntryId>,
         limit: usize,
     ) -> Result<Vec<ClaimRequest>, StoreError> {
-        let all = &self.read("claim requests").await?.facts.claim_requests;
+        let all = &self.read("claim requests").await?.metadata.claim_requests;
         let found = all.values().filter(|request| is_of(request, community, user) && Some(request.id) > after);
         Ok(found.take(limit).cloned().collect())
     }
@@ -93,7 +103,7 @@ impl ClaimStore for MemStore {
         user: Option<UserId>,
         id: EntryId,
     ) -> Result<bool, StoreError> {
-        let all = &mut self.write("a claim request").await?.facts.claim_requests;
+        let all = &mut self.write("a claim request").await?.metadata.claim_requests;
         Ok(all.get(&id).is_some_and(|request| is_of(request, community, user)) && all.remove(&id).is_some())
     }
 }

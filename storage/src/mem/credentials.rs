@@ -3,13 +3,13 @@
 use async_trait::async_trait;
 use hubbub_protocol::{ids::UserId, time::Timestamp};
 
-use super::{MemStore, facts::Facts};
+use super::{MemStore, metadata::Metadata};
 use crate::{
     credentials::{Credential, CredentialChange, CredentialStore, SECOND_FACTOR},
     error::StoreError,
 };
 
-impl Facts {
+impl Metadata {
     /// Whether an account has a second factor.
     pub(super) fn has_second_factor(&self, user: UserId) -> bool {
         self.credentials.contains_key(&(SECOND_FACTOR.to_owned(), user.to_string()))
@@ -39,7 +39,7 @@ impl Facts {
 #[async_trait]
 impl CredentialStore for MemStore {
     async fn credential(&self, kind: &str, name: &str) -> Result<Option<Credential>, StoreError> {
-        Ok(self.read("credentials").await?.facts.credentials.get(&(kind.to_owned(), name.to_owned())).cloned())
+        Ok(self.read("credentials").await?.metadata.credentials.get(&(kind.to_owned(), name.to_owned())).cloned())
     }
 
     async fn credentials(
@@ -49,41 +49,41 @@ impl CredentialStore for MemStore {
         after: &str,
         limit: usize,
     ) -> Result<Vec<Credential>, StoreError> {
-        let all = &self.read("credentials").await?.facts.credentials;
+        let all = &self.read("credentials").await?.metadata.credentials;
         let is_wanted =
             |one: &&Credential| one.kind == kind && *one.name > *after && (user.is_none() || one.user == user);
         Ok(all.values().filter(is_wanted).take(limit).cloned().collect())
     }
 
     async fn change_credentials(&self, changes: &[CredentialChange]) -> Result<(), StoreError> {
-        let facts = &mut self.write("credentials").await?.facts;
-        let is_taken = |one: &Credential| facts.credentials.contains_key(&(one.kind.clone(), one.name.clone()));
+        let metadata = &mut self.write("credentials").await?.metadata;
+        let is_taken = |one: &Credential| metadata.credentials.contains_key(&(one.kind.clone(), one.name.clone()));
         if changes.iter().any(|change| matches!(change, CredentialChange::Add(one) if is_taken(one))) {
             return Err(StoreError::Taken { what: "the credential's name" });
         }
         for change in changes {
             match change {
                 CredentialChange::Add(one) | CredentialChange::Put(one) => {
-                    facts.set_credential(&one.kind, &one.name, Some(one));
+                    metadata.set_credential(&one.kind, &one.name, Some(one));
                 }
-                CredentialChange::Delete(kind, name) => facts.set_credential(kind, name, None),
+                CredentialChange::Delete(kind, name) => metadata.set_credential(kind, name, None),
             }
         }
         Ok(())
     }
 
     async fn add_credential(&self, credential: &Credential, now: Timestamp) -> Result<bool, StoreError> {
-        let facts = &mut self.write("a credential").await?.facts;
-        Ok(facts.put_credential_if(credential, |old| old.is_none_or(|old| !old.is_valid(now))))
+        let metadata = &mut self.write("a credential").await?.metadata;
+        Ok(metadata.put_credential_if(credential, |old| old.is_none_or(|old| !old.is_valid(now))))
     }
 
     async fn replace_credential(&self, credential: &Credential, before: &str) -> Result<bool, StoreError> {
-        let facts = &mut self.write("a credential").await?.facts;
-        Ok(facts.put_credential_if(credential, |old| old.is_some_and(|old| old.body == before)))
+        let metadata = &mut self.write("a credential").await?.metadata;
+        Ok(metadata.put_credential_if(credential, |old| old.is_some_and(|old| old.body == before)))
     }
 
     async fn prune_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError> {
-        let all = &mut self.write("credentials").await?.facts.credentials;
+        let all = &mut self.write("credentials").await?.metadata.credentials;
         Ok(all.extract_if(.., |_, one| !one.is_valid(now)).take(limit).count() as u64)
     }
 }

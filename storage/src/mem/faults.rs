@@ -108,12 +108,12 @@ impl Faults {
         let _open = pause.wait_for(|pause| pause.waiting >= reads).await;
     }
 
-    /// Whether reads of log and facts fail, with [`StoreError::Read`].
+    /// Whether reads of log and metadata fail, with [`StoreError::Read`].
     pub fn fail_reads(&self, fail: bool) {
         self.reads.store(fail, Ordering::SeqCst);
     }
 
-    /// Whether activations and writes of facts fail, with [`StoreError::Write`].
+    /// Whether activations and writes of metadata fail, with [`StoreError::Write`].
     pub fn fail_writes(&self, fail: bool) {
         self.writes.store(fail, Ordering::SeqCst);
     }

@@ -21,7 +21,7 @@ impl MemStore {
         may: impl FnOnce(&File) -> bool,
         change: impl FnOnce(&mut File),
     ) -> Result<bool, StoreError> {
-        let all = &mut self.write("a file").await?.facts.files;
+        let all = &mut self.write("a file").await?.metadata.files;
         Ok(all.files.get_mut(&id).filter(|file| may(file)).map(change).is_some())
     }
 }
@@ -29,12 +29,12 @@ impl MemStore {
 #[async_trait]
 impl FileStore for MemStore {
     async fn add_file(&self, file: &File) -> Result<(), StoreError> {
-        self.write("a file").await?.facts.files.files.insert(file.id(), file.clone());
+        self.write("a file").await?.metadata.files.files.insert(file.id(), file.clone());
         Ok(())
     }
 
     async fn file(&self, id: FileId) -> Result<Option<File>, StoreError> {
-        Ok(self.read("files").await?.facts.files.files.get(&id).cloned())
+        Ok(self.read("files").await?.metadata.files.files.get(&id).cloned())
     }
 
     async fn list_files(
@@ -43,7 +43,7 @@ impl FileStore for MemStore {
         after: Option<FileId>,
         limit: usize,
     ) -> Result<Vec<File>, StoreError> {
-        let all = &self.read("files").await?.facts.files;
+        let all = &self.read("files").await?.metadata.files;
         let is_wanted = |file: &&File| {
             Some(file.id()) > after
                 && filter.owner.is_none_or(|owner| owner == file.owner)
@@ -65,7 +65,7 @@ impl FileStore for MemStore {
     }
 
     async fn reject_file(&self, id: FileId, reason: &str) -> Result<(), StoreError> {
-        let all = &mut self.write("a file").await?.facts.files;
+        let all = &mut self.write("a file").await?.metadata.files;
         if let Some(file) = all.files.get_mut(&id) {
             all.removals.extend(file.sha256.take());
             (file.attachment.state, file.attachment.placeholder) = (FileState::Rejected, None);
@@ -76,7 +76,7 @@ impl FileStore for MemStore {
     }
 
     async fn delete_file(&self, id: FileId) -> Result<bool, StoreError> {
-        let all = &mut self.write("a file").await?.facts.files;
+        let all = &mut self.write("a file").await?.metadata.files;
         all.removals.extend(all.files.get(&id).and_then(|file| file.sha256.clone()));
         Ok(!all.is_in_a_message(id) && all.files.remove(&id).is_some())
     }
@@ -95,7 +95,7 @@ impl FileStore for MemStore {
     }
 
     async fn due_files(&self, now: Timestamp, limit: usize) -> Result<Vec<File>, StoreError> {
-        let all = &self.read("files").await?.facts.files.files;
+        let all = &self.read("files").await?.metadata.files.files;
         let mut due: Vec<File> =
             all.values().filter(|file| file.due_at.is_some_and(|at| at <= now)).cloned().collect();
         due.sort_by_key(|file| file.due_at);
@@ -108,12 +108,12 @@ impl FileStore for MemStore {
     }
 
     async fn file_uses(&self, id: FileId, limit: usize) -> Result<Vec<FileUse>, StoreError> {
-        let all = &self.read("the uses of files").await?.facts.files;
+        let all = &self.read("the uses of files").await?.metadata.files;
         Ok(all.uses.values().filter(|used| used.file == id).take(limit).copied().collect())
     }
 
     async fn stale_file_uses(&self, after: Option<FileUse>, limit: usize) -> Result<Vec<FileUse>, StoreError> {
-        let all = &self.read("the uses of files").await?.facts.files;
+        let all = &self.read("the uses of files").await?.metadata.files;
         let is_stale = |used: &&FileUse| {
             !used.state.is_ready() && all.files.get(&used.file).is_some_and(|file| file.state() != used.state)
         };
@@ -126,25 +126,34 @@ impl FileStore for MemStore {
     }
 
     async fn file_bytes_of_user(&self, user: UserId) -> Result<(u64, u64), StoreError> {
-        let all = &self.read("files").await?.facts.files.files;
+        let all = &self.read("files").await?.metadata.files.files;
         let own = all.values().filter(|file| file.owner == user && file.state() != FileState::Rejected);
         let uploading = own.clone().filter(|file| file.state() == FileState::Uploading).count();
         Ok((own.map(|file| file.attachment.size).sum(), uploading as u64))
     }
 
     async fn file_bytes_of_community(&self, community: CommunityId) -> Result<u64, StoreError> {
-        let facts = &self.read("files").await?.facts;
+        let metadata = &self.read("files").await?.metadata;
         let is_there =
-            |used: &&FileUse| facts.rooms.get(&used.room).is_some_and(|room| room.community == Some(community));
-        Ok(facts.files.uses.values().filter(is_there).map(|used| used.size).sum())
+            |used: &&FileUse| metadata.rooms.get(&used.room).is_some_and(|room| room.community == Some(community));
+        Ok(metadata.files.uses.values().filter(is_there).map(|used| used.size).sum())
     }
 
     async fn file_removals(&self, from: &str, limit: usize) -> Result<Vec<String>, StoreError> {
-        Ok(self.read("files").await?.facts.files.removals.range(from.to_owned()..).take(limit).cloned().collect())
+        Ok(self
+            .read("files")
+            .await?
+            .metadata
+            .files
+            .removals
+            .range(from.to_owned()..)
+            .take(limit)
+            .cloned()
+            .collect())
     }
 
     async fn note_file_removal(&self, sha256: &str, is_done: bool) -> Result<(), StoreError> {
-        let removals = &mut self.write("a file").await?.facts.files.removals;
+        let removals = &mut self.write("a file").await?.metadata.files.removals;
         if is_done {
             removals.remove(sha256)
         } else {

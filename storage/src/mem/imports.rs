@@ -16,9 +16,9 @@ impl ImportStore for MemStore {
         kind: ImportKind,
         exts: &[String],
     ) -> Result<HashMap<String, (u64, Seq)>, StoreError> {
-        let facts = &self.read("imported names").await?.facts;
+        let metadata = &self.read("imported names").await?.metadata;
         let known = exts.iter().filter_map(|ext| {
-            let became = facts.imported.get(&(community, kind as u8, ext.clone()))?;
+            let became = metadata.imported.get(&(community, kind as u8, ext.clone()))?;
             Some((ext.clone(), *became))
         });
         Ok(known.collect())
@@ -30,9 +30,9 @@ impl ImportStore for MemStore {
         kind: ImportKind,
         ids: &[u64],
     ) -> Result<HashMap<u64, String>, StoreError> {
-        let facts = &self.read("imported names").await?.facts;
+        let metadata = &self.read("imported names").await?.metadata;
         let from = (community, kind as u8, String::new());
-        let rows = facts.imported.range(from..);
+        let rows = metadata.imported.range(from..);
         let here = rows.take_while(|((of, is, _), _)| *of == community && *is == kind as u8);
         let wanted = here.filter(|(_, (id, _))| ids.contains(id));
         Ok(wanted.map(|((_, _, ext), &(id, _))| (id, ext.clone())).collect())
@@ -43,15 +43,16 @@ impl ImportStore for MemStore {
         community: CommunityId,
         kind: ImportKind,
     ) -> Result<Vec<(String, u64)>, StoreError> {
-        let rows = &self.read("imported names").await?.facts.imported;
+        let rows = &self.read("imported names").await?.metadata.imported;
         let here = rows.iter().filter(|((of, is, _), _)| *of == community && *is == kind as u8);
         Ok(here.map(|((_, _, ext), (id, _))| (ext.clone(), *id)).collect())
     }
 
     async fn find_imported(&self, ext: &str) -> Result<Vec<(RoomId, Seq)>, StoreError> {
-        let facts = &self.read("imported names").await?.facts;
+        let metadata = &self.read("imported names").await?.metadata;
         let name = |community: &CommunityId| (*community, ImportKind::Message as u8, ext.to_owned());
-        let found = facts.communities.keys().rev().filter_map(|community| facts.imported.get(&name(community)));
+        let found =
+            metadata.communities.keys().rev().filter_map(|community| metadata.imported.get(&name(community)));
         Ok(found.map(|(room, seq)| (RoomId::from_raw(*room), *seq)).collect())
     }
 }

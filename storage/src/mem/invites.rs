@@ -9,12 +9,12 @@ use hubbub_protocol::{
 };
 
 use super::MemStore;
-use crate::{error::StoreError, facts::Invite, invites::InviteStore};
+use crate::{error::StoreError, invites::InviteStore, metadata::Invite};
 
 #[async_trait]
 impl InviteStore for MemStore {
     async fn invites_by_code(&self, codes: &[String]) -> Result<Vec<Invite>, StoreError> {
-        let invites = &self.read("an invite").await?.facts.invites;
+        let invites = &self.read("an invite").await?.metadata.invites;
         Ok(invites.values().filter(|invite| codes.contains(&invite.code)).cloned().collect())
     }
 
@@ -27,8 +27,8 @@ impl InviteStore for MemStore {
     ) -> Result<Vec<Invite>, StoreError> {
         let place = |invite: &Invite| (Reverse(invite.created_at), invite.code.clone());
         let after = after.map(|(made_at, code)| (Reverse(made_at), code.to_owned()));
-        let facts = &self.read("invites").await?.facts;
-        let here = facts.invites.values().filter(|invite| invite.community == community);
+        let metadata = &self.read("invites").await?.metadata;
+        let here = metadata.invites.values().filter(|invite| invite.community == community);
         let here = here.filter(|invite| by.is_none_or(|by| invite.by == by));
         let mut here: Vec<Invite> =
             here.filter(|invite| after.as_ref().is_none_or(|after| place(invite) > *after)).cloned().collect();
@@ -38,7 +38,7 @@ impl InviteStore for MemStore {
     }
 
     async fn add_invite_uses(&self, code: &str, uses: u32, now: Timestamp) -> Result<Option<Invite>, StoreError> {
-        let invites = &mut self.write("an invite").await?.facts.invites;
+        let invites = &mut self.write("an invite").await?.metadata.invites;
         let Some(invite) = invites.get_mut(code) else {
             return Ok(None);
         };
@@ -52,7 +52,7 @@ impl InviteStore for MemStore {
     }
 
     async fn give_back_invite(&self, code: &str) -> Result<(), StoreError> {
-        if let Some(invite) = self.write("an invite").await?.facts.invites.get_mut(code) {
+        if let Some(invite) = self.write("an invite").await?.metadata.invites.get_mut(code) {
             invite.uses = invite.uses.saturating_sub(1);
         }
         Ok(())

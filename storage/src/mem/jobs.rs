@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use async_trait::async_trait;
 use hubbub_protocol::{ids::EntryId, time::Timestamp};
 
-use super::{MemStore, facts::Facts};
+use super::{MemStore, metadata::Metadata};
 use crate::{
     error::StoreError,
     jobs::{self, Backlog, Job, JobStore, Lease},
@@ -31,7 +31,7 @@ fn is_due(job: &Job, kind: &str, now: Timestamp) -> bool {
     job.kind == kind && job.due_at.is_some_and(|at| at <= now)
 }
 
-impl Facts {
+impl Metadata {
     /// The times at which the rows of the subjects' own queues are due.
     fn queues(&self) -> [(&'static str, Vec<Timestamp>); 5] {
         [
@@ -47,31 +47,31 @@ impl Facts {
 #[async_trait]
 impl JobStore for MemStore {
     async fn job(&self, id: EntryId) -> Result<Option<Job>, StoreError> {
-        Ok(self.read("jobs").await?.facts.jobs.get(&id).cloned())
+        Ok(self.read("jobs").await?.metadata.jobs.get(&id).cloned())
     }
 
     async fn job_by_key(&self, kind: &str, key: &str) -> Result<Option<Job>, StoreError> {
-        Ok(self.read("jobs").await?.facts.job_by_key(kind, key).cloned())
+        Ok(self.read("jobs").await?.metadata.job_by_key(kind, key).cloned())
     }
 
     async fn jobs(&self, kind: Option<&str>, after: Option<EntryId>, limit: usize) -> Result<Vec<Job>, StoreError> {
-        let all = &self.read("jobs").await?.facts.jobs;
+        let all = &self.read("jobs").await?.metadata.jobs;
         let wanted = all.values().filter(|job| Some(job.id) > after && kind.is_none_or(|kind| job.kind == kind));
         Ok(wanted.take(limit).cloned().collect())
     }
 
     async fn job_count(&self, kind: &str) -> Result<u64, StoreError> {
-        let all = &self.read("jobs").await?.facts.jobs;
+        let all = &self.read("jobs").await?.metadata.jobs;
         Ok(all.values().filter(|job| job.kind == kind && job.due_at.is_some()).count() as u64)
     }
 
     async fn due_job_kinds(&self, kinds: &[String], now: Timestamp) -> Result<Vec<String>, StoreError> {
-        let all = &self.read("jobs").await?.facts.jobs;
+        let all = &self.read("jobs").await?.metadata.jobs;
         Ok(kinds.iter().filter(|kind| all.values().any(|job| is_due(job, kind, now))).cloned().collect())
     }
 
     async fn due_jobs(&self, kind: &str, now: Timestamp, limit: usize) -> Result<Vec<Job>, StoreError> {
-        let all = &self.read("jobs").await?.facts.jobs;
+        let all = &self.read("jobs").await?.metadata.jobs;
         let mut due: Vec<Job> = all.values().filter(|job| is_due(job, kind, now)).cloned().collect();
         due.sort_by_key(|job| job.due_at);
         due.truncate(limit);
@@ -79,19 +79,19 @@ impl JobStore for MemStore {
     }
 
     async fn update_job(&self, job: &Job, version: u64) -> Result<bool, StoreError> {
-        let all = &mut self.write("a job").await?.facts.jobs;
+        let all = &mut self.write("a job").await?.metadata.jobs;
         let stored = all.get_mut(&job.id).filter(|stored| stored.version == version);
         Ok(stored.map(|stored| stored.clone_from(job)).is_some())
     }
 
     async fn delete_job(&self, id: EntryId, version: u64) -> Result<bool, StoreError> {
-        let all = &mut self.write("a job").await?.facts.jobs;
+        let all = &mut self.write("a job").await?.metadata.jobs;
         Ok(all.extract_if(id..=id, |_, job| job.version == version).count() > 0)
     }
 
     async fn backlogs(&self, now: Timestamp) -> Result<Vec<Backlog>, StoreError> {
-        let (facts, mut of_jobs) = (&self.read("jobs").await?.facts, BTreeMap::new());
-        for job in facts.jobs.values() {
+        let (metadata, mut of_jobs) = (&self.read("jobs").await?.metadata, BTreeMap::new());
+        for job in metadata.jobs.values() {
             let (kind, periodic_key) = (job.kind.clone(), job.is_periodic.then(|| job.key.clone()));
             let backlog = of_jobs.entry((kind.clone(), periodic_key.clone()));
             let backlog = backlog.or_insert(Backlog { kind, periodic_key, ..Backlog::default() });
@@ -103,7 +103,7 @@ impl JobStore for MemStore {
                 backlog.error = backlog.error.take().max(job.error.clone());
             }
         }
-        let of_queues = facts.queues().map(|(kind, mut times)| {
+        let of_queues = metadata.queues().map(|(kind, mut times)| {
             times.retain(|at| *at <= now);
             let (waiting, oldest) = (times.len() as u64, times.into_iter().min());
             Backlog { kind: kind.to_owned(), waiting, oldest, ..Backlog::default() }
@@ -113,6 +113,6 @@ impl JobStore for MemStore {
 
     async fn prune_jobs(&self, before: Timestamp, limit: usize) -> Result<u64, StoreError> {
         let is_old = |job: &Job| job.since < before && job.due_at.is_none_or(|at| job.is_periodic && at < before);
-        Ok(self.write("jobs").await?.facts.jobs.extract_if(.., |_, job| is_old(job)).take(limit).count() as u64)
+        Ok(self.write("jobs").await?.metadata.jobs.extract_if(.., |_, job| is_old(job)).take(limit).count() as u64)
     }
 }

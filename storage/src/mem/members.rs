@@ -13,12 +13,12 @@ use hubbub_protocol::{
 
 use super::{
     MemStore,
-    facts::{USER_MAX, USER_MIN},
+    metadata::{USER_MAX, USER_MIN},
 };
 use crate::{
     error::StoreError,
-    facts::{Member, Room, User},
     members::{Grants, MemberStore, Person},
+    metadata::{Member, Room, User},
 };
 
 fn begins_with(text: &str, prefix: &str) -> bool {
@@ -33,15 +33,15 @@ fn matches(user: &User, prefix: Option<&str>) -> bool {
 #[async_trait]
 impl MemberStore for MemStore {
     async fn memberships(&self, users: &[UserId]) -> Result<Vec<Member>, StoreError> {
-        let facts = &self.read("memberships").await?.facts;
+        let metadata = &self.read("memberships").await?.metadata;
         let users: BTreeSet<&UserId> = users.iter().collect();
-        let theirs = facts.members.values().filter(|member| users.contains(&member.user));
+        let theirs = metadata.members.values().filter(|member| users.contains(&member.user));
         Ok(theirs.cloned().collect())
     }
 
     async fn member(&self, community: CommunityId, user: UserId) -> Result<Option<Member>, StoreError> {
-        let facts = &self.read("a membership").await?.facts;
-        Ok(facts.members.get(&(community, user)).cloned())
+        let metadata = &self.read("a membership").await?.metadata;
+        Ok(metadata.members.get(&(community, user)).cloned())
     }
 
     async fn members(
@@ -51,55 +51,56 @@ impl MemberStore for MemStore {
         limit: usize,
         prefix: Option<&str>,
     ) -> Result<Vec<(Member, User)>, StoreError> {
-        let facts = &self.read("members").await?.facts;
+        let metadata = &self.read("members").await?.metadata;
         let first = Included((community, USER_MIN));
         let from = after.map_or(first, |user| Excluded((community, user)));
-        let rows = facts.members.range((from, Included((community, USER_MAX))));
-        let named = rows.filter_map(|((_, user), member)| Some((member, facts.users.get(user)?)));
+        let rows = metadata.members.range((from, Included((community, USER_MAX))));
+        let named = rows.filter_map(|((_, user), member)| Some((member, metadata.users.get(user)?)));
         let wanted = named.filter(|(_, user)| matches(user, prefix)).take(limit);
         Ok(wanted.map(|(member, user)| (member.clone(), user.clone())).collect())
     }
 
     async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError> {
-        let facts = &self.read("members").await?.facts;
-        let count = |&id: &CommunityId| (id, facts.members.range((id, USER_MIN)..=(id, USER_MAX)).count() as u64);
+        let metadata = &self.read("members").await?.metadata;
+        let count =
+            |&id: &CommunityId| (id, metadata.members.range((id, USER_MIN)..=(id, USER_MAX)).count() as u64);
         Ok(ids.iter().map(count).filter(|(_, count)| *count > 0).collect())
     }
 
     async fn acquainted(&self, one: UserId, other: UserId) -> Result<bool, StoreError> {
-        let facts = &self.read("members").await?.facts;
-        let share = |&id: &CommunityId| facts.is_member(id, one) && facts.is_member(id, other);
+        let metadata = &self.read("members").await?.metadata;
+        let share = |&id: &CommunityId| metadata.is_member(id, one) && metadata.is_member(id, other);
         let talk = |room: &Room| {
             matches!(room.kind, RoomKind::Dm | RoomKind::Group)
-                && facts.is_room_member(room.id, one)
-                && facts.is_room_member(room.id, other)
+                && metadata.is_room_member(room.id, one)
+                && metadata.is_room_member(room.id, other)
         };
-        Ok(facts.communities.keys().any(share) || facts.rooms.values().any(talk))
+        Ok(metadata.communities.keys().any(share) || metadata.rooms.values().any(talk))
     }
 
     async fn own_rooms(&self, user: UserId) -> Result<Vec<Room>, StoreError> {
-        let facts = &self.read("rooms").await?.facts;
-        let rooms = facts.rooms.values();
-        let own = rooms.filter(|room| facts.is_room_member(room.id, user));
+        let metadata = &self.read("rooms").await?.metadata;
+        let rooms = metadata.rooms.values();
+        let own = rooms.filter(|room| metadata.is_room_member(room.id, user));
         Ok(own.cloned().collect())
     }
 
     async fn persons(&self, users: &[UserId]) -> Result<BTreeMap<UserId, Person>, StoreError> {
-        let facts = &self.read("memberships").await?.facts;
+        let metadata = &self.read("memberships").await?.metadata;
         let account =
-            |user: &UserId| (*user, Person { account: facts.users.get(user).cloned(), ..Person::default() });
+            |user: &UserId| (*user, Person { account: metadata.users.get(user).cloned(), ..Person::default() });
         let mut persons: BTreeMap<UserId, Person> = users.iter().map(account).collect();
-        for member in facts.members.values() {
+        for member in metadata.members.values() {
             persons.entry(member.user).and_modify(|person| person.communities.push(member.clone()));
         }
-        for (room, user) in &facts.room_members {
+        for (room, user) in &metadata.room_members {
             persons.entry(*user).and_modify(|person| person.rooms.push(*room));
         }
         Ok(persons)
     }
 
     async fn participants(&self, rooms: &[RoomId]) -> Result<BTreeMap<RoomId, Vec<UserId>>, StoreError> {
-        let all = &self.read("members").await?.facts.room_members;
+        let all = &self.read("members").await?.metadata.room_members;
         let of = |&room: &RoomId| {
             let users: Vec<UserId> =
                 all.range((room, USER_MIN)..=(room, USER_MAX)).map(|(_, user)| *user).collect();
@@ -109,7 +110,7 @@ impl MemberStore for MemStore {
     }
 
     async fn is_room_member(&self, room: RoomId, user: UserId) -> Result<bool, StoreError> {
-        Ok(self.read("members").await?.facts.is_room_member(room, user))
+        Ok(self.read("members").await?.metadata.is_room_member(room, user))
     }
 
     async fn room_members(
@@ -119,16 +120,16 @@ impl MemberStore for MemStore {
         limit: usize,
         prefix: Option<&str>,
     ) -> Result<Vec<User>, StoreError> {
-        let facts = &self.read("members").await?.facts;
-        let users = facts.room_users(room, after);
+        let metadata = &self.read("members").await?.metadata;
+        let users = metadata.room_users(room, after);
         let wanted = users.filter(|user| matches(user, prefix)).take(limit);
         Ok(wanted.cloned().collect())
     }
 
     async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError> {
-        let facts = &self.read("members").await?.facts;
+        let metadata = &self.read("members").await?.metadata;
         let range = (room, USER_MIN)..=(room, USER_MAX);
-        Ok(facts.room_members.range(range).count() as u64)
+        Ok(metadata.room_members.range(range).count() as u64)
     }
 
     async fn member_grants(
@@ -137,7 +138,7 @@ impl MemberStore for MemStore {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(UserId, Grants)>, StoreError> {
-        let all = &self.read("members").await?.facts.members;
+        let all = &self.read("members").await?.metadata.members;
         let theirs = all.values().filter(|member| member.community == community && Some(member.user) > after);
         Ok(theirs.take(limit).map(|member| (member.user, Grants::of(member))).collect())
     }
@@ -148,9 +149,9 @@ impl MemberStore for MemStore {
         prefix: &str,
         limit: usize,
     ) -> Result<Vec<User>, StoreError> {
-        let facts = &self.read("members").await?.facts;
+        let metadata = &self.read("members").await?.metadata;
         let first_by = |name: fn(&User) -> &String| {
-            let members = facts.users.values().filter(|user| facts.is_member(community, user.id));
+            let members = metadata.users.values().filter(|user| metadata.is_member(community, user.id));
             let mut found: Vec<&User> = members.filter(|user| begins_with(name(user), prefix)).collect();
             found.sort_by_key(|user| name(user).to_ascii_lowercase());
             found.into_iter().take(limit).cloned()
@@ -161,7 +162,7 @@ impl MemberStore for MemStore {
     async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError> {
         self.write("a member")
             .await?
-            .facts
+            .metadata
             .members
             .entry((community, user))
             .and_modify(|member| member.rules_pending = false);

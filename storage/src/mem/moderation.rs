@@ -8,10 +8,10 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{MemStore, facts::distinct};
+use super::{MemStore, metadata::distinct};
 use crate::{
     error::StoreError,
-    facts::{Policy, Report, Sanction, SanctionKind},
+    metadata::{Policy, Report, Sanction, SanctionKind},
     moderation::{AuditFilter, ModerationStore},
 };
 
@@ -24,14 +24,14 @@ fn matches(entry: &AuditEntry, filter: &AuditFilter) -> bool {
 #[async_trait]
 impl ModerationStore for MemStore {
     async fn policies(&self, communities: &[CommunityId]) -> Result<Vec<(CommunityId, Policy)>, StoreError> {
-        let all = &self.read("roles").await?.facts.moderation;
+        let all = &self.read("roles").await?.metadata.moderation;
         Ok(distinct(communities).filter_map(|id| Some((*id, all.get(id)?.policy.clone()?))).collect())
     }
 
     async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
-        let all = &self.read("sanctions").await?.facts.moderation;
+        let all = &self.read("sanctions").await?.metadata.moderation;
         let of = |&(community, user): &(CommunityId, UserId)| {
-            let sanctions = all.get(&community).into_iter().flat_map(|facts| facts.sanctions.values());
+            let sanctions = all.get(&community).into_iter().flat_map(|metadata| metadata.sanctions.values());
             sanctions.filter(move |sanction| sanction.user == user)
         };
         Ok(asked.iter().flat_map(of).cloned().collect())
@@ -45,8 +45,8 @@ impl ModerationStore for MemStore {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<Sanction>, StoreError> {
-        let all = &self.read("sanctions").await?.facts.moderation;
-        let sanctions = all.get(&community).into_iter().flat_map(|facts| facts.sanctions.values());
+        let all = &self.read("sanctions").await?.metadata.moderation;
+        let sanctions = all.get(&community).into_iter().flat_map(|metadata| metadata.sanctions.values());
         let wanted = sanctions.filter(|one| one.kind == kind && one.is_active(now) && Some(one.user) > after);
         Ok(wanted.take(limit).cloned().collect())
     }
@@ -58,8 +58,8 @@ impl ModerationStore for MemStore {
         before: Option<EntryId>,
         limit: usize,
     ) -> Result<Vec<AuditEntry>, StoreError> {
-        let all = &self.read("the audit log").await?.facts.moderation;
-        let entries = all.get(&community).into_iter().flat_map(|facts| facts.audit_log.values().rev());
+        let all = &self.read("the audit log").await?.metadata.moderation;
+        let entries = all.get(&community).into_iter().flat_map(|metadata| metadata.audit_log.values().rev());
         let wanted =
             entries.filter(|entry| before.is_none_or(|before| entry.id < before) && matches(entry, filter));
         Ok(wanted.take(limit).cloned().collect())
@@ -72,20 +72,20 @@ impl ModerationStore for MemStore {
         after: Option<EntryId>,
         limit: usize,
     ) -> Result<Vec<Report>, StoreError> {
-        let all = &self.read("reports").await?.facts.moderation;
-        let reports = all.get(&community).into_iter().flat_map(|facts| facts.reports.values());
+        let all = &self.read("reports").await?.metadata.moderation;
+        let reports = all.get(&community).into_iter().flat_map(|metadata| metadata.reports.values());
         let wanted = reports.filter(|report| Some(report.id) > after && Some(report.user) != except);
         Ok(wanted.take(limit).cloned().collect())
     }
 
     async fn report(&self, community: CommunityId, id: EntryId) -> Result<Option<Report>, StoreError> {
-        let all = &self.read("a report").await?.facts.moderation;
-        Ok(all.get(&community).and_then(|facts| facts.reports.get(&id)).cloned())
+        let all = &self.read("a report").await?.metadata.moderation;
+        Ok(all.get(&community).and_then(|metadata| metadata.reports.get(&id)).cloned())
     }
 
     async fn report_count(&self, community: CommunityId, reporter: Option<UserId>) -> Result<u64, StoreError> {
-        let all = &self.read("reports").await?.facts.moderation;
-        let reports = all.get(&community).into_iter().flat_map(|facts| facts.reports.values());
+        let all = &self.read("reports").await?.metadata.moderation;
+        let reports = all.get(&community).into_iter().flat_map(|metadata| metadata.reports.values());
         Ok(reports.filter(|report| report.reporter == reporter).count() as u64)
     }
 
@@ -102,7 +102,7 @@ impl ModerationStore for MemStore {
                 .iter()
                 .any(|event| event.by == user && event.kind == EventKind::MessageCreated && event.ts >= since)
         };
-        let here = state.facts.rooms.values().filter(|room| room.community == Some(community));
+        let here = state.metadata.rooms.values().filter(|room| room.community == Some(community));
         Ok(here.map(|room| room.id).filter(has_written).collect())
     }
 

@@ -24,11 +24,11 @@ impl NotificationStore for MemStore {
     ) -> Result<Vec<ChosenLevel>, StoreError> {
         let levels = self.read("notification levels").await?;
         let wanted = |level: &&ChosenLevel| level.user == user && Some(level.room) > after && level.is_active(now);
-        Ok(levels.facts.notification_levels.values().filter(wanted).take(limit).copied().collect())
+        Ok(levels.metadata.notification_levels.values().filter(wanted).take(limit).copied().collect())
     }
 
     async fn levels_of(&self, users: &[UserId], rooms: &[RoomId]) -> Result<Vec<ChosenLevel>, StoreError> {
-        let levels = &self.read("notification levels").await?.facts.notification_levels;
+        let levels = &self.read("notification levels").await?.metadata.notification_levels;
         Ok(levels
             .values()
             .filter(|level| users.contains(&level.user) && rooms.contains(&level.room))
@@ -37,19 +37,23 @@ impl NotificationStore for MemStore {
     }
 
     async fn pushed_levels(&self, rooms: &[RoomId]) -> Result<Vec<ChosenLevel>, StoreError> {
-        let facts = &self.read("notification levels").await?.facts;
-        let is_pushed = |user| facts.push_subscriptions.values().any(|subscription| subscription.user == user);
-        let all = facts.notification_levels.values().filter(|level| level.level == NotificationLevel::All);
+        let metadata = &self.read("notification levels").await?.metadata;
+        let is_pushed = |user| metadata.push_subscriptions.values().any(|subscription| subscription.user == user);
+        let all = metadata.notification_levels.values().filter(|level| level.level == NotificationLevel::All);
         Ok(all.filter(|level| rooms.contains(&level.room) && is_pushed(level.user)).copied().collect())
     }
 
     async fn put_notification_level(&self, level: ChosenLevel) -> Result<(), StoreError> {
-        self.write("a notification level").await?.facts.notification_levels.insert((level.user, level.room), level);
+        self.write("a notification level")
+            .await?
+            .metadata
+            .notification_levels
+            .insert((level.user, level.room), level);
         Ok(())
     }
 
     async fn delete_notification_level(&self, user: UserId, room: RoomId) -> Result<(), StoreError> {
-        self.write("a notification level").await?.facts.notification_levels.remove(&(user, room));
+        self.write("a notification level").await?.metadata.notification_levels.remove(&(user, room));
         Ok(())
     }
 
@@ -57,7 +61,7 @@ impl NotificationStore for MemStore {
         &self,
         users: &[UserId],
     ) -> Result<HashMap<UserId, NotificationSettings>, StoreError> {
-        let all = &self.read("notification settings").await?.facts.notification_settings;
+        let all = &self.read("notification settings").await?.metadata.notification_settings;
         Ok(users.iter().filter_map(|user| Some((*user, all.get(user)?.0.clone()))).collect())
     }
 
@@ -65,7 +69,7 @@ impl NotificationStore for MemStore {
         &self,
         since: Timestamp,
     ) -> Result<HashMap<UserId, NotificationSettings>, StoreError> {
-        let all = &self.read("notification settings").await?.facts.notification_settings;
+        let all = &self.read("notification settings").await?.metadata.notification_settings;
         Ok(all
             .iter()
             .filter(|(_, (_, at))| *at >= since)
@@ -81,7 +85,7 @@ impl NotificationStore for MemStore {
     ) -> Result<(), StoreError> {
         self.write("notification settings")
             .await?
-            .facts
+            .metadata
             .notification_settings
             .insert(user, (settings.clone(), now));
         Ok(())

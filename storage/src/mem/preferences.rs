@@ -9,23 +9,24 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{MemStore, facts::Facts, threads::followed};
+use super::{MemStore, metadata::Metadata, threads::followed};
 use crate::{
     PreferenceStore,
     error::StoreError,
     preferences::{PreferenceLimits, StoredPreferences},
 };
 
-fn preferences(facts: &Facts, user: UserId, now: Timestamp, limits: PreferenceLimits) -> StoredPreferences {
-    let blocks = facts.blocks.iter().filter(|(by, _)| *by == user).map(|(_, other)| *other);
-    let levels = facts.notification_levels.values().filter(|level| level.user == user && level.is_active(now));
-    let rooms = facts.room_preferences.iter().filter(|((owner, _), _)| *owner == user).map(|(_, room)| room);
-    let mut threads: Vec<_> = followed(facts, user, None, limits.threads).iter().map(|(room, _)| room.id).collect();
+fn preferences(metadata: &Metadata, user: UserId, now: Timestamp, limits: PreferenceLimits) -> StoredPreferences {
+    let blocks = metadata.blocks.iter().filter(|(by, _)| *by == user).map(|(_, other)| *other);
+    let levels = metadata.notification_levels.values().filter(|level| level.user == user && level.is_active(now));
+    let rooms = metadata.room_preferences.iter().filter(|((owner, _), _)| *owner == user).map(|(_, room)| room);
+    let mut threads: Vec<_> =
+        followed(metadata, user, None, limits.threads).iter().map(|(room, _)| room.id).collect();
     threads.sort_unstable();
     StoredPreferences {
         blocks: blocks.take(limits.entries).collect(),
         levels: levels.take(limits.entries).copied().collect(),
-        notification_settings: facts.notification_settings.get(&user).map(|of| of.0.clone()).unwrap_or_default(),
+        notification_settings: metadata.notification_settings.get(&user).map(|of| of.0.clone()).unwrap_or_default(),
         rooms: rooms.take(limits.entries).cloned().collect(),
         followed_threads: threads,
     }
@@ -38,7 +39,7 @@ impl MemStore {
         room: RoomId,
         change: impl FnOnce(&mut RoomPreference) + Send,
     ) -> Result<(), StoreError> {
-        let all = &mut self.write("a room preference").await?.facts.room_preferences;
+        let all = &mut self.write("a room preference").await?.metadata.room_preferences;
         change(all.entry((user, room)).or_insert(RoomPreference { room, favourite: false, unread_from: None }));
         all.retain(|_, preference| preference.favourite || preference.unread_from.is_some());
         Ok(())
@@ -53,7 +54,7 @@ impl PreferenceStore for MemStore {
         after: Option<RoomId>,
         limit: usize,
     ) -> Result<Vec<RoomPreference>, StoreError> {
-        let all = &self.read("room preferences").await?.facts.room_preferences;
+        let all = &self.read("room preferences").await?.metadata.room_preferences;
         let theirs = all.iter().filter(|((owner, room), _)| *owner == user && Some(*room) > after);
         Ok(theirs.take(limit).map(|(_, preference)| preference.clone()).collect())
     }
@@ -64,8 +65,8 @@ impl PreferenceStore for MemStore {
         now: Timestamp,
         limits: PreferenceLimits,
     ) -> Result<HashMap<UserId, StoredPreferences>, StoreError> {
-        let facts = &self.read("preferences").await?.facts;
-        let all = users.iter().map(|user| (*user, preferences(facts, *user, now, limits)));
+        let metadata = &self.read("preferences").await?.metadata;
+        let all = users.iter().map(|user| (*user, preferences(metadata, *user, now, limits)));
         Ok(all.filter(|(_, theirs)| *theirs != StoredPreferences::default()).collect())
     }
 
@@ -78,7 +79,7 @@ impl PreferenceStore for MemStore {
     }
 
     async fn set_invisible(&self, user: UserId, invisible: bool) -> Result<(), StoreError> {
-        self.write("a status").await?.facts.users.entry(user).and_modify(|user| user.invisible = invisible);
+        self.write("a status").await?.metadata.users.entry(user).and_modify(|user| user.invisible = invisible);
         Ok(())
     }
 }

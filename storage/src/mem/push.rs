@@ -18,14 +18,14 @@ impl PushStore for MemStore {
         users: &[UserId],
         now: Timestamp,
     ) -> Result<Vec<PushSubscription>, StoreError> {
-        let facts = &self.read("push subscriptions").await?.facts;
+        let metadata = &self.read("push subscriptions").await?.metadata;
         let is_valid = |device| {
-            facts
+            metadata
                 .sessions
                 .get(&device)
                 .is_some_and(|session| session.ended_at.is_none() && session.expires_at > now)
         };
-        Ok(facts
+        Ok(metadata
             .push_subscriptions
             .values()
             .filter(|one| users.contains(&one.user) && is_valid(one.device))
@@ -34,20 +34,20 @@ impl PushStore for MemStore {
     }
 
     async fn push_subscribers(&self, community: CommunityId) -> Result<Vec<UserId>, StoreError> {
-        let facts = &self.read("push subscriptions").await?.facts;
-        let users: BTreeSet<UserId> = facts.push_subscriptions.values().map(|one| one.user).collect();
-        Ok(users.into_iter().filter(|user| facts.is_member(community, *user)).collect())
+        let metadata = &self.read("push subscriptions").await?.metadata;
+        let users: BTreeSet<UserId> = metadata.push_subscriptions.values().map(|one| one.user).collect();
+        Ok(users.into_iter().filter(|user| metadata.is_member(community, *user)).collect())
     }
 
     async fn put_push_subscription(&self, subscription: &PushSubscription) -> Result<(), StoreError> {
-        let all = &mut self.write("a push subscription").await?.facts.push_subscriptions;
+        let all = &mut self.write("a push subscription").await?.metadata.push_subscriptions;
         all.retain(|_, other| other.endpoint != subscription.endpoint);
         all.insert(subscription.device, subscription.clone());
         Ok(())
     }
 
     async fn delete_push_subscription(&self, device: DeviceId) -> Result<(), StoreError> {
-        self.write("a push subscription").await?.facts.push_subscriptions.remove(&device);
+        self.write("a push subscription").await?.metadata.push_subscriptions.remove(&device);
         Ok(())
     }
 }

@@ -13,20 +13,20 @@ use hubbub_protocol::{
 
 use super::{
     MemStore,
-    facts::{USER_MAX, USER_MIN, distinct},
+    metadata::{USER_MAX, USER_MIN, distinct},
 };
-use crate::{error::StoreError, facts::Room, rooms::RoomStore};
+use crate::{error::StoreError, metadata::Room, rooms::RoomStore};
 
 #[async_trait]
 impl RoomStore for MemStore {
     async fn rooms(&self, ids: &[RoomId]) -> Result<Vec<Room>, StoreError> {
-        let facts = &self.read("rooms").await?.facts;
-        Ok(distinct(ids).filter_map(|id| facts.rooms.get(id)).cloned().collect())
+        let metadata = &self.read("rooms").await?.metadata;
+        Ok(distinct(ids).filter_map(|id| metadata.rooms.get(id)).cloned().collect())
     }
 
     async fn rooms_of(&self, community: CommunityId, threads: bool) -> Result<Vec<Room>, StoreError> {
-        let facts = &self.read("rooms").await?.facts;
-        let rooms = facts.rooms.values();
+        let metadata = &self.read("rooms").await?.metadata;
+        let rooms = metadata.rooms.values();
         let here =
             rooms.filter(|room| room.community == Some(community) && (threads || room.kind != RoomKind::Thread));
         let mut here: Vec<Room> = here.cloned().collect();
@@ -35,14 +35,14 @@ impl RoomStore for MemStore {
     }
 
     async fn dm_of(&self, one: UserId, other: UserId) -> Result<Option<Room>, StoreError> {
-        let facts = &self.read("a conversation").await?.facts;
+        let metadata = &self.read("a conversation").await?.metadata;
         let wanted = BTreeSet::from([one, other]);
         let between = |room: &&Room| {
             let members = (room.id, USER_MIN)..=(room.id, USER_MAX);
-            let members = facts.room_members.range(members).map(|(_, user)| user);
+            let members = metadata.room_members.range(members).map(|(_, user)| user);
             room.kind == RoomKind::Dm && members.eq(&wanted)
         };
-        Ok(facts.rooms.values().find(between).cloned())
+        Ok(metadata.rooms.values().find(between).cloned())
     }
 
     async fn threads_of(
@@ -51,15 +51,16 @@ impl RoomStore for MemStore {
         before: Option<RoomId>,
         limit: usize,
     ) -> Result<Vec<Room>, StoreError> {
-        let facts = &self.read("threads").await?.facts;
-        let rooms = facts.rooms.range((Unbounded, before.map_or(Unbounded, Excluded))).rev().map(|(_, room)| room);
+        let metadata = &self.read("threads").await?.metadata;
+        let rooms =
+            metadata.rooms.range((Unbounded, before.map_or(Unbounded, Excluded))).rev().map(|(_, room)| room);
         let threads = rooms.filter(|thread| thread.parent.is_some_and(|parent| parent.room == room));
         Ok(threads.take(limit).cloned().collect())
     }
 
     async fn published_rooms(&self, after: Option<RoomId>, limit: usize) -> Result<Vec<Room>, StoreError> {
-        let facts = &self.read("rooms").await?.facts;
-        let rooms = facts.rooms.range((after.map_or(Unbounded, Excluded), Unbounded)).map(|(_, room)| room);
+        let metadata = &self.read("rooms").await?.metadata;
+        let rooms = metadata.rooms.range((after.map_or(Unbounded, Excluded), Unbounded)).map(|(_, room)| room);
         Ok(rooms.filter(|room| room.published).take(limit).cloned().collect())
     }
 }

@@ -8,22 +8,22 @@ use crate::{error::StoreError, secrets::SecretStore};
 #[async_trait]
 impl SecretStore for MemStore {
     async fn secret_or(&self, name: &str, fresh: &[u8]) -> Result<Vec<u8>, StoreError> {
-        let secrets = &mut self.write("a secret").await?.facts.secrets;
+        let secrets = &mut self.write("a secret").await?.metadata.secrets;
         let kept = secrets.entry(name.to_owned()).or_insert_with(|| fresh.to_vec());
         Ok(kept.clone())
     }
 
     async fn put_secret(&self, name: &str, bytes: &[u8]) -> Result<(), StoreError> {
-        self.write("a secret").await?.facts.secrets.insert(name.to_owned(), bytes.to_vec());
+        self.write("a secret").await?.metadata.secrets.insert(name.to_owned(), bytes.to_vec());
         Ok(())
     }
 
     async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
-        Ok(self.read("a secret").await?.facts.secrets.get(name).cloned())
+        Ok(self.read("a secret").await?.metadata.secrets.get(name).cloned())
     }
 
     async fn delete_secret(&self, name: &str) -> Result<bool, StoreError> {
-        let secrets = &mut self.write("a secret").await?.facts.secrets;
+        let secrets = &mut self.write("a secret").await?.metadata.secrets;
         Ok(secrets.remove(name).is_some())
     }
 }

@@ -11,8 +11,8 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{MemStore, facts::distinct};
-use crate::{error::StoreError, facts::Session, sessions::SessionStore};
+use super::{MemStore, metadata::distinct};
+use crate::{error::StoreError, metadata::Session, sessions::SessionStore};
 
 /// The most sessions that one call returns.
 const LIST_MAX: usize = 1_000;
@@ -20,31 +20,31 @@ const LIST_MAX: usize = 1_000;
 #[async_trait]
 impl SessionStore for MemStore {
     async fn create_session(&self, session: &Session) -> Result<(), StoreError> {
-        let facts = &mut self.write("a session").await?.facts;
-        if facts.sessions.contains_key(&session.id) {
+        let metadata = &mut self.write("a session").await?.metadata;
+        if metadata.sessions.contains_key(&session.id) {
             return Err(StoreError::Taken { what: "the id" });
         }
-        facts.sessions.insert(session.id, session.clone());
+        metadata.sessions.insert(session.id, session.clone());
         Ok(())
     }
 
     async fn sessions(&self, ids: &[DeviceId]) -> Result<Vec<Session>, StoreError> {
-        let facts = &self.read("sessions").await?.facts;
-        Ok(distinct(ids).filter_map(|id| facts.sessions.get(id)).cloned().collect())
+        let metadata = &self.read("sessions").await?.metadata;
+        Ok(distinct(ids).filter_map(|id| metadata.sessions.get(id)).cloned().collect())
     }
 
     async fn signed_in(&self, ids: &[DeviceId]) -> Result<Vec<(DeviceId, UserId)>, StoreError> {
-        let facts = &self.read("sessions").await?.facts;
+        let metadata = &self.read("sessions").await?.metadata;
         let is_valid = |session: &&Session| {
-            session.ended_at.is_none() && facts.users.get(&session.user).is_some_and(|user| !user.disabled)
+            session.ended_at.is_none() && metadata.users.get(&session.user).is_some_and(|user| !user.disabled)
         };
-        let valid = distinct(ids).filter_map(|id| facts.sessions.get(id)).filter(is_valid);
+        let valid = distinct(ids).filter_map(|id| metadata.sessions.get(id)).filter(is_valid);
         Ok(valid.map(|session| (session.id, session.user)).collect())
     }
 
     async fn sessions_of(&self, user: UserId, now: Timestamp) -> Result<Vec<Session>, StoreError> {
-        let facts = &self.read("sessions").await?.facts;
-        let sessions = facts.sessions.values();
+        let metadata = &self.read("sessions").await?.metadata;
+        let sessions = metadata.sessions.values();
         let live = sessions.filter(|session| session.user == user && session.ended_at.is_none());
         let mut live: Vec<Session> = live.filter(|session| session.expires_at > now).cloned().collect();
         live.sort_by_key(|session| Reverse((session.created_at, session.id)));
@@ -59,8 +59,8 @@ impl SessionStore for MemStore {
         after: Option<DeviceId>,
         limit: usize,
     ) -> Result<Vec<Session>, StoreError> {
-        let facts = &self.read("tokens").await?.facts;
-        let sessions = facts.sessions.range((after.map_or(Unbounded, Excluded), Unbounded));
+        let metadata = &self.read("tokens").await?.metadata;
+        let sessions = metadata.sessions.range((after.map_or(Unbounded, Excluded), Unbounded));
         let good = sessions.map(|(_, session)| session).filter(|session| {
             session.token
                 && session.ended_at.is_none()
@@ -79,8 +79,8 @@ impl SessionStore for MemStore {
         expires_at: Timestamp,
         address: Option<&str>,
     ) -> Result<bool, StoreError> {
-        let facts = &mut self.write("a session").await?.facts;
-        let Some(session) = facts.sessions.get_mut(&id) else {
+        let metadata = &mut self.write("a session").await?.metadata;
+        let Some(session) = metadata.sessions.get_mut(&id) else {
             return Ok(false);
         };
         if session.ended_at.is_some() || session.refresh_hash != *old_hash {
@@ -95,15 +95,15 @@ impl SessionStore for MemStore {
     }
 
     async fn note_use(&self, id: DeviceId, now: Timestamp) -> Result<(), StoreError> {
-        if let Some(session) = self.write("a session").await?.facts.sessions.get_mut(&id) {
+        if let Some(session) = self.write("a session").await?.metadata.sessions.get_mut(&id) {
             session.used_at = session.used_at.max(now);
         }
         Ok(())
     }
 
     async fn end_session(&self, id: DeviceId, now: Timestamp) -> Result<(), StoreError> {
-        let facts = &mut self.write("a session").await?.facts;
-        if let Some(session) = facts.sessions.get_mut(&id) {
+        let metadata = &mut self.write("a session").await?.metadata;
+        if let Some(session) = metadata.sessions.get_mut(&id) {
             session.ended_at.get_or_insert(now);
         }
         Ok(())
@@ -116,7 +116,7 @@ impl SessionStore for MemStore {
         tokens: bool,
         now: Timestamp,
     ) -> Result<Vec<DeviceId>, StoreError> {
-        let sessions = &mut self.write("sessions").await?.facts.sessions;
+        let sessions = &mut self.write("sessions").await?.metadata.sessions;
         let mut ended = Vec::new();
         for session in sessions.values_mut().filter(|known| known.user == user && known.ended_at.is_none()) {
             if Some(session.id) != kept && (tokens || !session.token) {

@@ -8,22 +8,24 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{MemStore, facts::Facts};
+use super::{MemStore, metadata::Metadata};
 use crate::{
     ThreadStore,
     error::StoreError,
-    facts::Room,
+    metadata::Room,
     threads::{Follow, ThreadCursor, ThreadFilter},
 };
 
 fn page(
-    facts: &Facts,
+    metadata: &Metadata,
     wanted: impl Fn(&Room, Timestamp) -> bool,
     after: ThreadCursor,
     limit: usize,
 ) -> Vec<(Room, Timestamp)> {
-    let all =
-        facts.rooms.values().map(|room| (room, facts.activity.get(&room.id).copied().unwrap_or(room.created_at)));
+    let all = metadata
+        .rooms
+        .values()
+        .map(|room| (room, metadata.activity.get(&room.id).copied().unwrap_or(room.created_at)));
     let found = all.filter(|(room, at)| wanted(room, *at) && after.is_none_or(|after| (*at, room.id) < after));
     let mut found: Vec<_> = found.map(|(room, at)| (room.clone(), at)).collect();
     found.sort_by_key(|(room, at)| Reverse((*at, room.id)));
@@ -31,13 +33,18 @@ fn page(
     found
 }
 
-pub(super) fn followed(facts: &Facts, user: UserId, after: ThreadCursor, limit: usize) -> Vec<(Room, Timestamp)> {
-    let wanted = |room: &Room, _| facts.follows.get(&(room.id, user)).is_some_and(|follow| follow.following);
-    page(facts, wanted, after, limit)
+pub(super) fn followed(
+    metadata: &Metadata,
+    user: UserId,
+    after: ThreadCursor,
+    limit: usize,
+) -> Vec<(Room, Timestamp)> {
+    let wanted = |room: &Room, _| metadata.follows.get(&(room.id, user)).is_some_and(|follow| follow.following);
+    page(metadata, wanted, after, limit)
 }
 
-pub(super) fn put(facts: &mut Facts, follow: Follow) {
-    let stored = facts.follows.entry((follow.thread, follow.user)).or_insert(follow);
+pub(super) fn put(metadata: &mut Metadata, follow: Follow) {
+    let stored = metadata.follows.entry((follow.thread, follow.user)).or_insert(follow);
     if follow.version >= stored.version {
         *stored = follow;
     }
@@ -58,7 +65,7 @@ impl ThreadStore for MemStore {
                 && filter.solved.is_none_or(|solved| solved == room.solved)
                 && filter.tag.as_ref().is_none_or(|tag| room.tags.contains(tag))
         };
-        Ok(page(&self.read("threads").await?.facts, wanted, after, limit))
+        Ok(page(&self.read("threads").await?.metadata, wanted, after, limit))
     }
 
     async fn followed_threads(
@@ -67,18 +74,18 @@ impl ThreadStore for MemStore {
         after: ThreadCursor,
         limit: usize,
     ) -> Result<Vec<(Room, Timestamp)>, StoreError> {
-        Ok(followed(&self.read("threads").await?.facts, user, after, limit))
+        Ok(followed(&self.read("threads").await?.metadata, user, after, limit))
     }
 
     async fn follows(&self, threads: &[RoomId], user: Option<UserId>) -> Result<Vec<Follow>, StoreError> {
-        let all = &self.read("followers").await?.facts.follows;
+        let all = &self.read("followers").await?.metadata.follows;
         let wanted =
             |follow: &&Follow| threads.contains(&follow.thread) && user.is_none_or(|user| user == follow.user);
         Ok(all.values().filter(wanted).copied().collect())
     }
 
     async fn put_follow(&self, follow: Follow) -> Result<(), StoreError> {
-        put(&mut self.write("a follower").await?.facts, follow);
+        put(&mut self.write("a follower").await?.metadata, follow);
         Ok(())
     }
 }

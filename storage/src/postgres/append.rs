@@ -207,7 +207,7 @@ impl Work<Vec<AppendOutcome>> for Append {
     }
 }
 
-/// An append that changes facts or deletes messages: the statement and the remaining changes for the shards still
+/// An append that changes metadata or deletes messages: the statement and the remaining changes for the shards still
 /// held run in one transaction.
 impl TransactionWork<Vec<AppendOutcome>> for Append {
     async fn run(&self, connection: &mut PgConnection) -> Result<Vec<AppendOutcome>, WorkError> {

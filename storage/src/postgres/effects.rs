@@ -10,7 +10,7 @@ use hubbub_protocol::ids::{CommunityId, RoomId, Seq, UserId};
 
 use crate::{
     effect::{Effect, ImportKind},
-    facts::Member,
+    metadata::Member,
     sql::{effects, statement::Statement},
 };
 

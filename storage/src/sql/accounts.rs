@@ -15,7 +15,7 @@ use super::{
     select::{after_of, among, count, from, users},
     statement::Statement,
 };
-use crate::{StoredEvent, accounts::AccountStore, error::StoreError, facts::User};
+use crate::{StoredEvent, accounts::AccountStore, error::StoreError, metadata::User};
 
 fn create_user(user: &User, password_hash: Option<&str>) -> Vec<Statement> {
     let password = password_hash.map(|hash| set_password(user.id, hash));

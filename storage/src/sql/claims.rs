@@ -19,7 +19,7 @@ use crate::{
     ClaimStore,
     claims::{Claim, ClaimLink, ClaimRequest},
     error::StoreError,
-    facts::User,
+    metadata::User,
 };
 
 async fn claims<D: Database>(database: &D, from: Statement) -> Result<Vec<Claim>, StoreError> {

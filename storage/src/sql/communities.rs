@@ -8,7 +8,7 @@ use super::{
     select::{among, communities, from},
     statement::Statement,
 };
-use crate::{communities::CommunityStore, error::StoreError, facts::Community};
+use crate::{communities::CommunityStore, error::StoreError, metadata::Community};
 
 #[async_trait]
 impl<D: Database> CommunityStore for D {

@@ -8,8 +8,8 @@ use hubbub_protocol::{
 use super::{claim_effects, file_effects, job_effects, moderation_effects, rows, statement::Statement};
 use crate::{
     effect::Effect,
-    facts::{Community, Invite, Member, Room, User},
     integrations::Integration,
+    metadata::{Community, Invite, Member, Room, User},
 };
 
 /// What the error reports as taken when an account name is already in use.

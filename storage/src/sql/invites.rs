@@ -11,7 +11,7 @@ use super::{
     select::{from, selecting},
     statement::Statement,
 };
-use crate::{error::StoreError, facts::Invite, invites::InviteStore};
+use crate::{error::StoreError, invites::InviteStore, metadata::Invite};
 
 fn add_uses(code: &str, uses: u32, now: Timestamp) -> Statement {
     let sql = format!(

@@ -17,8 +17,8 @@ use super::{
 };
 use crate::{
     error::StoreError,
-    facts::{Member, Room, User},
     members::{Grants, MemberStore, Person},
+    metadata::{Member, Room, User},
 };
 
 /// Whether an account matches the pattern `$4`. Both databases fold only ASCII letters here.

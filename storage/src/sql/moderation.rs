@@ -16,7 +16,7 @@ use super::{
 };
 use crate::{
     error::StoreError,
-    facts::{Policy, Report, Sanction, SanctionKind},
+    metadata::{Policy, Report, Sanction, SanctionKind},
     moderation::{AuditFilter, ModerationStore},
 };
 

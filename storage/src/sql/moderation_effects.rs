@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::{rows, statement::Statement};
 use crate::{
-    facts::{Report, Sanction, SanctionKind},
+    metadata::{Report, Sanction, SanctionKind},
     moderation::ModerationEffect,
 };
 

@@ -10,7 +10,7 @@ use super::{
     select::{among, from, selecting},
     statement::Statement,
 };
-use crate::{error::StoreError, facts::ResumeState, resume::ResumeStore};
+use crate::{error::StoreError, metadata::ResumeState, resume::ResumeStore};
 
 /// Rows per `INSERT`. More would not help: the SQLite driver looks up parameter names one by one.
 const RESUME_ROWS: usize = 64;

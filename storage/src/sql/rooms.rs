@@ -8,7 +8,7 @@ use super::{
     select::{among, from, rooms},
     statement::Statement,
 };
-use crate::{error::StoreError, facts::Room, rooms::RoomStore};
+use crate::{error::StoreError, metadata::Room, rooms::RoomStore};
 
 #[async_trait]
 impl<D: Database> RoomStore for D {

@@ -1,4 +1,4 @@
-//! Converts rows into facts.
+//! Converts rows into metadata.
 
 use hubbub_protocol::{
     ids::{CommunityId, DeviceId, RoleId, RoomId, Seq, SessionId, UserId},
@@ -9,7 +9,7 @@ use hubbub_protocol::{
 };
 
 use super::columns::Columns;
-use crate::facts::{Community, Invite, Member, ResumeState, Room, Session, User};
+use crate::metadata::{Community, Invite, Member, ResumeState, Room, Session, User};
 
 /// Columns of an account, in the order of [`user`].
 pub(crate) const USER: &str = "u.id, u.name, u.display, u.email, u.avatar, u.is_owner, u.disabled, u.imported, u.created_at, \

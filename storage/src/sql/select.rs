@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     error::StoreError,
-    facts::{Community, Room, Session, User},
+    metadata::{Community, Room, Session, User},
 };
 
 pub(super) async fn communities<D: Database>(database: &D, from: Statement) -> Result<Vec<Community>, StoreError> {

@@ -13,7 +13,7 @@ use super::{
     select::{among, from, selecting, sessions},
     statement::Statement,
 };
-use crate::{error::StoreError, facts::Session, sessions::SessionStore};
+use crate::{error::StoreError, metadata::Session, sessions::SessionStore};
 
 /// The most sessions that one call returns.
 const LIST_MAX: usize = 1_000;

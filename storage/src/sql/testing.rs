@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use crate::{
     AppendBatch, AuditFilter, Effect, ModerationEffect, NewEvent, ShardAppend, Store, Window, effect::ImportKind,
-    facts::SanctionKind, threads::ThreadFilter,
+    metadata::SanctionKind, threads::ThreadFilter,
 };
 
 pub(crate) const ROOM: RoomId = RoomId::from_raw(5_000);
@@ -48,10 +48,10 @@ pub(crate) fn messages(head: u64, events: u64) -> AppendBatch {
 /// Carries out everything that runs per message, page or sign-in. `ROOM` must have 40 messages.
 pub(crate) async fn run_all(store: &impl Store) {
     read_the_log(store).await;
-    read_the_facts(store).await;
+    read_the_metadata(store).await;
     moderate(store).await;
     notify(store).await;
-    change_the_facts(store).await;
+    change_the_metadata(store).await;
 }
 
 /// What deciding notifications and the timers run.
@@ -142,7 +142,7 @@ async fn read_the_log(store: &impl Store) {
     store.resolve(&messages(0, 1)).await.expect("a read");
 }
 
-async fn read_the_facts(store: &impl Store) {
+async fn read_the_metadata(store: &impl Store) {
     let (community, one, room) = (CommunityId::from_raw(1), UserId::from_raw(2), RoomId::from_raw(3));
     let (ids, names) = ([1_u64], ["a".to_owned()]);
     store.user(one).await.expect("a read");
@@ -220,7 +220,7 @@ async fn moderate(store: &impl Store) {
     store.apply(&effects.map(|effect| effect.of(community))).await.expect("a write");
 }
 
-async fn change_the_facts(store: &impl Store) {
+async fn change_the_metadata(store: &impl Store) {
     let (community, user, room, seq) = (CommunityId::from_raw(1), ADA, ROOM, Seq(1));
     let (now, old, new) = (Timestamp(1_795_435_200_000), [1; 32], [2; 32]);
     let effects = [

@@ -16,7 +16,7 @@ use super::{
 use crate::{
     ThreadStore,
     error::StoreError,
-    facts::Room,
+    metadata::Room,
     threads::{Follow, ThreadCursor, ThreadFilter},
 };
 

@@ -104,7 +104,7 @@ fn close_to_others(file: &Path) {
     for end in ["", "-wal", "-shm"] {
         let mut name = OsString::from(file);
         name.push(end);
-        let Ok(mode) = fs::metadata(&name).map(|facts| facts.permissions().mode()) else { continue };
+        let Ok(mode) = fs::metadata(&name).map(|metadata| metadata.permissions().mode()) else { continue };
         if mode & 0o007 != 0 {
             let _ = fs::set_permissions(&name, Permissions::from_mode(mode & !0o007));
         }

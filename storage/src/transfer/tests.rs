@@ -9,7 +9,7 @@ use tempfile::TempDir;
 use super::{Progress, TransferError, TransferSummary, tables::TABLES, to_postgres};
 use crate::{
     AccountStore as _, SecretStore as _, SqliteStore,
-    facts::User,
+    metadata::User,
     postgres::{PostgresConfig, PostgresStore, testing::Database},
 };
 

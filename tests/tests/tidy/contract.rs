@@ -1,6 +1,6 @@
-//! docs/protocol.md names every word of the wire: ops, pushes, events and rights.
+//! docs/protocol.md names every word of the wire: ops, pushes, events and permissions.
 //!
-//! Events and rights are asked of the protocol crate itself. Ops and pushes are read from its source,
+//! Events and permissions are asked of the protocol crate itself. Ops and pushes are read from its source,
 //! where each stands on a line of its own.
 
 use hubbub_protocol::{event::EventKind, permissions::Permissions};

@@ -1,14 +1,14 @@
 //! Ends the subscriptions of users who have lost a room.
 //!
-//! The acting node names only where rights may have been lost. Each node then judges those who follow these rooms or
+//! The acting node names only where permissions may have been lost. Each node then judges those who follow these rooms or
 //! watch their member lists on it, so the cost depends neither on a community's threads nor on its members.
 //!
 //! # Invariants
 //!
-//! * Facts are forgotten first. Whoever subscribes during a recheck is judged by the new ones, by the relay.
+//! * Metadata is forgotten first. Whoever subscribes during a recheck is judged by the new ones, by the relay.
 //! * Every room in the scope that a user cannot see is revoked, not only those that this change has hidden: of two
 //!   concurrent changes, each could otherwise leave a room to the other.
-//! * A user whose rights cannot be read loses the room.
+//! * A user whose permissions cannot be read loses the room.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -21,14 +21,14 @@ use hubbub_protocol::{
     permissions::Permissions,
     room::RoomKind,
 };
-use hubbub_storage::facts::Room;
+use hubbub_storage::metadata::Room;
 use tokio::sync::oneshot;
 
 use super::Invalidator;
 use crate::{
     peers::wire::{Ack, Recheck, Revoke, Scope},
+    permissions::is_open,
     relay::RelayMessage,
-    rights::is_open,
     session::SessionMessage,
     user::UserMessage,
 };
@@ -42,7 +42,7 @@ fn covers(scope: Scope, room: &Room) -> bool {
 
 impl Invalidator {
     /// Returns once nothing more of the rooms in `scope` reaches those who cannot see them, on any node. `user` is the
-    /// only one whose rights have changed, if there is one. Call it after [`Invalidator::facts_changed`].
+    /// only one whose permissions have changed, if there is one. Call it after [`Invalidator::metadata_changed`].
     pub(crate) async fn recheck(self: &Arc<Self>, scope: Scope, user: Option<UserId>) {
         self.recheck_everywhere(Recheck { scope, user, has_left: false }, Vec::new()).await;
     }
@@ -72,7 +72,7 @@ impl Invalidator {
     }
 
     /// Returns once every relay and session here has done so and every append accepted before is settled, so that what
-    /// is committed from now on is judged by the new facts.
+    /// is committed from now on is judged by the new metadata.
     pub(crate) async fn recheck_here(&self, &Recheck { scope, user, has_left }: &Recheck) {
         self.appenders.barrier().await;
         let mut lost: BTreeMap<UserId, Vec<RoomId>> = user.map(|user| (user, Vec::new())).into_iter().collect();
@@ -97,7 +97,7 @@ impl Invalidator {
 
     /// Who follows the rooms in `scope` here, or watches their member lists; with `only`, nobody but that user.
     async fn followers(&self, scope: Scope, only: Option<UserId>) -> BTreeMap<RoomId, BTreeSet<UserId>> {
-        let may_be_covered = |room| self.directory.cached_room(room).is_none_or(|room| covers(scope, &room));
+        let may_be_covered = |room| self.metadata_cache.cached_room(room).is_none_or(|room| covers(scope, &room));
         let relays = self.slots.relays().into_iter().filter(|(room, _)| may_be_covered(*room));
         let asked = relays.map(|(_, relay)| {
             let (reply, wait) = oneshot::channel();
@@ -118,9 +118,9 @@ impl Invalidator {
 
     /// Whether every member of its community sees a room, whatever their roles.
     async fn is_open_to_all(&self, room: RoomId) -> bool {
-        let Ok(Some(room)) = self.directory.room(room).await else { return false };
-        let (Ok(above), Some(id)) = (self.directory.above(&room).await, room.community) else { return false };
-        let Ok(Some(community)) = self.directory.community(id).await else { return false };
+        let Ok(Some(room)) = self.metadata_cache.room(room).await else { return false };
+        let (Ok(above), Some(id)) = (self.metadata_cache.above(&room).await, room.community) else { return false };
+        let Ok(Some(community)) = self.metadata_cache.community(id).await else { return false };
         room.kind != RoomKind::Community
             && above.overwrites.iter().all(|overwrite| !overwrite.deny.has(Permissions::VIEW))
             && is_open(&above, &community, Permissions::VIEW)
@@ -129,13 +129,13 @@ impl Invalidator {
     /// Those of `users` who cannot see a room.
     pub(super) async fn outsiders(&self, room: RoomId, users: Vec<UserId>) -> Vec<UserId> {
         // Spares a read for each user while the store is away.
-        if !matches!(self.directory.room(room).await, Ok(Some(_))) {
+        if !matches!(self.metadata_cache.room(room).await, Ok(Some(_))) {
             return users;
         }
-        self.directory.read_ahead(&users).await;
+        self.metadata_cache.read_ahead(&users).await;
         let mut outsiders = Vec::new();
         for user in users {
-            if self.directory.access(user, room).await.is_err() {
+            if self.metadata_cache.access(user, room).await.is_err() {
                 outsiders.push(user);
             }
             tokio::task::coop::consume_budget().await;
@@ -143,7 +143,7 @@ impl Invalidator {
         outsiders
     }
 
-    /// Removes `users` from the `rooms` of a deleted community on every node. No facts are left to recheck them by.
+    /// Removes `users` from the `rooms` of a deleted community on every node. No metadata is left to recheck them by.
     pub(crate) async fn community_deleted(&self, id: CommunityId, users: Vec<UserId>, rooms: Vec<RoomId>) {
         let revoke = Revoke { users, rooms, community: Some(id) };
         let (_, _) = tokio::join!(self.revoke_here(&revoke), self.peers.request_all::<Ack>(&revoke));

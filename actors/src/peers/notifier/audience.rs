@@ -1,4 +1,4 @@
-//! Finds the connected users that a push about a community is for. Each node judges its own, whose facts it has cached.
+//! Finds the connected users that a push about a community is for. Each node judges its own, whose metadata it has cached.
 
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
@@ -44,7 +44,7 @@ impl Notifier {
         if let Who::Users(named) = &wanted.who {
             users.retain(|user| named.binary_search(user).is_ok());
         }
-        self.directory.read_ahead(&users).await;
+        self.metadata_cache.read_ahead(&users).await;
         let mut found = Vec::new();
         for user in users {
             if self.is_among(user, wanted).await {
@@ -56,16 +56,17 @@ impl Notifier {
     }
 
     async fn is_among(&self, user: UserId, GetAudience { community, who, .. }: &GetAudience) -> bool {
-        let directory = &self.directory;
-        let is_member = matches!(directory.member(*community, user).await, Ok(Some(_)));
+        let metadata_cache = &self.metadata_cache;
+        let is_member = matches!(metadata_cache.member(*community, user).await, Ok(Some(_)));
         is_member
             && match who {
                 Who::Members | Who::Users(_) => true,
-                Who::Viewers(room) => directory.access(user, *room).await.is_ok(),
-                Who::Outsiders(room) => directory.access(user, *room).await.is_err(),
-                Who::Holders(bits) => {
-                    directory.rights(user, *community).await.is_ok_and(|rights| rights.has(Permissions(*bits)))
-                }
+                Who::Viewers(room) => metadata_cache.access(user, *room).await.is_ok(),
+                Who::Outsiders(room) => metadata_cache.access(user, *room).await.is_err(),
+                Who::Holders(bits) => metadata_cache
+                    .permissions(user, *community)
+                    .await
+                    .is_ok_and(|permissions| permissions.has(Permissions(*bits))),
             }
     }
 }

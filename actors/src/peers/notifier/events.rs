@@ -25,7 +25,7 @@ impl Notifier {
         match &event.body {
             EventBody::MessageCreated(created) if created.imported.is_none() => {
                 self.markers.sent(event.by, event.room, event.seq);
-                let kind = self.directory.cached_room(event.room).map(|room| room.kind);
+                let kind = self.metadata_cache.cached_room(event.room).map(|room| room.kind);
                 let conversation = matches!(kind, Some(RoomKind::Dm | RoomKind::Group));
                 if conversation || created.reply_to.is_some() || !created.mentions.users.is_empty() {
                     let (notifier, event) = (self.clone(), event.clone());
@@ -61,7 +61,7 @@ impl Notifier {
             }
         }
         if conversation {
-            match self.directory.participants(event.room).await {
+            match self.metadata_cache.participants(event.room).await {
                 Ok(people) => reasons.extend(people.iter().map(|user| (*user, NotifyReason::Dm))),
                 Err(refusal) => tracing::warn!(%refusal, "could not notify a conversation"),
             }
@@ -74,7 +74,7 @@ impl Notifier {
     /// Notifies people of a message, unless they cannot see the room or have blocked its author.
     async fn notify(&self, room: RoomId, seq: Seq, author: UserId, mut reasons: Reasons) {
         // In a direct conversation a block has already prevented the message.
-        let is_direct = self.directory.cached_room(room).is_some_and(|room| room.kind == RoomKind::Dm);
+        let is_direct = self.metadata_cache.cached_room(room).is_some_and(|room| room.kind == RoomKind::Dm);
         if !is_direct && !reasons.is_empty() {
             let users: Vec<UserId> = reasons.keys().copied().collect();
             match self.env.store.blockers(&users, author).await {
@@ -85,7 +85,7 @@ impl Notifier {
             }
         }
         for (user, reason) in reasons {
-            if self.directory.access(user, room).await.is_ok() {
+            if self.metadata_cache.access(user, room).await.is_ok() {
                 self.push(&[user], &Push::Notify { room, seq, reason }, None);
             }
         }

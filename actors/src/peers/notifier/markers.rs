@@ -72,7 +72,9 @@ impl Notifier {
     /// Who sees a room for the first time, since it was opened to the `community`, begins to read at its end. When that
     /// fails, it looks unread.
     pub(crate) async fn room_opened(&self, community: CommunityId, room: RoomId) {
-        let Ok(Some(seq)) = self.directory.heads(&[room]).await.map(|heads| heads.first().copied()) else { return };
+        let Ok(Some(seq)) = self.metadata_cache.heads(&[room]).await.map(|heads| heads.first().copied()) else {
+            return;
+        };
         let effect = Effect::StartMarkers { community, room, seq };
         if let Err(error) = self.env.store.apply(&[effect]).await {
             tracing::warn!(room.id = %room, %error, "a room that was opened to all looks unread");

@@ -21,7 +21,7 @@ impl Notifier {
     }
 
     async fn announce(&self, room: RoomId, head: Seq, author: UserId) {
-        let thread = self.directory.room(room).await.ok().flatten().filter(|room| room.parent.is_some());
+        let thread = self.metadata_cache.room(room).await.ok().flatten().filter(|room| room.parent.is_some());
         let Some(thread) = thread else { return };
         let told = self.sessions.users_without_sync();
         for user in self.users_here(thread.community).await {
@@ -29,7 +29,7 @@ impl Notifier {
             // Also for those who do not see the thread now, but may later.
             self.markers.note_room(user, room);
             let is_told = user != author && told.binary_search(&user).is_ok();
-            if !is_told || self.directory.access(user, room).await.is_err() {
+            if !is_told || self.metadata_cache.access(user, room).await.is_err() {
                 continue;
             }
             let (_, mentions) = self.markers.of(user, room);

@@ -28,15 +28,17 @@ pub(super) async fn load(deps: Arc<Dependencies>, room: RoomId, actor: ActorRef<
 }
 
 async fn read(deps: &Dependencies, room: RoomId) -> Result<Loaded, LoadError> {
-    let (env, directory) = (&deps.env, &deps.directory);
+    let (env, metadata_cache) = (&deps.env, &deps.metadata_cache);
     // Fence first: the reads below then see everything a previous owner stored before losing the shard, and it
     // cannot store more.
     let shard = env.shard_of(room);
     let epoch = deps.appenders.of(shard).activate(shard).await?.ok_or(LoadError::NotOwner)?;
-    let facts = directory.room(room).await.ok().flatten();
-    let rules =
-        facts.map_or(Rules::default(), |facts| Rules { archived: facts.archived, slow_mode_s: facts.slow_mode_s });
-    let head = directory.heads.stored(room).await?;
+    let metadata = metadata_cache.room(room).await.ok().flatten();
+    let rules = metadata.map_or(Rules::default(), |metadata| Rules {
+        archived: metadata.archived,
+        slow_mode_s: metadata.slow_mode_s,
+    });
+    let head = metadata_cache.heads.stored(room).await?;
     let keys = read_keys(env, room, rules).await?;
     let last = env.store.events(room, Seq(head.0.saturating_sub(1)), 1).await?;
     Ok(Loaded { epoch, head, last: last.into_iter().next(), keys, rules })
@@ -73,7 +75,7 @@ async fn read_keys(env: &Env, room: RoomId, rules: Rules) -> Result<KeyWindow, L
 
 /// A thread's rules: it is archived together with its parent room.
 async fn rules_of_thread(deps: &Dependencies, room: RoomId) -> Option<Rules> {
-    let thread = deps.directory.room(room).await.ok().flatten().filter(|room| room.parent.is_some())?;
-    let archived = deps.directory.is_archived(&thread).await.ok()?;
+    let thread = deps.metadata_cache.room(room).await.ok().flatten().filter(|room| room.parent.is_some())?;
+    let archived = deps.metadata_cache.is_archived(&thread).await.ok()?;
     Some(Rules { archived, slow_mode_s: thread.slow_mode_s })
 }

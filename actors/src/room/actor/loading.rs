@@ -33,7 +33,7 @@ impl RoomState {
     }
 
     fn begin(&mut self, loaded: Loaded) {
-        let (env, directory) = (&self.deps.env, &self.deps.directory);
+        let (env, metadata_cache) = (&self.deps.env, &self.deps.metadata_cache);
         self.epoch = loaded.epoch;
         self.deps.slots.loaded(self.room, self.me.get_id(), loaded.epoch);
         let last_ts = loaded.last.as_ref().map_or(Timestamp(0), |event| event.ts);
@@ -41,7 +41,7 @@ impl RoomState {
         self.deps.tails.loaded(&*env.ports.cache, self.room, loaded.last.as_ref());
         self.committed = loaded.head;
         self.has_waited = true;
-        directory.heads.loaded(self.room, loaded.head);
+        metadata_cache.heads.loaded(self.room, loaded.head);
         if let Some(relay) = self.relay.take() {
             self.subscribe(relay);
         }

@@ -16,7 +16,7 @@ use super::{QueuedRequest, RoomMessage, RoomState, posting::Accepted};
 use crate::{
     answer::unavailable,
     claims::Claims,
-    directory::{Access, Directory},
+    metadata_cache::{Access, MetadataCache},
     room::{
         change::{self, Verdict},
         core::apply_to_pins,
@@ -47,7 +47,7 @@ impl RoomState {
         tokio::spawn(async move {
             let read = async {
                 let message = deps.env.store.message(room, seq).await?;
-                let claims = claims_in(&deps.directory, message.as_ref()).await;
+                let claims = claims_in(&deps.metadata_cache, message.as_ref()).await;
                 Ok((message, deps.env.store.pins(room).await?, claims))
             };
             let _ = me.cast(RoomMessage::MessageRead { seq, read: Box::new(read.await) });
@@ -108,7 +108,8 @@ impl RoomState {
         match &pending.request {
             RoomRequest::Change { caller, change, .. } => {
                 let author = caller.user;
-                let access = pending.access.as_ref().and_then(|access| self.deps.directory.current(access, author));
+                let access =
+                    pending.access.as_ref().and_then(|access| self.deps.metadata_cache.current(access, author));
                 let Some(access) = access.map(Cow::into_owned) else {
                     self.read_access_for_change(author, (permit, pending));
                     return;
@@ -150,7 +151,7 @@ impl RoomState {
                             return self.refuse_screened(screened, (permit, pending));
                         }
                         if is_untitled && !thread_title::is_beginning_of(&thread.name, &message.text) {
-                            let name = |named| self.deps.directory.cached_name(self.room, named);
+                            let name = |named| self.deps.metadata_cache.cached_name(self.room, named);
                             thread.name = thread_title::title_of(&message.text, name);
                         }
                         let (room, title) = (thread.id, thread.name.clone());
@@ -192,7 +193,7 @@ impl RoomState {
     fn read_access_for_change(&self, author: UserId, (permit, mut pending): QueuedRequest) {
         let (deps, room, me) = (self.deps.clone(), self.room, self.me.clone());
         tokio::spawn(async move {
-            match deps.directory.access(author, room).await {
+            match deps.metadata_cache.access(author, room).await {
                 Ok(access) => {
                     pending.access = Some(access);
                     let _ = me.cast(RoomMessage::Request(permit, pending));
@@ -204,8 +205,9 @@ impl RoomState {
 }
 
 /// The claims in a message, unless its author is known not to be an imported person.
-async fn claims_in(directory: &Directory, message: Option<&MessageState>) -> Option<Claims> {
+async fn claims_in(metadata_cache: &MetadataCache, message: Option<&MessageState>) -> Option<Claims> {
     let message = message?;
-    let is_imported = directory.user(message.by).await.map_or(true, |user| user.is_some_and(|user| user.imported));
-    if is_imported { Some(Claims::in_messages(directory, std::slice::from_ref(message)).await) } else { None }
+    let is_imported =
+        metadata_cache.user(message.by).await.map_or(true, |user| user.is_some_and(|user| user.imported));
+    if is_imported { Some(Claims::in_messages(metadata_cache, std::slice::from_ref(message)).await) } else { None }
 }

@@ -26,7 +26,7 @@ use crate::{
     appender::Append,
     heads::table::Commit,
     meter::Stamp,
-    peers::Fact,
+    peers::MetadataChange,
     relay::{Delivery, RelayMessage},
     room::{
         NewPost, RoomRef,
@@ -54,7 +54,7 @@ struct CommittedEvent {
 
 impl RoomState {
     /// **Decide**: the rules accept a post, know it already, or refuse it. Some first need something to be read: whether the
-    /// log has the post's key, unless it was searched, or the author's rights.
+    /// log has the post's key, unless it was searched, or the author's permissions.
     pub(super) fn post(&mut self, (permit, pending): QueuedRequest, key_searched: bool) {
         let (Some(core), RoomRequest::Post { caller, post }) = (&self.core, &pending.request) else { return };
         if pending.answer.follows_refused() {
@@ -62,12 +62,13 @@ impl RoomState {
             return;
         }
         let author = caller.user;
-        let access = pending.access.as_ref().and_then(|access| self.deps.directory.current(access, author));
-        let Some((rights, screening)) = access.map(|access| (access.permissions, access.screening.clone())) else {
+        let access = pending.access.as_ref().and_then(|access| self.deps.metadata_cache.current(access, author));
+        let Some((permissions, screening)) = access.map(|access| (access.permissions, access.screening.clone()))
+        else {
             self.read_access(author, (permit, pending), key_searched);
             return;
         };
-        match core.decide_post(author, rights, post, self.deps.env.now(), key_searched) {
+        match core.decide_post(author, permissions, post, self.deps.env.now(), key_searched) {
             Ok(Decision::Accept(event)) => {
                 let mut effects = Vec::new();
                 if let Some(screening) = screening {
@@ -127,7 +128,7 @@ impl RoomState {
         for Accepted { event, reply } in accepted {
             let message = event.target().and_then(|seq| self.messages.get(&seq));
             let mut side_effects =
-                SideEffects::of(&event, message, |named| self.deps.directory.cached_name(self.room, named));
+                SideEffects::of(&event, message, |named| self.deps.metadata_cache.cached_name(self.room, named));
             // Who is in an archive has not just joined.
             side_effects.joined = side_effects.joined.filter(|_| !is_archive);
             append.effects.extend(side_effects.to_store().chain(file_effects(&event)));
@@ -177,7 +178,7 @@ impl RoomState {
             deliveries.push(Delivery::of(&event, frame));
         }
         self.cost.committed(deliveries.len());
-        self.deps.directory.heads.committed(Commit::new(self.room, (before, self.committed), newest, deletes));
+        self.deps.metadata_cache.heads.committed(Commit::new(self.room, (before, self.committed), newest, deletes));
         self.deliver(deliveries);
         unanswered.into_iter().for_each(|event| self.answer(event));
         let meters = &self.deps.env.meters;
@@ -212,10 +213,10 @@ impl RoomState {
     /// What has to be done before an event is answered, if anything is.
     fn before_answering(&self, side_effects: SideEffects, seq: Seq) -> Option<BoxFuture<'static, ()>> {
         if let Some(thread) = side_effects.renamed_thread.map(|renamed| renamed.thread) {
-            let community = self.deps.directory.cached_room(self.room).and_then(|room| room.community);
-            let (invalidator, facts) =
-                (self.deps.invalidator.clone(), vec![Fact::Room { room: thread, community }]);
-            return Some(async move { invalidator.facts_changed(facts).await }.boxed());
+            let community = self.deps.metadata_cache.cached_room(self.room).and_then(|room| room.community);
+            let (invalidator, metadata) =
+                (self.deps.invalidator.clone(), vec![MetadataChange::Room { room: thread, community }]);
+            return Some(async move { invalidator.metadata_changed(metadata).await }.boxed());
         }
         let (user, room, notifier) = (side_effects.joined?, self.room, self.deps.notifier.clone());
         Some(async move { notifier.first_markers.joined(user, room, seq).await }.boxed())

@@ -11,7 +11,7 @@ use hubbub_protocol::{
 use hubbub_storage::{ErrorChain, RecentKey, StoreError};
 
 use super::{QueuedRequest, RoomMessage, RoomState};
-use crate::{answer::unavailable, directory::Access};
+use crate::{answer::unavailable, metadata_cache::Access};
 
 impl RoomState {
     /// Searches the log for a post's key.
@@ -37,12 +37,12 @@ impl RoomState {
         self.decide_later_posts(author, later);
     }
 
-    /// Reads the author's rights, which are no longer in memory.
+    /// Reads the author's permissions, which are no longer in memory.
     pub(super) fn read_access(&mut self, author: UserId, post: QueuedRequest, key_searched: bool) {
         self.waiting_posts.entry(author).or_default().push_front(post);
         let (deps, room, me) = (self.deps.clone(), self.room, self.me.clone());
         tokio::spawn(async move {
-            let access = Box::new(deps.directory.access(author, room).await);
+            let access = Box::new(deps.metadata_cache.access(author, room).await);
             let _ = me.cast(RoomMessage::AccessRead { author, key_searched, access });
         });
     }

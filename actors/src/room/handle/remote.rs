@@ -27,9 +27,9 @@ impl Rooms {
             let (answer, reply) = Answer::awaited_by_queue(refused);
             replies.push(answered(reply));
             self.read_names_for(&request).await;
-            // By the facts of this node.
+            // By the metadata of this node.
             let access = match author {
-                Some(author) => self.directory().access(author, room).await.map(Some),
+                Some(author) => self.metadata_cache().access(author, room).await.map(Some),
                 None => Ok(None),
             };
             match access {

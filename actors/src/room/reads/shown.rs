@@ -34,15 +34,15 @@ impl Rooms {
         room: RoomId,
         post: NewPost,
     ) -> Result<(Message, bool), Refusal> {
-        let access = self.directory().access(caller.user, room).await?;
-        let (rights, asked) = (access.permissions, self.prepared(caller.user, &access, post).await?);
+        let access = self.metadata_cache().access(caller.user, room).await?;
+        let (permissions, asked) = (access.permissions, self.prepared(caller.user, &access, post).await?);
         let sent = self.ask(room, RoomRequest::Post { caller, post: asked.clone() }, Some(access)).await?.sent()?;
         if sent.repeat
             && let Ok(message) = self.as_it_stands(caller, room, sent.seq).await
         {
             return Ok((message, true));
         }
-        Ok((as_sent(caller, room, asked, sent, rights), sent.repeat))
+        Ok((as_sent(caller, room, asked, sent, permissions), sent.repeat))
     }
 
     /// Edits the text of the caller's message and returns the updated message.
@@ -56,7 +56,7 @@ impl Rooms {
         seq: Seq,
         text: String,
     ) -> Result<Message, Refusal> {
-        let rights = self.directory().access(caller.user, room).await?.permissions;
+        let permissions = self.metadata_cache().access(caller.user, room).await?.permissions;
         let before = self.as_it_stands(caller, room, seq).await?;
         let changed = self.edit(caller, room, seq, text.clone()).await?;
         if let Ok(message) = self.as_it_stands(caller, room, seq).await {
@@ -65,7 +65,7 @@ impl Rooms {
         Ok(match changed {
             Changed::Repeat { .. } => before,
             Changed::Event { .. } => {
-                let mentions = Mentions::allowed(&text, rights);
+                let mentions = Mentions::allowed(&text, permissions);
                 Message { text, mentions, edited_at: Some(self.env().now()), ..before }
             }
         })
@@ -80,9 +80,9 @@ impl Rooms {
     }
 }
 
-fn as_sent(caller: Caller, room: RoomId, post: NewPost, sent: Sent, rights: Permissions) -> Message {
+fn as_sent(caller: Caller, room: RoomId, post: NewPost, sent: Sent, permissions: Permissions) -> Message {
     // The room has accepted the post, so its content is valid.
-    let content = text_of(&post).and_then(|text| content_of(&post, text.into_string(), rights, sent.ts));
+    let content = text_of(&post).and_then(|text| content_of(&post, text.into_string(), permissions, sent.ts));
     let content = content.unwrap_or_default();
     let body = EventBody::MessageCreated(Box::new(content));
     let event = Event { room, seq: sent.seq, ts: sent.ts, by: caller.user, key: Some(post.key), body };
@@ -103,9 +103,9 @@ mod tests {
     fn what_is_made_of_a_post_is_what_history_tells_of_it() {
         let (room, user, key) = (RoomId::from_raw(5), UserId::from_raw(1), MessageKey(uuid::Uuid::from_u128(7)));
         let text = "hi @everyone and <@0000000000009>".to_owned();
-        let rights = Permissions::MEMBER.without(Permissions::MENTION_EVERYONE);
+        let permissions = Permissions::MEMBER.without(Permissions::MENTION_EVERYONE);
         let sent = Sent { seq: Seq(3), ts: Timestamp(1_000), repeat: false };
-        let mentions = Mentions::allowed(&text, rights);
+        let mentions = Mentions::allowed(&text, permissions);
         assert!(!mentions.everyone && mentions.users == [UserId::from_raw(9)]);
         let created =
             MessageContent { text: text.clone(), reply_to: Some(Seq(1)), mentions, ..MessageContent::default() };
@@ -114,6 +114,6 @@ mod tests {
         let told = MessageState::begin(&event).expect("a message").seen_by(user, None);
         let post = NewPost { key, text, reply_to: Some(Seq(1)), files: Vec::new(), retry: false, extras: None };
         let caller = Caller { user, device: DeviceId::from_raw(1) };
-        assert_eq!(as_sent(caller, room, post, sent, rights), told);
+        assert_eq!(as_sent(caller, room, post, sent, permissions), told);
     }
 }

@@ -44,7 +44,7 @@ impl Stage {
         let people = vec![one.user("ada").await, one.user("bob").await, one.user("eve").await];
         let (community, general) = one.community(people[0], &people[1..]).await;
         let (bridge, role) = room_for_a_role(one, people[0], community).await;
-        let direct = one.hub.communities().create_dm(people[1], vec![people[2].user]).await.expect("a room").id;
+        let direct = one.hub.conversations().create_dm(people[1], vec![people[2].user]).await.expect("a room").id;
         let mut rooms = vec![general, one.public_room(people[0], community, "other").await, bridge, direct];
         for parent in [general, bridge] {
             let first = one.say(people[0], parent, "first").await;
@@ -92,11 +92,11 @@ impl Stage {
             (8, _) => {
                 let action = Action { by: people[0].user, community: self.community, reason: None };
                 let holds = dice.one_in(2);
-                drop(world.hub.communities().set_member_role(&action, person.user, self.role, holds).await);
+                drop(world.hub.roles().set_member_role(&action, person.user, self.role, holds).await);
             }
             (9, _) => {
                 let change = UpdateRoom { topic: Some(dice.throw().to_string()), ..UpdateRoom::default() };
-                drop(world.hub.communities().update_room(people[0], room, change).await);
+                drop(world.hub.room_manager().update_room(people[0], room, change).await);
             }
             (10, _) if dice.one_in(2) => nodes.hand_over(room, 1 + dice.below(3)).await,
             (10, _) => {
@@ -130,7 +130,7 @@ impl Stage {
             let (user, lists) = (device.caller.user, device.lists());
             let place = |room| format!("seed {seed}, device {at} of {user}, room {room}, after {:#?}", self.steps);
             for &room in &self.rooms {
-                let Ok(access) = one.hub.directory().access(user, room).await else {
+                let Ok(access) = one.hub.metadata_cache().access(user, room).await else {
                     assert_eq!(lists.room(room), None, "{}", place(room));
                     continue;
                 };
@@ -148,7 +148,7 @@ impl Stage {
 }
 
 async fn sees(world: &World, user: UserId, room: RoomId) -> bool {
-    world.hub.directory().access(user, room).await.is_ok()
+    world.hub.metadata_cache().access(user, room).await.is_ok()
 }
 
 async fn post(world: &World, by: Caller, room: RoomId, text: String) -> Option<Seq> {
@@ -196,17 +196,17 @@ async fn every_node_has_the_current_heads_without_reading_the_store() {
     let (_, room) = one.community(ada, &[]).await;
     tokio::time::sleep(SETTLED).await;
     one.say(ada, room, "first").await;
-    two.hub.directory().newest(&[room]).await.expect("a read");
+    two.hub.metadata_cache().newest(&[room]).await.expect("a read");
     // Commits would arrive long after the question.
     nodes.fill(2, true);
     let seq = one.say(ada, room, "second").await;
     nodes.store.faults().fail_reads(true);
-    assert_eq!(two.hub.directory().heads(&[room]).await, Ok(vec![seq]));
-    assert_eq!(two.hub.directory().newest(&[room]).await.map(|newest| newest[0].seq), Ok(seq));
+    assert_eq!(two.hub.metadata_cache().heads(&[room]).await, Ok(vec![seq]));
+    assert_eq!(two.hub.metadata_cache().newest(&[room]).await.map(|newest| newest[0].seq), Ok(seq));
 
     nodes.store.faults().fail_reads(false);
     nodes.cut(1, 2, true);
     let seq = one.say(ada, room, "third").await;
     tokio::time::sleep(Duration::from_millis(10)).await;
-    assert_eq!(two.hub.directory().heads(&[room]).await, Ok(vec![seq]), "without the owner the store is read");
+    assert_eq!(two.hub.metadata_cache().heads(&[room]).await, Ok(vec![seq]), "without the owner the store is read");
 }

@@ -6,7 +6,7 @@ use futures_util::{FutureExt as _, future::join_all};
 use hubbub_actors::{
     Caller,
     communities::Action,
-    peers::wire::{BeganToRead, FactsChanged, MovedMarkers},
+    peers::wire::{BeganToRead, MetadataChanged, MovedMarkers},
 };
 use hubbub_protocol::{
     error::ErrorCode,
@@ -49,10 +49,10 @@ impl Crowd {
     /// All join at once, spread over the nodes; with a code, by that invite.
     pub(super) async fn join(&self, code: Option<&str>) -> Vec<Result<rest::Joined, ErrorCode>> {
         let join = async |(at, caller): (usize, &Caller)| {
-            let communities = self.nodes.node(1 + at % 3).hub.communities();
+            let members = self.nodes.node(1 + at % 3).hub.members();
             let joined = match code {
-                Some(code) => communities.accept_invite(*caller, code).await,
-                None => communities.join(*caller, self.community).await,
+                Some(code) => members.accept_invite(*caller, code).await,
+                None => members.join(*caller, self.community).await,
             };
             joined.map_err(|refusal| refusal.code)
         };
@@ -65,8 +65,8 @@ impl Crowd {
 
     async fn invite(&self, max_uses: Option<u32>) {
         let wanted = rest::CreateInvite { max_uses, expires_in_s: None, roles: vec![] };
-        let communities = self.nodes.node(1).hub.communities();
-        communities.create_invite(self.ada, self.community, wanted, "door".into()).await.expect("ada may");
+        let members = self.nodes.node(1).hub.members();
+        members.create_invite(self.ada, self.community, wanted, "door".into()).await.expect("ada may");
     }
 
     fn action(&self) -> Action {
@@ -88,7 +88,7 @@ async fn those_who_join_at_once_share_their_reads_and_announcements() {
             assert_eq!(joined.expect("it is open").rooms[0].head, Seq(2));
         }
         let reads = crowd.reads() - before;
-        let messages = nodes.sent(&[FactsChanged::KIND, BeganToRead::KIND, MovedMarkers::KIND]).len();
+        let messages = nodes.sent(&[MetadataChanged::KIND, BeganToRead::KIND, MovedMarkers::KIND]).len();
         assert!(reads < 200 && messages < 200, "{reads} reads and {messages} messages for 600 joins");
         for caller in &crowd.people {
             let markers = nodes.store.markers(caller.user).await.expect("a read");
@@ -114,10 +114,10 @@ async fn an_invite_admits_exactly_its_number_of_a_crowd() {
 async fn a_ban_at_any_moment_of_a_rush_keeps_out_only_the_banned() {
     for after_ms in 0..40 {
         let crowd = Crowd::of(9).await;
-        let (banned, communities) = (crowd.people[4], crowd.nodes.node(3).hub.communities());
+        let (banned, hub) = (crowd.people[4], crowd.nodes.node(3).hub.clone());
         let ban = async {
             tokio::time::sleep(Duration::from_millis(after_ms)).await;
-            communities.ban(&crowd.action(), banned.user, &rest::CreateBan::default()).await.expect("ada may");
+            hub.moderation().ban(&crowd.action(), banned.user, &rest::CreateBan::default()).await.expect("ada may");
         };
         let late = tokio::time::sleep(Duration::from_millis(20));
         let (mut joined, ()) = tokio::join!(late.then(|()| crowd.join(None)), ban);
@@ -125,7 +125,7 @@ async fn a_ban_at_any_moment_of_a_rush_keeps_out_only_the_banned() {
         assert!(joined.iter().all(Result::is_ok), "after {after_ms} ms");
         let stored = crowd.nodes.store.member(crowd.community, banned.user).await.expect("a read");
         assert_eq!(stored, None, "after {after_ms} ms");
-        assert_eq!(communities.get(crowd.ada, crowd.community).await.expect("hers").member_count, 9);
+        assert_eq!(hub.communities().get(crowd.ada, crowd.community).await.expect("hers").member_count, 9);
     }
 }
 
@@ -137,7 +137,7 @@ async fn nobody_joins_in_the_log_after_the_invite_was_revoked() {
         let hub = &crowd.nodes.node(2).hub;
         let revoke = async {
             tokio::time::sleep(Duration::from_millis(after_ms)).await;
-            hub.communities().revoke_invite(crowd.ada, crowd.community, "door").await.expect("ada may");
+            hub.members().revoke_invite(crowd.ada, crowd.community, "door").await.expect("ada may");
         };
         tokio::join!(crowd.join(Some("door")), revoke);
         let (events, _) = hub.rooms().events(crowd.ada, crowd.community.log(), Seq(0), 100).await.expect("hers");
@@ -176,10 +176,10 @@ async fn first_markers_that_cannot_be_stored_at_once_are_written_behind() {
 async fn a_join_leaves_the_access_of_others_valid_and_a_removal_ends_ones_own() {
     let crowd = Crowd::of(1).await;
     let (hub, ada, bob) = (&crowd.nodes.node(2).hub, crowd.ada, crowd.people[0]);
-    let of_ada = hub.directory().access(ada.user, crowd.general).await.expect("hers");
+    let of_ada = hub.metadata_cache().access(ada.user, crowd.general).await.expect("hers");
     crowd.join(None).await.remove(0).expect("it is open");
-    assert!(matches!(hub.directory().current(&of_ada, ada.user), Some(Cow::Borrowed(_))));
-    let of_bob = hub.directory().access(bob.user, crowd.general).await.expect("a member");
-    hub.communities().remove_member(ada, crowd.community, bob.user, None).await.expect("ada owns it");
-    assert!(hub.directory().current(&of_bob, bob.user).is_none());
+    assert!(matches!(hub.metadata_cache().current(&of_ada, ada.user), Some(Cow::Borrowed(_))));
+    let of_bob = hub.metadata_cache().access(bob.user, crowd.general).await.expect("a member");
+    hub.members().remove_member(ada, crowd.community, bob.user, None).await.expect("ada owns it");
+    assert!(hub.metadata_cache().current(&of_bob, bob.user).is_none());
 }

@@ -119,7 +119,7 @@ async fn a_change_whose_author_is_judged_anew_after_a_move_does_not_wait_for_its
     until_held(&nodes, 1).await;
     nodes.hand_over(general, 2).await;
     until_held(&nodes, 2).await;
-    nodes.node(2).hub.directory().forget_everything();
+    nodes.node(2).hub.metadata_cache().forget_everything();
     faults.hold_messages(false);
     assert_once(&nodes, general, change).await;
 }

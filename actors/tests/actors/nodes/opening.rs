@@ -16,11 +16,11 @@ async fn a_member_who_opens_the_page_alone_costs_two_reads() {
     let world = crowd.nodes.node(2);
     let open = async |caller: Caller| {
         world.connect(caller).await;
-        let communities = world.hub.communities();
-        assert_eq!(communities.mine(caller).await.expect("a list")[0].member_count, 4);
-        communities.get(caller, crowd.community).await.expect("a member");
-        assert_eq!(communities.rooms(caller, crowd.community).await.expect("a member").len(), 1);
-        assert!(communities.dms(caller).await.expect("a list").is_empty());
+        let hub = world.hub.clone();
+        assert_eq!(hub.communities().mine(caller).await.expect("a list")[0].member_count, 4);
+        hub.communities().get(caller, crowd.community).await.expect("a member");
+        assert_eq!(hub.room_manager().rooms(caller, crowd.community).await.expect("a member").len(), 1);
+        assert!(hub.conversations().dms(caller).await.expect("a list").is_empty());
     };
     open(crowd.ada).await;
     // The node's own reads are periodic, and may coincide with one of them.
@@ -68,17 +68,23 @@ async fn participants_are_read_together_once_and_follow_changes_on_any_node() {
     let crowd = Crowd::of(3).await;
     crowd.join(None).await;
     let [ada, bob, eve, kim] = [crowd.ada, crowd.people[0], crowd.people[1], crowd.people[2]].map(|one| one.user);
-    let (communities, directory) = (crowd.nodes.node(1).hub.communities(), crowd.nodes.node(2).hub.directory());
-    let direct = communities.create_dm(crowd.ada, vec![kim]).await.expect("acquainted").id;
-    let group = communities.create_dm(crowd.ada, vec![eve, bob]).await.expect("acquainted").id;
+    let (hub, metadata_cache) = (crowd.nodes.node(1).hub.clone(), crowd.nodes.node(2).hub.metadata_cache());
+    let direct = hub.conversations().create_dm(crowd.ada, vec![kim]).await.expect("acquainted").id;
+    let group = hub.conversations().create_dm(crowd.ada, vec![eve, bob]).await.expect("acquainted").id;
     let people = async || -> Vec<Vec<UserId>> {
-        directory.people_of(&[group, direct]).await.expect("a read").iter().map(|users| users.to_vec()).collect()
+        metadata_cache
+            .people_of(&[group, direct])
+            .await
+            .expect("a read")
+            .iter()
+            .map(|users| users.to_vec())
+            .collect()
     };
     assert_eq!(people().await, [vec![ada, bob, eve], vec![ada, kim]]);
     let before = crowd.reads();
     people().await;
     assert_eq!(crowd.reads(), before);
-    communities.add_room_member(crowd.ada, group, kim).await.expect("acquainted");
-    communities.remove_room_member(crowd.people[0], group, bob).await.expect("anyone may leave");
+    hub.members().add_room_member(crowd.ada, group, kim).await.expect("acquainted");
+    hub.members().remove_room_member(crowd.people[0], group, bob).await.expect("anyone may leave");
     assert_eq!(people().await[0], [ada, eve, kim]);
 }

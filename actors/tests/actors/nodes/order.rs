@@ -39,7 +39,7 @@ impl Conversation {
         let clients = [connect(ada).await, connect(bob).await];
         nodes.give(room, owner);
         // Whoever orders the room has to read what its authors may do.
-        nodes.node(1).hub.directory().forget_everything();
+        nodes.node(1).hub.metadata_cache().forget_everything();
         nodes.store.faults().delay(|| STORE_TAKES);
         Self { nodes, room, clients }
     }
@@ -111,7 +111,7 @@ async fn sends_keep_their_order_when_the_owner_s_store_fails_and_the_answer_is_l
         let fails = async {
             tokio::time::sleep(Duration::from_millis(200)).await;
             nodes.slow_answers(Duration::from_secs(60));
-            nodes.node(1).hub.directory().forget_everything();
+            nodes.node(1).hub.metadata_cache().forget_everything();
             tokio::time::sleep(Duration::from_millis(moment)).await;
             faults.fail_reads(true);
             tokio::time::sleep(STORE_TAKES * 2).await;

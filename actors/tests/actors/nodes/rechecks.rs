@@ -53,18 +53,18 @@ impl Stage {
 
     async fn inflict(&self, loss: Loss) {
         let Self { ada, bob, owner, room, .. } = self;
-        let (communities, everyone) = (self.nodes.node(1).hub.communities(), owner.community.everyone());
+        let (hub, everyone) = (self.nodes.node(1).hub.clone(), owner.community.everyone());
         let denial = SetOverwrite { deny: Permissions::VIEW, ..SetOverwrite::default() };
         let blind = UpdateRole { permissions: Some(Permissions::NONE), ..UpdateRole::default() };
         let private = UpdateRoom { private: Some(true), ..UpdateRoom::default() };
         let ban = CreateBan { purge_s: Some(3_600), ..CreateBan::default() };
         let done = match loss {
-            Loss::Ban => communities.ban(owner, bob.user, &ban).await,
-            Loss::OwnOverwrite => communities.set_overwrite(*ada, *room, bob.user.into(), denial, None).await,
-            Loss::EveryonesOverwrite => communities.set_overwrite(*ada, *room, everyone.into(), denial, None).await,
-            Loss::EveryonesRole => communities.update_role(owner, everyone, blind).await.map(drop),
-            Loss::MadePrivate => communities.update_room(*ada, *room, private).await.map(drop),
-            Loss::TakenOffTheList => communities.remove_room_member(*ada, *room, bob.user).await,
+            Loss::Ban => hub.moderation().ban(owner, bob.user, &ban).await,
+            Loss::OwnOverwrite => hub.roles().set_overwrite(*ada, *room, bob.user.into(), denial, None).await,
+            Loss::EveryonesOverwrite => hub.roles().set_overwrite(*ada, *room, everyone.into(), denial, None).await,
+            Loss::EveryonesRole => hub.roles().update_role(owner, everyone, blind).await.map(drop),
+            Loss::MadePrivate => hub.room_manager().update_room(*ada, *room, private).await.map(drop),
+            Loss::TakenOffTheList => hub.members().remove_room_member(*ada, *room, bob.user).await,
         };
         done.expect("she owns it");
     }
@@ -77,7 +77,7 @@ async fn a_lost_room_takes_its_threads_along(has_older_node: bool) {
         let (Stage { nodes, ada, bob, room, .. }, thread) = (&stage, stage.thread().await);
         if loss == TakenOffTheList {
             stage.inflict(MadePrivate).await;
-            nodes.node(1).hub.communities().add_room_member(*ada, *room, bob.user).await.expect("she owns it");
+            nodes.node(1).hub.members().add_room_member(*ada, *room, bob.user).await.expect("she owns it");
         }
         let mut clients = Vec::new();
         for (node, user) in [(1, bob), (2, bob), (3, bob), (3, ada)] {
@@ -126,7 +126,7 @@ async fn whoever_only_watches_the_members_of_a_lost_room_is_told_no_more_of_them
     }
     stage.inflict(Loss::EveryonesOverwrite).await;
     let eve = nodes.node(1).user("eve").await;
-    nodes.node(1).hub.communities().join(eve, owner.community).await.expect("it is public");
+    nodes.node(1).hub.members().join(eve, owner.community).await.expect("it is public");
     of_ada.until("told of eve", |frame| frame["ev"] == "members").await;
     assert!(of_bob.frames().iter().all(|frame| frame["ev"] != "members"));
 }
@@ -159,7 +159,7 @@ async fn only_users_without_sync_are_told_to_read_their_lists_again() {
         world.hub.sessions().identify(connection, 1, bob, "test".into(), intents).await.expect("a session");
     let of_ada = world.connect(ada).await;
     let renamed = UpdateRoom { name: Some("hall".into()), ..UpdateRoom::default() };
-    nodes.node(1).hub.communities().update_room(ada, room, renamed).await.expect("she owns it");
+    nodes.node(1).hub.room_manager().update_room(ada, room, renamed).await.expect("she owns it");
     of_ada.until("told", |frame| frame["ev"] == "community" && frame["name"] == "hall").await;
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert!(of_bob.frames().iter().all(|frame| frame["ev"] != "community"));

@@ -13,7 +13,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     rest::{CreateBan, CreateRole, SetOverwrite, UpdateRole},
 };
-use hubbub_storage::{LogStore as _, facts::SanctionKind};
+use hubbub_storage::{LogStore as _, metadata::SanctionKind};
 
 use super::{cluster::Nodes, dice::Dice};
 
@@ -39,44 +39,45 @@ impl Stage {
         let nodes = Nodes::new(3).await;
         let moderator = nodes.node(1).user("ada").await;
         let (community, room): (CommunityId, RoomId) = nodes.node(1).community(moderator, &[]).await;
-        let (communities, hidden) = (nodes.node(1).hub.communities(), UpdateRole::default());
+        let (roles, hidden) = (nodes.node(1).hub.roles(), UpdateRole::default());
         let owner = Action { by: moderator.user, community, reason: None };
         let hidden = UpdateRole { permissions: Some(Permissions::MEMBER.without(Permissions::VIEW)), ..hidden };
-        communities.update_role(&owner, community.everyone(), hidden).await.expect("she owns it");
+        roles.update_role(&owner, community.everyone(), hidden).await.expect("she owns it");
         nodes.give(room, 2);
         Self { nodes, owner, moderator, room, revoked: AtomicU64::new(0), raced: AtomicU64::new(0) }
     }
 
     /// Makes a user a member who sees the room by a role of their own.
     async fn admit(&self, user: Caller, role: Option<RoleId>) -> RoleId {
-        let (communities, owner) = (self.nodes.node(1).hub.communities(), &self.owner);
+        let (hub, owner) = (self.nodes.node(1).hub.clone(), &self.owner);
         let wanted = CreateRole { name: user.user.to_string(), position: Some(1), ..CreateRole::default() };
         let role = match role {
             Some(role) => role,
-            None => communities.create_role(owner, wanted).await.expect("a role").id,
+            None => hub.roles().create_role(owner, wanted).await.expect("a role").id,
         };
-        communities.lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
-        communities.join(user, owner.community).await.expect("a member");
+        hub.moderation().lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
+        hub.members().join(user, owner.community).await.expect("a member");
         let view = UpdateRole { permissions: Some(Permissions::VIEW), ..UpdateRole::default() };
-        communities.update_role(owner, role, view).await.expect("a right");
-        communities.set_member_role(owner, user.user, role, true).await.expect("a role");
+        hub.roles().update_role(owner, role, view).await.expect("a right");
+        hub.roles().set_member_role(owner, user.user, role, true).await.expect("a role");
+        let roles = hub.roles();
         let neutral =
-            communities.set_overwrite(self.moderator, self.room, user.user.into(), SetOverwrite::default(), None);
+            roles.set_overwrite(self.moderator, self.room, user.user.into(), SetOverwrite::default(), None);
         neutral.await.expect("no overwrite");
         role
     }
 
     /// Takes the room from a user in one of five ways, through one of the nodes.
     async fn revoke(&self, user: Caller, role: RoleId, turn: usize) {
-        let (communities, owner) = (self.nodes.node(1 + turn % 3).hub.communities(), &self.owner);
+        let (hub, owner) = (self.nodes.node(1 + turn % 3).hub.clone(), &self.owner);
         let nothing = UpdateRole { permissions: Some(Permissions::NONE), ..UpdateRole::default() };
         let denial = SetOverwrite { deny: Permissions::VIEW, ..SetOverwrite::default() };
         let revoked = match turn % 5 {
-            0 => communities.set_member_role(owner, user.user, role, false).await,
-            1 => communities.update_role(owner, role, nothing).await.map(drop),
-            2 => communities.set_overwrite(self.moderator, self.room, user.user.into(), denial, None).await,
-            3 => communities.remove_member(self.moderator, owner.community, user.user, None).await,
-            _ => communities.ban(owner, user.user, &CreateBan::default()).await,
+            0 => hub.roles().set_member_role(owner, user.user, role, false).await,
+            1 => hub.roles().update_role(owner, role, nothing).await.map(drop),
+            2 => hub.roles().set_overwrite(self.moderator, self.room, user.user.into(), denial, None).await,
+            3 => hub.members().remove_member(self.moderator, owner.community, user.user, None).await,
+            _ => hub.moderation().ban(owner, user.user, &CreateBan::default()).await,
         };
         revoked.expect("she owns it");
         self.revoked.fetch_add(1, Ordering::SeqCst);
@@ -94,7 +95,7 @@ impl Stage {
         let mut ids = 2..;
         for turn in number..number + REVOCATIONS_EACH {
             let own = *role.insert(self.admit(user, role).await);
-            // A subscription that meets another change of rights is to be repeated.
+            // A subscription that meets another change of permissions is to be repeated.
             for id in &mut ids {
                 let answer = client.follow(id, self.room).await;
                 if answer["ok"].is_object() {
@@ -134,7 +135,7 @@ impl Stage {
 async fn a_thousand_revocations_race_ten_thousand_messages_on_three_nodes() {
     let stage = Stage::new().await;
     stage.nodes.lag(Dice::new(24));
-    // A few at a time: changes of rights in one community are serialised.
+    // A few at a time: changes of permissions in one community are serialised.
     let victims = stream::iter(0..VICTIMS).map(|number| stage.be_revoked(number)).buffer_unordered(2);
     let (received, _) =
         tokio::join!(victims.collect::<Vec<_>>(), join_all((0..SENDERS).map(|number| stage.send(number))));
@@ -151,12 +152,7 @@ async fn s3_a_member_without_history_is_not_sent_what_was_said_before() {
         (stage.nodes.node(3), SetOverwrite { deny: Permissions::HISTORY, ..SetOverwrite::default() });
     let bob = world.user("bob").await;
     let role = stage.admit(bob, None).await;
-    world
-        .hub
-        .communities()
-        .set_overwrite(stage.moderator, stage.room, role.into(), denial, None)
-        .await
-        .expect("stored");
+    world.hub.roles().set_overwrite(stage.moderator, stage.room, role.into(), denial, None).await.expect("stored");
     world.say(stage.moderator, stage.room, "before").await;
     let client = world.connect(bob).await;
     let subscribed = client.ask(2, Op::Subscribe { room: stage.room, after: Some(Seq(0)), mode: Mode::Live }).await;

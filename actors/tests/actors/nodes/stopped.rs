@@ -15,7 +15,7 @@ async fn who_was_removed_while_their_node_was_stopped_is_told_nothing_more() {
     nodes.node(1).say(ada, general, "before").await;
     client.until("told", |frame| frame["data"]["text"] == "before").await;
     nodes.hold_up(2, true);
-    nodes.node(1).hub.communities().remove_member(ada, community, bob.user, None).await.expect("an owner may");
+    nodes.node(1).hub.members().remove_member(ada, community, bob.user, None).await.expect("an owner may");
     nodes.hold_up(2, false);
     // For a node that was stopped, time has jumped.
     tokio::time::advance(Duration::from_secs(3)).await;

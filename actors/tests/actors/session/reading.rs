@@ -67,8 +67,8 @@ async fn who_joins_begins_at_the_end_of_what_was_said() {
     }
     let _of_bob = world.connect(bob).await;
     for whom in [bob, eve] {
-        world.hub.communities().join(whom, community).await.expect("it is public");
-        world.hub.communities().add_room_member(ada, private, whom.user).await.expect("ada owns it");
+        world.hub.members().join(whom, community).await.expect("it is public");
+        world.hub.members().add_room_member(ada, private, whom.user).await.expect("ada owns it");
         assert_eq!(told(&world, whom, room).await, [1, 1, 0]);
         let [head, read, mentions] = told(&world, whom, private).await;
         assert_eq!((read, mentions), (head, 0));
@@ -86,7 +86,7 @@ async fn a_private_room_that_is_opened_to_all_is_no_news() {
     let _of_bob = world.connect(bob).await;
     world.say(ada, private, "@everyone, between us").await;
     let open = UpdateRoom { private: Some(false), ..UpdateRoom::default() };
-    world.hub.communities().update_room(ada, private, open).await.expect("it is hers");
+    world.hub.room_manager().update_room(ada, private, open).await.expect("it is hers");
     for whom in [bob, eve] {
         let [head, read, mentions] = told(&world, whom, private).await;
         assert_eq!((read, mentions), (head, 0));
@@ -252,7 +252,7 @@ async fn what_was_read_a_moment_ago_counts_no_mention_whatever_happened_since() 
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[]).await;
     let call = world.say(ada, room, "@everyone, it is long ago").await;
-    world.hub.communities().join(bob, community).await.expect("it is public");
+    world.hub.members().join(bob, community).await.expect("it is public");
     world.hub.rooms().react(ada, room, call, thumb()).await.expect("a reaction");
     assert_eq!(told(&world, bob, room).await, [2, 2, 0]);
     world.say(ada, room, "@everyone, welcome").await;

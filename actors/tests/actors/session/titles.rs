@@ -17,7 +17,7 @@ use crate::support::World;
 /// The title of the thread on message `seq`, which its room, history and the log have to agree on.
 async fn title(world: &World, reader: Caller, room: RoomId, seq: Seq) -> String {
     let thread = world.hub.rooms().message(reader, room, seq).await.expect("a message").thread.expect("a thread");
-    assert_eq!(world.hub.communities().room(reader, thread.room).await.expect("a room").name, thread.title);
+    assert_eq!(world.hub.room_manager().room(reader, thread.room).await.expect("a room").name, thread.title);
     let late = world.connect(reader).await;
     late.ask(2, Op::Subscribe { room, after: Some(Seq(0)), mode: Mode::Live }).await;
     let is_created = |frame: &Value| frame["type"] == "thread.created" && frame["data"]["target"] == seq.0;
@@ -70,7 +70,7 @@ async fn a_title_follows_edits_and_the_deletion_unless_it_was_chosen() {
     }
     assert_eq!(rooms.edits(bob, room, taken).await.expect("its texts")[0].text, text, "earlier texts are kept");
     rooms.delete(ada, room, taken, None).await.expect("her own");
-    assert_eq!(world.hub.communities().room(bob, thread).await.expect("a room").name, "thread");
+    assert_eq!(world.hub.room_manager().room(bob, thread).await.expect("a room").name, "thread");
 }
 
 #[tokio::test]
@@ -96,7 +96,7 @@ async fn the_log_of_a_community_does_not_keep_the_words_of_a_deleted_thread() {
     let ada = world.user("ada").await;
     let (community, room) = world.community(ada, &[]).await;
     let (_, thread) = start_thread(&world, ada, room, "my password is SWORDFISH", None).await;
-    world.hub.communities().delete_room(ada, thread).await.expect("ada owns it");
+    world.hub.room_manager().delete_room(ada, thread).await.expect("ada owns it");
     let log = world.store.events(community.log(), Seq(0), 100).await.expect("a read");
     let last = String::from_utf8_lossy(&log.last().expect("events").push).into_owned();
     assert!(last.contains("room.deleted") && !last.contains("SWORDFISH"), "{last}");
@@ -107,7 +107,7 @@ async fn titles_of_earlier_releases_are_corrected_when_a_node_starts() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
-    let (rooms, facts) = (world.hub.rooms(), world.store.room(room).await.expect("a read").expect("a room"));
+    let (rooms, metadata) = (world.hub.rooms(), world.store.room(room).await.expect("a read").expect("a room"));
     let raw = format!("<@{}> is **high** tide", ada.user);
     let cases = [
         (raw.as_str(), raw.as_str(), None, "@ada is high tide"),
@@ -119,7 +119,7 @@ async fn titles_of_earlier_releases_are_corrected_when_a_node_starts() {
     let mut wanted = Vec::new();
     for (text, old_title, edit, new_title) in cases {
         let target = world.say(ada, room, text).await;
-        let thread = rooms.new_thread(&facts, target, old_title.to_owned());
+        let thread = rooms.new_thread(&metadata, target, old_title.to_owned());
         let created = EventBody::ThreadCreated { target, room: thread.id, title: old_title.to_owned() };
         rooms.record(room, ada.user, created, vec![Effect::PutRoom(Box::new(thread))]).await.expect("an event");
         if let Some(text) = edit {

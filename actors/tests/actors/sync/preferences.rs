@@ -25,7 +25,7 @@ async fn preferences_are_sent_unless_the_client_has_them() {
     assert_eq!((first.me.user.id, &first.blocks), (bob.user, &Some(Vec::new())));
     assert_eq!(since(&device, &first.cursor).await, SyncedPreferences::default());
 
-    world.hub.communities().set_block(bob, ada.user, true).await.expect("anyone may");
+    world.hub.conversations().set_block(bob, ada.user, true).await.expect("anyone may");
     world.hub.personal().set_favourite(bob.user, general, true).await.expect("a member may");
     let second = since(&device, &first.cursor).await.preferences.expect("they have changed");
     assert_eq!(second.blocks, Some(vec![ada.user]));
@@ -52,7 +52,7 @@ async fn a_followed_thread_is_listed_while_it_is_unread_and_may_be_seen() {
     let Stage { world, ada, bob, community, general } = stage().await;
     let root = world.say(ada, general, "a question").await;
     let thread = world.hub.rooms().thread(ada, general, root, None).await.expect("she may").room;
-    world.hub.communities().follow(bob, thread, true).await.expect("a member may");
+    world.hub.room_manager().follow(bob, thread, true).await.expect("a member may");
     let device = Device::open(&world, bob, false).await;
     let unread = async || -> Vec<(RoomId, Seq)> {
         since(&device, "").await.threads.iter().map(|thread| (thread.room, thread.head)).collect()
@@ -67,7 +67,7 @@ async fn a_followed_thread_is_listed_while_it_is_unread_and_may_be_seen() {
 
     world.say(ada, thread, "a secret").await;
     let closed = SetOverwrite { allow: Permissions::NONE, deny: Permissions::VIEW };
-    let set = world.hub.communities();
+    let set = world.hub.roles();
     set.set_overwrite(ada, general, community.everyone().into(), closed, None).await.expect("the owner may");
     assert_eq!(unread().await, []);
 }

@@ -22,7 +22,6 @@ use hubbub_storage::{
     claims::{Claim, ClaimLink, ClaimRequest, ClaimStore},
     credentials::{Credential, CredentialChange},
     effect::ImportKind,
-    facts::{Community, Invite, Member, Policy, Report, ResumeState, Room, Sanction, SanctionKind, Session, User},
     files::{File, FileFilter, FileStore, FileUse},
     inbox::{Decisions, Deferred, InboxPlace, InboxStore, Notification},
     integrations::{Delivery, Integration, IntegrationStore},
@@ -30,6 +29,9 @@ use hubbub_storage::{
     locks::LockStore,
     mail::{MailAddress, MailStore},
     members::{Grants, Person},
+    metadata::{
+        Community, Invite, Member, Policy, Report, ResumeState, Room, Sanction, SanctionKind, Session, User,
+    },
     notifications::ChosenLevel,
     preferences::{PreferenceLimits, PreferenceStore, StoredPreferences},
     push::{PushStore, PushSubscription},

@@ -8,7 +8,7 @@ use axum::{
     http::{HeaderMap, StatusCode, request::Parts},
     response::{IntoResponse, Response},
 };
-use hubbub_actors::peers::Fact;
+use hubbub_actors::peers::MetadataChange;
 use hubbub_app::state::App;
 use hubbub_identity::auth::accounts::NewAccount;
 use hubbub_protocol::{
@@ -16,7 +16,7 @@ use hubbub_protocol::{
     ids::DeviceId,
     rest::{self, Page},
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::signing_in::{count, device, language, note_account, signed_in};
@@ -91,12 +91,7 @@ async fn register(
     };
     let user = match app
         .auth
-        .admit(
-            app.hub.communities(),
-            account,
-            (app.settings.registration, body.invite),
-            peer.is_local(&parts.headers),
-        )
+        .admit(app.hub.members(), account, (app.settings.registration, body.invite), peer.is_local(&parts.headers))
         .await
     {
         Ok(user) => user,
@@ -345,7 +340,7 @@ async fn set_up(
             Some(there).filter(|user| user.owner).ok_or(refusal)?
         }
     };
-    app.hub.changed(vec![Fact::User(user.id)]).await;
+    app.hub.changed(vec![MetadataChange::User(user.id)]).await;
     let signed = app.auth.begin(&user, device(&parts.headers, peer)).await?;
     Ok(signed_in(&app, &parts, StatusCode::CREATED, signed))
 }

@@ -18,8 +18,8 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     StoreError, StoredEvent,
-    facts::{Member, Session, User},
     files::FileFilter,
+    metadata::{Member, Session, User},
     refusal::store_refusal,
     saved::Saved,
 };
@@ -88,7 +88,7 @@ async fn activity(app: &App, event: &StoredEvent) -> Result<Option<Value>, Refus
     let seq = body.as_ref().and_then(EventBody::target).unwrap_or(event.seq);
     let found = app.store().message(event.room, seq).await.map_err(|error| store_refusal(&error))?;
     let Some(message) = found.filter(|message| !message.deleted) else { return Ok(None) };
-    let room = app.hub.directory().room(event.room).await?;
+    let room = app.hub.metadata_cache().room(event.room).await?;
     let mut line = match body {
         Some(EventBody::ReactionAdded { emoji, .. }) if !message.has_reacted(&emoji, event.by) => return Ok(None),
         Some(EventBody::ReactionAdded { emoji, .. }) => json!({"type": "reaction", "ts": event.ts, "emoji": emoji}),
@@ -110,7 +110,7 @@ async fn write_data(app: &App, user: &User, bundle: Bundle) -> Result<(), Refusa
     bundle.file("activity.jsonl", Vec::new()).await?;
     let (mut content, mut files) = (BTreeMap::new(), Vec::new());
     for person in claimed.into_iter().chain([user.id]) {
-        let mut written = app.hub.communities().written_by(person).await?;
+        let mut written = app.hub.personal_data().written_by(person).await?;
         while let Some(events) = written.next().await? {
             for event in &events {
                 let Some(line) = activity(app, event).await? else { continue };

@@ -12,7 +12,7 @@ use hubbub_protocol::{
     ids::{DeviceId, UserId},
     rest::{self, Page},
 };
-use hubbub_storage::facts::{Session, User};
+use hubbub_storage::metadata::{Session, User};
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 

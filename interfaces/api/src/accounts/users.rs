@@ -7,11 +7,11 @@
 use axum::{Json, extract::State, http::request::Parts};
 use hubbub_actors::{
     briefs::{own_account, user_brief},
-    peers::Fact,
+    peers::MetadataChange,
 };
 use hubbub_app::state::App;
 use hubbub_protocol::{error::Refusal, ids::UserId, limits::PAGE_MAX, push::Push, rest};
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 use serde::Deserialize;
 use serde_json::Value;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -71,9 +71,9 @@ async fn update_me(
         is_new_address.then_some("address.changed")
     };
     note(&parts, |notes| notes.action = action);
-    app.files.hold(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
+    app.files.reference(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
     let user = app.auth.update(caller.user, caller.device, change).await?;
-    app.hub.changed(vec![Fact::User(user.id)]).await;
+    app.hub.changed(vec![MetadataChange::User(user.id)]).await;
     if is_new_address && app.mail.is_on() && app.auth.require_recent(caller).await.is_ok() {
         // The link can be asked for again.
         drop(app.mail.send_confirmation(user.id, language(&parts.headers, None)).await);

@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::{CommunityId, RoomId, UserId},
     rest::{self, Page},
 };
-use hubbub_storage::facts::Community;
+use hubbub_storage::metadata::Community;
 use serde::{Deserialize, Serialize};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
@@ -130,5 +130,5 @@ async fn admin_explain(
     _: Operator,
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<Json<rest::Explained>> {
-    Ok(Json(app.hub.communities().explain_for_operator(room, account(&app, &user).await?.id).await?))
+    Ok(Json(app.hub.roles().explain_for_operator(room, account(&app, &user).await?.id).await?))
 }

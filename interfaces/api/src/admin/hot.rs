@@ -222,7 +222,7 @@ async fn hot(
     let (mut rooms, named_until) = (Vec::with_capacity(limit), Instant::now() + NAMES_WITHIN);
     for (room, CombinedRoom { rates, unsure_per_s, nodes }) in dearest.into_iter().take(limit) {
         // An unreadable name must not fail the report. After the deadline, only cached names are included.
-        let facts = timeout_at(named_until, app.hub.directory().room(room)).await;
+        let facts = timeout_at(named_until, app.hub.metadata_cache().room(room)).await;
         let facts = facts.ok().and_then(Result::ok).flatten();
         let owner = app.placement.ownership(app.placement.shard_bits().shard_of(room)).owner;
         rooms.push(HotRoom {

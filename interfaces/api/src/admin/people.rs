@@ -100,7 +100,7 @@ async fn admin_assign_claim(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiJson(wanted): ApiJson<rest::AssignClaim>,
 ) -> ApiResult<Json<rest::User>> {
-    app.hub.communities().assign_claim(&as_owner(&app, id).await?, user, wanted.user).await?;
+    app.hub.imported_people().assign_claim(&as_owner(&app, id).await?, user, wanted.user).await?;
     person(&app, user).await
 }
 
@@ -119,7 +119,7 @@ async fn admin_undo_claim(
     _: Operator,
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
 ) -> ApiResult<Json<rest::User>> {
-    app.hub.communities().undo_claim(&as_owner(&app, id).await?, user).await?;
+    app.hub.imported_people().undo_claim(&as_owner(&app, id).await?, user).await?;
     person(&app, user).await
 }
 
@@ -142,5 +142,5 @@ async fn admin_remove_person(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiJson(what): ApiJson<rest::RemovePerson>,
 ) -> ApiResult<Json<rest::Erased>> {
-    Ok(Json(app.hub.communities().remove_person(&as_owner(&app, id).await?, user, what).await?))
+    Ok(Json(app.hub.personal_data().remove_person(&as_owner(&app, id).await?, user, what).await?))
 }

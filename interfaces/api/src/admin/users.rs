@@ -7,7 +7,7 @@ pub mod changes;
 use std::time::Duration;
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_actors::peers::Fact;
+use hubbub_actors::peers::MetadataChange;
 use hubbub_app::state::App;
 use hubbub_identity::auth::{LASTING_TTL_MAX, accounts::NewAccount, sessions::Device, tokens::life_until};
 use hubbub_protocol::{
@@ -187,7 +187,7 @@ async fn create(
 ) -> ApiResult<(StatusCode, Json<Account>)> {
     let user = app.auth.create(body.into()).await?;
     // It may have replaced an existing placeholder account.
-    app.hub.changed(vec![Fact::User(user.id)]).await;
+    app.hub.changed(vec![MetadataChange::User(user.id)]).await;
     Ok((StatusCode::CREATED, Json((&user).into())))
 }
 

@@ -64,7 +64,7 @@ async fn create_emoji(
     ApiJson(mut wanted): ApiJson<rest::CreateEmoji>,
 ) -> ApiResult<(StatusCode, Json<rest::CustomEmoji>)> {
     wanted.image.take_if(|id| id.is_empty());
-    app.files.hold(caller.user, "image", &mut wanted.image, id.raw()).await?;
+    app.files.reference(caller.user, "image", &mut wanted.image, id.raw()).await?;
     Ok((StatusCode::CREATED, Json(app.hub.communities().create_emoji(&query.action(caller, id)?, wanted).await?)))
 }
 

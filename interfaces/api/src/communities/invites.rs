@@ -50,7 +50,7 @@ async fn create(
     ApiPath(id): ApiPath<CommunityId>,
     MaybeJson(wanted): MaybeJson<rest::CreateInvite>,
 ) -> ApiResult<(StatusCode, Json<rest::Invite>)> {
-    let invite = app.hub.communities().create_invite(caller, id, wanted, code()).await?;
+    let invite = app.hub.members().create_invite(caller, id, wanted, code()).await?;
     Ok((StatusCode::CREATED, Json(invite)))
 }
 
@@ -73,7 +73,7 @@ async fn list(
 ) -> ApiResult<Json<rest::Page<rest::Invite>>> {
     let (limit, after) = (query.limit()?, query.after::<Cursor>()?);
     let after = after.as_ref().map(|place| (place.0, place.1.as_str()));
-    let invites = app.hub.communities().invites(caller, id, after, limit + 1).await?;
+    let invites = app.hub.members().invites(caller, id, after, limit + 1).await?;
     Ok(Json(page(invites, limit, |invite| Cursor(invite.created_at, invite.code.clone()))))
 }
 
@@ -111,7 +111,7 @@ async fn revoke(
     SignedIn(caller): SignedIn,
     ApiPath((id, code)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().revoke_invite(caller, id, &code).await?;
+    app.hub.members().revoke_invite(caller, id, &code).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -124,7 +124,7 @@ async fn revoke(
     )
 )]
 async fn preview(State(app): State<App>, ApiPath(code): ApiPath<String>) -> ApiResult<Json<rest::InvitePreview>> {
-    Ok(Json(app.hub.communities().preview_invite(&code).await?))
+    Ok(Json(app.hub.members().preview_invite(&code).await?))
 }
 
 /// Joins by an invite.
@@ -140,5 +140,5 @@ async fn accept(
     SignedIn(caller): SignedIn,
     ApiPath(code): ApiPath<String>,
 ) -> ApiResult<Json<rest::Joined>> {
-    Ok(Json(app.hub.communities().accept_invite(caller, &code).await?))
+    Ok(Json(app.hub.members().accept_invite(caller, &code).await?))
 }

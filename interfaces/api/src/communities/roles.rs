@@ -46,7 +46,7 @@ async fn list_roles(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<Role>>> {
-    Ok(Json(paginate(app.hub.communities().roles(caller, id).await?, &query, |role| role.id)?))
+    Ok(Json(paginate(app.hub.roles().roles(caller, id).await?, &query, |role| role.id)?))
 }
 
 /// Creates a role.
@@ -69,7 +69,7 @@ async fn create_role(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(wanted): ApiJson<rest::CreateRole>,
 ) -> ApiResult<(StatusCode, Json<Role>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.communities().create_role(&query.action(caller, id)?, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.roles().create_role(&query.action(caller, id)?, wanted).await?)))
 }
 
 /// Changes a role.
@@ -92,7 +92,7 @@ async fn update_role(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(change): ApiJson<rest::UpdateRole>,
 ) -> ApiResult<Json<Role>> {
-    Ok(Json(app.hub.communities().update_role(&query.action(caller, id)?, role, change).await?))
+    Ok(Json(app.hub.roles().update_role(&query.action(caller, id)?, role, change).await?))
 }
 
 /// Deletes a role.
@@ -112,7 +112,7 @@ async fn delete_role(
     ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().delete_role(&query.action(caller, id)?, role).await?;
+    app.hub.roles().delete_role(&query.action(caller, id)?, role).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -138,10 +138,7 @@ async fn add_member_role(
     ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub
-        .communities()
-        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, true)
-        .await?;
+    app.hub.roles().set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -167,10 +164,7 @@ async fn remove_member_role(
     ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub
-        .communities()
-        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, false)
-        .await?;
+    app.hub.roles().set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, false).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -194,7 +188,7 @@ async fn set_personal_permissions(
     ApiJson(wanted): ApiJson<rest::SetPersonalPermissions>,
 ) -> ApiResult<StatusCode> {
     app.hub
-        .communities()
+        .roles()
         .set_personal_permissions(&query.action(caller, id)?, user_of(&user, caller.user)?, wanted.permissions)
         .await?;
     Ok(StatusCode::NO_CONTENT)
@@ -215,5 +209,5 @@ async fn explain_community(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Explained>> {
-    Ok(Json(app.hub.communities().explain_community(caller, id, user_of(&user, caller.user)?).await?))
+    Ok(Json(app.hub.roles().explain_community(caller, id, user_of(&user, caller.user)?).await?))
 }

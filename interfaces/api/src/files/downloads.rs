@@ -47,7 +47,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 struct SignedQuery {
     /// As the address has it.
     signature: Option<String>,
-    /// Whose rights the address is bound to.
+    /// Whose permissions the address is bound to.
     reader: Option<UserId>,
 }
 
@@ -167,7 +167,7 @@ async fn deliver(
     } else {
         let (file, reader) = authorised(app, id, &mut request).await?;
         rendition.check(&file)?;
-        if let Some(link) = app.files.elsewhere(&file, rendition).await? {
+        if let Some(link) = app.files.redirect_url(&file, rendition).await? {
             return Ok(([(header::CACHE_CONTROL, FOR_REDIRECTS)], Redirect::temporary(&link.url)).into_response());
         }
         (file, reader, if reader.is_some() { FOR_ONE_READER } else { FOR_ANYONE }.to_owned())

@@ -75,7 +75,7 @@ async fn community_file_usage(
 ) -> ApiResult<Json<FileUsage>> {
     // Refuses outsiders as every other route of the community does.
     app.hub.communities().file_rules(caller, id).await?;
-    if !app.hub.directory().rights(caller.user, id).await?.has(Permissions::MANAGE_COMMUNITY) {
+    if !app.hub.metadata_cache().permissions(caller.user, id).await?.has(Permissions::MANAGE_COMMUNITY) {
         return Err(Refusal::forbidden("change the community").into());
     }
     Ok(Json(app.files.usage_of_community(id).await?))

@@ -56,7 +56,7 @@ async fn list_bots(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Bot>>> {
-    Ok(Json(paginate(app.hub.communities().bots(&who.in_community(id)).await?, &query, |bot| bot.user.id)?))
+    Ok(Json(paginate(app.hub.integrations().bots(&who.in_community(id)).await?, &query, |bot| bot.user.id)?))
 }
 
 /// Creates a bot, which is a member from then on.
@@ -79,7 +79,7 @@ async fn create_bot(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(wanted): ApiJson<rest::CreateBot>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeBot>)> {
-    let made = app.hub.communities().create_bot(&query.action(caller, id)?, wanted).await?;
+    let made = app.hub.integrations().create_bot(&query.action(caller, id)?, wanted).await?;
     Ok((StatusCode::CREATED, with_token(&app, made).await?))
 }
 
@@ -99,7 +99,7 @@ async fn reset_bot(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<Json<rest::MadeBot>> {
-    with_token(&app, app.hub.communities().reset_bot(&query.action(caller, id)?, user).await?).await
+    with_token(&app, app.hub.integrations().reset_bot(&query.action(caller, id)?, user).await?).await
 }
 
 /// Deletes a bot, its commands and its token. Its messages stay.
@@ -118,7 +118,7 @@ async fn delete_bot(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().delete_bot(&query.action(caller, id)?, user).await?;
+    app.hub.integrations().delete_bot(&query.action(caller, id)?, user).await?;
     app.auth.end_all(user, None, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -140,7 +140,7 @@ async fn list_commands(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Command>>> {
-    Ok(Json(paginate(app.hub.communities().commands(caller, id).await?, &query, |command| command.name.clone())?))
+    Ok(Json(paginate(app.hub.integrations().commands(caller, id).await?, &query, |command| command.name.clone())?))
 }
 
 /// A bot creates or replaces one of its commands.
@@ -162,10 +162,10 @@ async fn put_command(
     ApiPath((id, name)): ApiPath<(CommunityId, String)>,
     ApiJson(wanted): ApiJson<rest::PutCommand>,
 ) -> ApiResult<StatusCode> {
-    if app.hub.directory().user(who.0.user).await?.is_some_and(|user| user.bot) {
+    if app.hub.metadata_cache().user(who.0.user).await?.is_some_and(|user| user.bot) {
         app.webhooks.check_url(wanted.url.as_deref()).await?;
     }
-    app.hub.communities().set_command(&who.in_community(id), &name, Some(wanted)).await?;
+    app.hub.integrations().set_command(&who.in_community(id), &name, Some(wanted)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -185,7 +185,7 @@ async fn delete_command(
     who: SignedIn,
     ApiPath((id, name)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_command(&who.in_community(id), &name, None).await?;
+    app.hub.integrations().set_command(&who.in_community(id), &name, None).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

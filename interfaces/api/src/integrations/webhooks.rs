@@ -44,7 +44,7 @@ async fn list_webhooks(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Webhook>>> {
-    Ok(Json(paginate(app.hub.communities().webhooks(&who.in_community(id)).await?, &query, |webhook| webhook.id)?))
+    Ok(Json(paginate(app.hub.integrations().webhooks(&who.in_community(id)).await?, &query, |webhook| webhook.id)?))
 }
 
 /// Creates an incoming webhook for a `room`, or an outgoing one to a `url`.
@@ -67,11 +67,11 @@ async fn create_webhook(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(wanted): ApiJson<rest::CreateWebhook>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeWebhook>)> {
-    let (communities, action) = (app.hub.communities(), query.action(caller, id)?);
+    let (integrations, action) = (app.hub.integrations(), query.action(caller, id)?);
     // Only those who manage webhooks can make the node look up a name.
-    communities.webhooks(&action).await?;
+    integrations.webhooks(&action).await?;
     app.webhooks.check_url(wanted.url.as_deref()).await?;
-    Ok((StatusCode::CREATED, Json(communities.create_webhook(&action, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(integrations.create_webhook(&action, wanted).await?)))
 }
 
 /// Pauses or resumes an outgoing webhook.
@@ -93,9 +93,9 @@ async fn update_webhook(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(change): ApiJson<rest::UpdateWebhook>,
 ) -> ApiResult<Json<rest::Webhook>> {
-    let (communities, action) = (app.hub.communities(), query.action(caller, id)?);
-    communities.webhook(&action, webhook).await?;
-    Ok(Json(communities.pause_webhook(&action, webhook, change.paused.then_some("a member has paused it")).await?))
+    let (integrations, action) = (app.hub.integrations(), query.action(caller, id)?);
+    integrations.webhook(&action, webhook).await?;
+    Ok(Json(integrations.pause_webhook(&action, webhook, change.paused.then_some("a member has paused it")).await?))
 }
 
 /// Deletes a webhook. The messages of an incoming one stay.
@@ -114,7 +114,7 @@ async fn delete_webhook(
     ApiPath((id, webhook)): ApiPath<(CommunityId, EntryId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().delete_webhook(&query.action(caller, id)?, webhook).await?;
+    app.hub.integrations().delete_webhook(&query.action(caller, id)?, webhook).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -64,7 +64,7 @@ async fn create_report(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(wanted): ApiJson<rest::CreateReport>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().report(caller, id, wanted).await?;
+    app.hub.moderation().report(caller, id, wanted).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -86,7 +86,7 @@ async fn list_reports(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::ModerationReport>>> {
     let limit = query.limit()?;
-    Ok(Json(page(app.hub.communities().reports(caller, id, query.after()?, limit + 1).await?, limit, |report| {
+    Ok(Json(page(app.hub.moderation().reports(caller, id, query.after()?, limit + 1).await?, limit, |report| {
         report.id
     })))
 }
@@ -110,7 +110,7 @@ async fn resolve_report(
     ApiJson(verdict): ApiJson<rest::ResolveReport>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: verdict.reason }.action(caller, id)?;
-    app.hub.communities().resolve_report(&action, entry, verdict.outcome).await?;
+    app.hub.moderation().resolve_report(&action, entry, verdict.outcome).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -135,7 +135,7 @@ async fn audit_log(
     let given = |text: Option<String>| text.filter(|text| !text.is_empty());
     let (filter, limit) = (AuditFilter { by, action: given(action), target: given(target) }, paging.limit()?);
     Ok(Json(page(
-        app.hub.communities().audit_log(caller, id, &filter, paging.after()?, limit + 1).await?,
+        app.hub.moderation().audit_log(caller, id, &filter, paging.after()?, limit + 1).await?,
         limit,
         |entry| entry.id,
     )))

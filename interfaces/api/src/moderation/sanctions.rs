@@ -6,7 +6,7 @@ use hubbub_protocol::{
     ids::CommunityId,
     rest::{self, Page},
 };
-use hubbub_storage::facts::SanctionKind;
+use hubbub_storage::metadata::SanctionKind;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
@@ -48,7 +48,7 @@ async fn ban(
     MaybeJson(wanted): MaybeJson<rest::CreateBan>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-    app.hub.communities().ban(&action, user_of(&user, caller.user)?, &wanted).await?;
+    app.hub.moderation().ban(&action, user_of(&user, caller.user)?, &wanted).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -70,7 +70,7 @@ async fn list_bans(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Sanction>>> {
     let limit = query.limit()?;
-    let found = app.hub.communities().sanctions(caller, id, SanctionKind::Ban, query.after()?, limit + 1).await?;
+    let found = app.hub.moderation().sanctions(caller, id, SanctionKind::Ban, query.after()?, limit + 1).await?;
     Ok(Json(page(found, limit, |sanction| sanction.user.id)))
 }
 
@@ -89,7 +89,7 @@ async fn get_ban(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Sanction>> {
-    Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Ban, user_of(&user, caller.user)?).await?))
+    Ok(Json(app.hub.moderation().sanction(caller, id, SanctionKind::Ban, user_of(&user, caller.user)?).await?))
 }
 
 /// Lifts a ban.
@@ -108,7 +108,7 @@ async fn lift_ban(
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().lift(&query.action(caller, id)?, SanctionKind::Ban, user_of(&user, caller.user)?).await?;
+    app.hub.moderation().lift(&query.action(caller, id)?, SanctionKind::Ban, user_of(&user, caller.user)?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -131,7 +131,7 @@ async fn time_out(
     ApiJson(wanted): ApiJson<rest::CreateTimeout>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: wanted.reason }.action(caller, id)?;
-    app.hub.communities().time_out(&action, user_of(&user, caller.user)?, wanted.for_s).await?;
+    app.hub.moderation().time_out(&action, user_of(&user, caller.user)?, wanted.for_s).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -154,7 +154,7 @@ async fn list_timeouts(
 ) -> ApiResult<Json<Page<rest::Sanction>>> {
     let limit = query.limit()?;
     let found =
-        app.hub.communities().sanctions(caller, id, SanctionKind::Timeout, query.after()?, limit + 1).await?;
+        app.hub.moderation().sanctions(caller, id, SanctionKind::Timeout, query.after()?, limit + 1).await?;
     Ok(Json(page(found, limit, |sanction| sanction.user.id)))
 }
 
@@ -173,7 +173,7 @@ async fn get_timeout(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Sanction>> {
-    Ok(Json(app.hub.communities().sanction(caller, id, SanctionKind::Timeout, user_of(&user, caller.user)?).await?))
+    Ok(Json(app.hub.moderation().sanction(caller, id, SanctionKind::Timeout, user_of(&user, caller.user)?).await?))
 }
 
 /// Lifts a timeout.
@@ -193,7 +193,7 @@ async fn lift_timeout(
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
     app.hub
-        .communities()
+        .moderation()
         .lift(&query.action(caller, id)?, SanctionKind::Timeout, user_of(&user, caller.user)?)
         .await?;
     Ok(StatusCode::NO_CONTENT)
@@ -214,7 +214,7 @@ async fn get_raid_mode(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<Json<rest::RaidMode>> {
-    Ok(Json(app.hub.communities().raid_mode(caller, id).await?))
+    Ok(Json(app.hub.moderation().raid_mode(caller, id).await?))
 }
 
 /// Starts or prolongs raid mode.
@@ -237,7 +237,7 @@ async fn start_raid_mode(
     MaybeJson(wanted): MaybeJson<rest::StartRaidMode>,
 ) -> ApiResult<Json<rest::RaidMode>> {
     let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-    Ok(Json(app.hub.communities().set_raid_mode(&action, Some(&wanted)).await?))
+    Ok(Json(app.hub.moderation().set_raid_mode(&action, Some(&wanted)).await?))
 }
 
 /// Ends raid mode.
@@ -256,6 +256,6 @@ async fn end_raid_mode(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_raid_mode(&query.action(caller, id)?, None).await?;
+    app.hub.moderation().set_raid_mode(&query.action(caller, id)?, None).await?;
     Ok(StatusCode::NO_CONTENT)
 }

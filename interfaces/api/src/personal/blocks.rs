@@ -34,7 +34,7 @@ async fn list_blocks(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::User>>> {
     let limit = query.limit()?;
-    Ok(Json(page(app.hub.communities().blocks(caller, query.after()?, limit + 1).await?, limit, |user| user.id)))
+    Ok(Json(page(app.hub.conversations().blocks(caller, query.after()?, limit + 1).await?, limit, |user| user.id)))
 }
 
 /// Blocks a user.
@@ -53,7 +53,7 @@ async fn block(
     SignedIn(caller): SignedIn,
     ApiPath(user): ApiPath<String>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_block(caller, user_of(&user, caller.user)?, true).await?;
+    app.hub.conversations().set_block(caller, user_of(&user, caller.user)?, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -72,6 +72,6 @@ async fn unblock(
     SignedIn(caller): SignedIn,
     ApiPath(user): ApiPath<String>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_block(caller, user_of(&user, caller.user)?, false).await?;
+    app.hub.conversations().set_block(caller, user_of(&user, caller.user)?, false).await?;
     Ok(StatusCode::NO_CONTENT)
 }

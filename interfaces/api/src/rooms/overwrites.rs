@@ -48,7 +48,7 @@ async fn list_overwrites(
     ApiPath(room): ApiPath<RoomId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<Overwrite>>> {
-    Ok(Json(paginate(app.hub.communities().overwrites(caller, room).await?, &query, |overwrite| overwrite.id)?))
+    Ok(Json(paginate(app.hub.roles().overwrites(caller, room).await?, &query, |overwrite| overwrite.id)?))
 }
 
 /// The overwrite of a role or member in a room.
@@ -67,7 +67,7 @@ async fn get_overwrite(
     SignedIn(caller): SignedIn,
     ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
 ) -> ApiResult<Json<Overwrite>> {
-    let overwrites = app.hub.communities().overwrites(caller, room).await?;
+    let overwrites = app.hub.roles().overwrites(caller, room).await?;
     Ok(Json(*Overwrite::find(&overwrites, subject).ok_or_else(|| Refusal::not_found("overwrite"))?))
 }
 
@@ -91,7 +91,7 @@ async fn set_overwrite(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(wanted): ApiJson<rest::SetOverwrite>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_overwrite(caller, room, subject, wanted, query.checked()?).await?;
+    app.hub.roles().set_overwrite(caller, room, subject, wanted, query.checked()?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -112,10 +112,7 @@ async fn delete_overwrite(
     ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub
-        .communities()
-        .set_overwrite(caller, room, subject, rest::SetOverwrite::default(), query.checked()?)
-        .await?;
+    app.hub.roles().set_overwrite(caller, room, subject, rest::SetOverwrite::default(), query.checked()?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -137,7 +134,7 @@ async fn copy_overwrites(
     ApiPath(room): ApiPath<RoomId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().copy_overwrites(caller, room, query.checked()?).await?;
+    app.hub.roles().copy_overwrites(caller, room, query.checked()?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -158,7 +155,7 @@ async fn list_categories(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<Category>>> {
-    Ok(Json(paginate(app.hub.communities().categories(caller, id).await?, &query, |category| {
+    Ok(Json(paginate(app.hub.room_manager().categories(caller, id).await?, &query, |category| {
         category.name.clone()
     })?))
 }
@@ -185,7 +182,7 @@ async fn create_category(
 ) -> ApiResult<(StatusCode, Json<Category>)> {
     Ok((
         StatusCode::CREATED,
-        Json(app.hub.communities().create_category(&query.action(caller, id)?, wanted.name).await?),
+        Json(app.hub.room_manager().create_category(&query.action(caller, id)?, wanted.name).await?),
     ))
 }
 
@@ -206,7 +203,7 @@ async fn delete_category(
     ApiPath((id, name)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().delete_category(&query.action(caller, id)?, &name).await?;
+    app.hub.room_manager().delete_category(&query.action(caller, id)?, &name).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -230,7 +227,7 @@ async fn set_category_overwrite(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(wanted): ApiJson<rest::SetOverwrite>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_category_overwrite(&query.action(caller, id)?, &name, subject, wanted).await?;
+    app.hub.room_manager().set_category_overwrite(&query.action(caller, id)?, &name, subject, wanted).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -251,7 +248,7 @@ async fn delete_category_overwrite(
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
     app.hub
-        .communities()
+        .room_manager()
         .set_category_overwrite(&query.action(caller, id)?, &name, subject, rest::SetOverwrite::default())
         .await?;
     Ok(StatusCode::NO_CONTENT)

@@ -5,7 +5,7 @@ use axum::{
     extract::State,
     http::{HeaderMap, StatusCode},
 };
-use hubbub_actors::communities::threads::ThreadPage;
+use hubbub_actors::communities::rooms::threads::ThreadPage;
 use hubbub_app::state::App;
 use hubbub_protocol::{
     error::Refusal,
@@ -81,7 +81,7 @@ async fn list_threads(
         solved,
         ..ThreadFilter::default()
     };
-    Ok(shown(app.hub.communities().threads(caller, room, filter, cursor_of(&query)?, query.limit()?).await?))
+    Ok(shown(app.hub.room_manager().threads(caller, room, filter, cursor_of(&query)?, query.limit()?).await?))
 }
 
 /// The threads that the caller follows, the one with the latest message first.
@@ -98,7 +98,7 @@ async fn followed_threads(
     SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::ListedThread>>> {
-    Ok(shown(app.hub.communities().followed_threads(caller, cursor_of(&query)?, query.limit()?).await?))
+    Ok(shown(app.hub.room_manager().followed_threads(caller, cursor_of(&query)?, query.limit()?).await?))
 }
 
 /// Whether the caller follows a thread.
@@ -117,7 +117,7 @@ async fn is_following(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<Json<rest::Following>> {
-    Ok(Json(rest::Following { following: app.hub.communities().is_following(caller, room).await? }))
+    Ok(Json(rest::Following { following: app.hub.room_manager().is_following(caller, room).await? }))
 }
 
 /// Follows a thread.
@@ -136,7 +136,7 @@ async fn follow_thread(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().follow(caller, room, true).await?;
+    app.hub.room_manager().follow(caller, room, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -156,7 +156,7 @@ async fn unfollow_thread(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().follow(caller, room, false).await?;
+    app.hub.room_manager().follow(caller, room, false).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -186,6 +186,6 @@ async fn create_post(
     headers: HeaderMap,
     ApiJson(wanted): ApiJson<rest::CreatePost>,
 ) -> ApiResult<(StatusCode, Json<rest::Thread>)> {
-    let post = app.hub.communities().create_post(caller, room, key_of(&headers, app.now())?.0, wanted).await?;
+    let post = app.hub.room_manager().create_post(caller, room, key_of(&headers, app.now())?.0, wanted).await?;
     Ok((if post.created { StatusCode::CREATED } else { StatusCode::OK }, Json(post)))
 }

@@ -52,7 +52,7 @@ async fn bodies_of_communities_are_judged_field_by_field() {
 }
 
 #[tokio::test]
-async fn only_those_with_the_right_change_a_community_and_only_the_owner_deletes_it() {
+async fn only_those_with_the_permission_change_a_community_and_only_the_owner_deletes_it() {
     let lab = Lab::new().await;
     let path = lab.path("");
     let change = json!({"name": "Works", "public": false});

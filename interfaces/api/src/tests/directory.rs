@@ -6,7 +6,7 @@ use hubbub_protocol::{
     ids::{CommunityId, UserId},
     time::Timestamp,
 };
-use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, facts};
+use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, metadata};
 use serde_json::{Value, json};
 
 use super::rooms::{Lab, id_of};
@@ -70,9 +70,9 @@ async fn open_communities_are_listed_searched_and_paged() {
 #[tokio::test]
 async fn a_search_of_very_many_communities_continues_on_the_next_page() {
     let lab = Lab::new().await;
-    let community = |number: u64| facts::Community {
+    let community = |number: u64| metadata::Community {
         public: true,
-        ..facts::Community::new(
+        ..metadata::Community::new(
             CommunityId::from_raw(number),
             format!("Club {number}"),
             UserId::from_raw(1),
@@ -133,7 +133,7 @@ async fn where_accounts_need_an_invite_a_preview_needs_an_account() {
 async fn a_list_of_members_says_who_came_from_an_archive() {
     let lab = Lab::new().await;
     let bob = lab.world.store.user(id_of(&lab.bob).parse().expect("an id")).await.expect("a read").expect("bob");
-    let imported = facts::User { imported: true, ..bob };
+    let imported = metadata::User { imported: true, ..bob };
     lab.world.store.apply(&[Effect::PutUser(Box::new(imported))]).await.expect("a write");
     let members = lab.world.request("GET", &lab.path("/members")).by(&lab.ada).send().await.body;
     assert_eq!((members["items"][0].get("imported"), &members["items"][1]["imported"]), (None, &json!(true)));

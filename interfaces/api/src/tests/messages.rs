@@ -192,7 +192,7 @@ async fn an_emoji_and_its_name_are_one_reaction() {
 }
 
 #[tokio::test]
-async fn pins_are_set_by_those_with_the_right() {
+async fn pins_are_set_by_those_with_the_permission() {
     let lab = Lab::new().await;
     lab.say(&lab.ada, "one").await;
     lab.say(&lab.ada, "two").await;

@@ -29,7 +29,7 @@ pub(super) const SITE: &str = "https://chat.example";
 pub(super) struct Said {
     /// The seed of its one key.
     pub(super) key: u8,
-    pub(super) is_away: bool,
+    pub(super) is_unavailable: bool,
     /// How far its clock is ahead, in seconds.
     pub(super) ahead_s: i64,
     pub(super) key_fetches: usize,
@@ -50,7 +50,7 @@ fn key(seed: u8) -> Ed25519KeyPair {
 
 fn answer(url: &str, said: &mut Said, path: &str) -> Response {
     let body = match path {
-        _ if said.is_away => return StatusCode::BAD_GATEWAY.into_response(),
+        _ if said.is_unavailable => return StatusCode::BAD_GATEWAY.into_response(),
         "/keys" => {
             said.key_fetches += 1;
             json!({"keys": [{"kty": "OKP", "crv": "Ed25519", "kid": said.key.to_string(), "x": URL_SAFE_NO_PAD.encode(key(said.key).public_key())}]})

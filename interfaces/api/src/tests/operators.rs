@@ -8,7 +8,7 @@ use axum::{
 };
 use hubbub_identity::auth::sessions::Device;
 use hubbub_protocol::{error::ErrorCode, ids::RoomId, room::RoomKind, time::Timestamp};
-use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, facts::Room};
+use hubbub_storage::{AccountStore as _, Effect, EffectStore as _, metadata::Room};
 use serde_json::{Value, json};
 use tower::ServiceExt;
 

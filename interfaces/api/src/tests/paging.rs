@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use hubbub_base::config::values::Registration;
 use hubbub_identity::auth::sessions::Device;
 use hubbub_protocol::{ids::UserId, rest};
-use hubbub_storage::{AccountStore as _, SessionStore as _, facts::User};
+use hubbub_storage::{AccountStore as _, SessionStore as _, metadata::User};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 

@@ -41,7 +41,7 @@ async fn a_poll_counts_each_voter_once_until_it_closes() {
 }
 
 #[tokio::test]
-async fn a_poll_needs_its_right_and_passes_automod_and_only_some_may_close_it() {
+async fn a_poll_needs_its_permission_and_passes_automod_and_only_some_may_close_it() {
     let lab = Lab::new().await;
     let send = format!("POST {}", lab.room("/messages"));
     lab.done(

@@ -77,10 +77,10 @@ async fn no_damage_to_a_token_makes_it_valid() {
 #[tokio::test]
 async fn new_keys_are_fetched_at_once_unknown_ones_rarely_and_old_ones_outlast_an_outage() {
     let mock = Mock::start(|_| {}).await;
-    mock.said.lock().is_away = true;
+    mock.said.lock().is_unavailable = true;
     assert_eq!([mock.me(&mock.token(json!({}))).await.code(), mock.begin("").await.code()], ["unavailable"; 2]);
     mock.world.clock.advance(Duration::from_secs(30));
-    mock.said.lock().is_away = false;
+    mock.said.lock().is_unavailable = false;
     for key in [1, 2] {
         mock.said.lock().key = key;
         assert_eq!(mock.me(&mock.token(json!({}))).await.status, 200);
@@ -89,7 +89,7 @@ async fn new_keys_are_fetched_at_once_unknown_ones_rarely_and_old_ones_outlast_a
         assert_eq!(mock.me(&mock.token_with(Null, json!({"kid": kid.to_string()}))).await.status, 401);
     }
     assert_eq!(mock.said.lock().key_fetches, 3);
-    mock.said.lock().is_away = true;
+    mock.said.lock().is_unavailable = true;
     mock.world.clock.advance(Duration::from_secs(3_600));
     assert_eq!(mock.me(&mock.token(json!({}))).await.status, 200);
 }

@@ -61,7 +61,7 @@ async fn furnish(lab: &Lab) -> [String; 4] {
 }
 
 #[tokio::test]
-async fn nothing_changes_for_those_without_the_right() {
+async fn nothing_changes_for_those_without_the_permission() {
     let lab = Lab::new().await;
     let ids = furnish(&lab).await;
     let (plain, stranger) = (lab.member("plain").await, lab.world.register("stranger").await);

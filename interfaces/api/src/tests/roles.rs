@@ -21,7 +21,7 @@ async fn decision(lab: &Lab, room: &str, user: &Value, right: &str) -> Value {
 }
 
 #[tokio::test]
-async fn a_role_grants_its_rights_until_it_is_changed_taken_or_deleted() {
+async fn a_role_grants_its_permissions_until_it_is_changed_taken_or_deleted() {
     let lab = Lab::new().await;
     let (ada, bob) = (&lab.ada, &lab.bob);
     let pin =

@@ -54,7 +54,7 @@ impl Lab {
 }
 
 #[tokio::test]
-async fn rooms_are_made_by_those_with_the_right_and_listed_in_pages() {
+async fn rooms_are_made_by_those_with_the_permission_and_listed_in_pages() {
     let lab = Lab::new().await;
     let refused = lab.world.request("POST", &lab.path("/rooms")).by(&lab.bob).json(&json!({"name": "x"})).await;
     assert_eq!((refused.status, refused.code()), (StatusCode::FORBIDDEN, "forbidden"));
@@ -169,7 +169,7 @@ async fn a_deleted_room_is_gone_with_its_threads() {
 }
 
 #[tokio::test]
-async fn rights_are_explained_to_oneself_and_to_those_who_manage_them() {
+async fn permissions_are_explained_to_oneself_and_to_those_who_manage_them() {
     let lab = Lab::new().await;
     let explain =
         |by, who: &str| lab.world.request("GET", &lab.room(&format!("/permissions/{who}/explain"))).by(by);
@@ -218,24 +218,24 @@ async fn conversations_are_for_people_who_know_each_other() {
 }
 
 #[tokio::test]
-async fn communities_and_rooms_carry_the_rights_of_the_caller() {
+async fn communities_and_rooms_carry_the_permissions_of_the_caller() {
     let lab = Lab::new().await;
-    let rights = |permissions: Permissions| json!(permissions);
+    let permissions = |permissions: Permissions| json!(permissions);
     let news = lab.make_room(json!({"name": "news", "kind": "announcement"})).await;
-    assert_eq!(news.body["permissions"], rights(Permissions::ALL));
+    assert_eq!(news.body["permissions"], permissions(Permissions::ALL));
     let eve = lab.world.register("eve").await;
     for (by, expected) in [(&lab.ada, Permissions::ALL), (&lab.bob, Permissions::MEMBER), (&eve, Permissions::NONE)]
     {
         assert_eq!(
             lab.world.request("GET", &lab.path("")).by(by).send().await.body["permissions"],
-            rights(expected)
+            permissions(expected)
         );
     }
     let mine = lab.world.request("GET", "/v1/communities").by(&lab.bob).send().await;
-    assert_eq!(mine.body["items"][0]["permissions"], rights(Permissions::MEMBER));
+    assert_eq!(mine.body["items"][0]["permissions"], permissions(Permissions::MEMBER));
     let rooms = lab.world.request("GET", &lab.path("/rooms")).by(&lab.bob).send().await.body;
-    assert_eq!(rooms["items"][0]["permissions"], rights(Permissions::MEMBER));
-    assert_eq!(rooms["items"][1]["permissions"], rights(Permissions::MEMBER.without(Permissions::SEND)));
+    assert_eq!(rooms["items"][0]["permissions"], permissions(Permissions::MEMBER));
+    assert_eq!(rooms["items"][1]["permissions"], permissions(Permissions::MEMBER.without(Permissions::SEND)));
     let joined = lab.world.request("PUT", &lab.path("/members/@me")).by(&eve).send().await;
-    assert_eq!(joined.body["community"]["permissions"], rights(Permissions::MEMBER));
+    assert_eq!(joined.body["community"]["permissions"], permissions(Permissions::MEMBER));
 }

@@ -2,7 +2,7 @@
 
 mod as_read;
 mod nodes;
-mod rights;
+mod permissions;
 
 use std::{
     sync::Arc,

@@ -26,7 +26,7 @@ fn every_logged_route_exists() {
 }
 
 #[tokio::test]
-async fn sign_ins_failures_and_changes_of_rights_are_logged_without_what_was_typed() {
+async fn sign_ins_failures_and_changes_of_permissions_are_logged_without_what_was_typed() {
     let lab = Lab::new().await;
     for name in ["ada", "my mistyped password"] {
         lab.world

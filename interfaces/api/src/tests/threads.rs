@@ -90,7 +90,7 @@ async fn a_reply_to_the_room_appears_there_once_and_follows_its_edit_and_deletio
 }
 
 #[tokio::test]
-async fn the_copy_of_a_reply_is_deleted_with_it_and_needs_the_right_to_send_to_the_room() {
+async fn the_copy_of_a_reply_is_deleted_with_it_and_needs_the_permission_to_send_to_the_room() {
     let lab = Lab::new().await;
     let (thread, messages) = (lab.thread(&lab.ada, "tides").await, lab.room("/messages"));
     let body = json!({"text": "spam", "also_to_room": true});

@@ -22,7 +22,7 @@ impl Sea {
         let mut room = self.world.app.store().room(id).await.expect("a store").expect("the thread");
         name.clone_into(&mut room.name);
         self.world.app.store().apply(&[Effect::PutRoom(Box::new(room))]).await.expect("a store");
-        self.world.app.hub.directory().forget_room(id, None);
+        self.world.app.hub.metadata_cache().forget_room(id, None);
     }
 }
 

@@ -55,7 +55,7 @@ async fn community(app: &App, path: &str) -> Option<Preview> {
     let (place, name) = (parts.next()?, parts.next()?);
     let id: CommunityId = match place {
         "invite" => {
-            let found = app.hub.communities().preview_invite(name).await.ok()?.community;
+            let found = app.hub.members().preview_invite(name).await.ok()?.community;
             return Some(Preview::of(found.name, found.description));
         }
         "communities" => name.parse().ok()?,

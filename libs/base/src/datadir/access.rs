@@ -37,11 +37,11 @@ pub(super) fn check(data_dir: &Path) -> Result<(), Failure> {
     let read = [data_dir.join(FORMAT_FILE), cluster].into_iter().chain(of_cluster);
     let written = WRITTEN.iter().map(|name| data_dir.join(name)).chain([data_dir.to_owned()]);
     let needed = read.map(|path| (path, Access::READ_OK)).chain(written.map(|path| (path, Access::WRITE_OK)));
-    for (path, rights) in needed {
+    for (path, permissions) in needed {
         let Some(owner) = fs::metadata(&path).ok().map(|about| about.uid()).filter(|owner| *owner != uid) else {
             continue;
         };
-        if access(&path, rights) == Err(Errno::ACCESS) {
+        if access(&path, permissions) == Err(Errno::ACCESS) {
             let owner = user_name(owner).unwrap_or_else(|| format!("user {owner}"));
             return Err(Failure::Failed(format!(
                 "cannot write to the data directory {}: {} belongs to {owner}; run the command as the node's user, or if \

@@ -131,7 +131,7 @@ mod tests {
             all[0] += passed(&one, 2);
             all[1] += passed(&two, 2);
             cache.flush();
-            cache.set_away(turn % 3 == 0);
+            cache.set_unavailable(turn % 3 == 0);
             round([&one, &two]).await;
         }
         assert!(all.iter().all(|passed| *passed <= 10), "{all:?}");

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use hubbub_protocol::{ids::RoomId, message::MessageState};
-use hubbub_storage::{RoomStore, StoreError, facts::Room};
+use hubbub_storage::{RoomStore, StoreError, metadata::Room};
 use parking_lot::Mutex;
 
 use crate::document::Place;
@@ -59,11 +59,11 @@ impl Places {
                 break;
             }
             let asked: BTreeSet<RoomId> = open.iter().map(|(_, at)| *at).collect();
-            let facts: HashMap<RoomId, Room> =
+            let metadata: HashMap<RoomId, Room> =
                 store.rooms(&Vec::from_iter(asked)).await?.into_iter().map(|room| (room.id, room)).collect();
             let mut further = Vec::new();
             for (room, at) in open {
-                match facts.get(&at).map(|facts| facts.parent) {
+                match metadata.get(&at).map(|metadata| metadata.parent) {
                     Some(Some(parent)) => further.push((room, parent.room)),
                     Some(None) => scopes.extend([(room, at)]),
                     None => {}

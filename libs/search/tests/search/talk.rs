@@ -21,7 +21,7 @@ use hubbub_search::{
 };
 use hubbub_storage::{
     AppendBatch, AppendOutcome, Effect, EffectStore as _, LogStore, MemStore, NewEvent, ShardAppend,
-    facts::{Room, User},
+    metadata::{Room, User},
 };
 
 /// How many shards there are.

@@ -6,7 +6,7 @@ use std::{
 };
 
 use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
-use hubbub_storage::{Store, facts::Room};
+use hubbub_storage::{Store, metadata::Room};
 
 use crate::files::ArchiveFiles;
 

@@ -8,7 +8,7 @@ use hubbub_protocol::{
     names,
     room::RoomKind,
 };
-use hubbub_storage::{effect::ImportKind, facts::Room};
+use hubbub_storage::{effect::ImportKind, metadata::Room};
 
 use super::{
     super::{

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use hubbub_actors::{peers::Fact, room::ImportedEvent};
+use hubbub_actors::{peers::MetadataChange, room::ImportedEvent};
 use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
@@ -20,7 +20,7 @@ use hubbub_protocol::{
     thread_title,
     time::Timestamp,
 };
-use hubbub_storage::{Effect, effect::ImportKind, facts::Room};
+use hubbub_storage::{Effect, effect::ImportKind, metadata::Room};
 
 use super::{
     finding::Messages,
@@ -219,11 +219,11 @@ impl Importer {
         let hub = self.hub.clone();
         let renamed = rooms.values().flat_map(|stored| &stored.effects).filter_map(|effect| match effect {
             Effect::ForgetName { room, .. } | Effect::RetitleThread { thread: room, .. } => {
-                Some(Fact::Room { room: *room, community: Some(self.community.id) })
+                Some(MetadataChange::Room { room: *room, community: Some(self.community.id) })
             }
             _ => None,
         });
-        let renamed: Vec<Fact> = renamed.collect();
+        let renamed: Vec<MetadataChange> = renamed.collect();
         let stored = rooms.into_iter().map(|(room, stored)| {
             let hub = hub.clone();
             async move { archive_all(&hub, room, stored.events, stored.effects).await }

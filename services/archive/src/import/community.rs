@@ -7,7 +7,7 @@ use hubbub_protocol::{
     names::{checked, folded},
     rest::CreateCommunity,
 };
-use hubbub_storage::{Effect, Store, StoreError, facts, refusal::store_refusal};
+use hubbub_storage::{Effect, Store, StoreError, metadata, refusal::store_refusal};
 
 use crate::names;
 
@@ -22,7 +22,7 @@ const PLACEHOLDER_OWNER: &str = "archive_owner";
 ///
 /// # Errors
 /// `bad_request` for an invalid name, `unavailable`.
-pub async fn find_or_make(hub: &Hub, name: &str) -> Result<facts::Community, Refusal> {
+pub async fn find_or_make(hub: &Hub, name: &str) -> Result<metadata::Community, Refusal> {
     if let Some(there) = find(&**hub.store(), name).await? {
         return Ok(there);
     }
@@ -49,7 +49,7 @@ pub async fn check(store: &dyn Store, name: &str) -> Result<(), Refusal> {
 ///
 /// # Errors
 /// `unavailable`.
-pub async fn find(store: &dyn Store, text: &str) -> Result<Option<facts::Community>, Refusal> {
+pub async fn find(store: &dyn Store, text: &str) -> Result<Option<metadata::Community>, Refusal> {
     let lost = |error| store_refusal(&error);
     match (store.community_by_name(text).await.map_err(lost)?, text.parse()) {
         (None, Ok(id)) => store.community(id).await.map_err(lost),
@@ -61,7 +61,7 @@ pub async fn find(store: &dyn Store, text: &str) -> Result<Option<facts::Communi
 ///
 /// # Errors
 /// `not_found`, `bad_request` for an ambiguous name, `unavailable`.
-pub async fn named(store: &dyn Store, text: &str) -> Result<facts::Community, Refusal> {
+pub async fn named(store: &dyn Store, text: &str) -> Result<metadata::Community, Refusal> {
     let lost = |error| store_refusal(&error);
     if let Some(found) = find(store, text).await? {
         return Ok(found);
@@ -101,10 +101,10 @@ async fn owner(hub: &Hub) -> Result<UserId, Refusal> {
     if store.user(id).await.map_err(|error| store_refusal(&error))?.is_some() {
         return Ok(id);
     }
-    let user = facts::User {
+    let user = metadata::User {
         display: OPERATOR.to_owned(),
         imported: true,
-        ..facts::User::new(id, names::account_name(OPERATOR, id), hub.now())
+        ..metadata::User::new(id, names::account_name(OPERATOR, id), hub.now())
     };
     store.apply(&[Effect::PutUser(Box::new(user))]).await.map_err(|error| store_refusal(&error))?;
     Ok(id)

@@ -1,9 +1,9 @@
 //! Creates the rooms and accounts that an archive names and the community lacks. Nobody can sign in to these
 //! accounts.
 
-use hubbub_actors::{peers::Fact, room::ImportedEvent};
+use hubbub_actors::{peers::MetadataChange, room::ImportedEvent};
 use hubbub_protocol::{error::Refusal, event::EventBody, ids::UserId, room::RoomKind};
-use hubbub_storage::{Effect, effect::ImportKind, facts};
+use hubbub_storage::{Effect, effect::ImportKind, metadata};
 
 use super::{
     importer::Importer,
@@ -57,7 +57,7 @@ impl Importer {
     /// Creates rooms, each with its name in the archive, and accounts.
     pub(super) async fn make_rooms(
         &mut self,
-        rooms: Vec<(String, facts::Room)>,
+        rooms: Vec<(String, metadata::Room)>,
         users: Vec<String>,
     ) -> Result<(), Refusal> {
         if rooms.is_empty() && users.is_empty() {
@@ -81,8 +81,8 @@ impl Importer {
         }
         archive_all(&hub, community.id.log(), events, effects).await?;
         let new = rooms.iter().map(|(_, room)| room.id).chain([community.id.log()]);
-        let new = new.map(|room| Fact::Room { room, community: Some(community.id) });
-        let came = made.iter().map(|(_, user)| Fact::Member { community: community.id, user: *user });
+        let new = new.map(|room| MetadataChange::Room { room, community: Some(community.id) });
+        let came = made.iter().map(|(_, user)| MetadataChange::Member { community: community.id, user: *user });
         hub.changed(new.chain(came).collect()).await;
         self.progress.rooms += rooms.len() as u64;
         self.progress.users += made.len() as u64;

@@ -24,7 +24,7 @@ use hubbub_protocol::{
     names::shows_nothing,
     room::{Parent, RoomKind},
 };
-use hubbub_storage::{claims::Claim, facts::Community, refusal::store_unavailable};
+use hubbub_storage::{claims::Claim, metadata::Community, refusal::store_unavailable};
 use tokio::{runtime::Handle, sync::mpsc};
 
 use super::{

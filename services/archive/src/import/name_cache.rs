@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::{CommunityId, RoomId, Seq, UserId},
     room::RoomKind,
 };
-use hubbub_storage::{Store, effect::ImportKind, facts::Room, refusal::store_refusal};
+use hubbub_storage::{Store, effect::ImportKind, metadata::Room, refusal::store_refusal};
 
 use super::{
     matching::{Incoming, in_room},

@@ -5,13 +5,13 @@
 
 use std::collections::{HashMap, HashSet};
 
-use hubbub_actors::{peers::Fact, secrets};
+use hubbub_actors::{peers::MetadataChange, secrets};
 use hubbub_protocol::{
     error::Refusal,
     ids::{Seq, UserId},
     names::beginning_of,
 };
-use hubbub_storage::{Effect, effect::ImportKind, facts::User};
+use hubbub_storage::{Effect, effect::ImportKind, metadata::User};
 
 use super::{import_notes, importer::Importer, name_cache::distinct, records::import_record};
 use crate::{export_names, line::PersonLine, refusals::or_unavailable};
@@ -133,7 +133,7 @@ impl Importer {
         }
         if !effects.is_empty() {
             or_unavailable(store.apply(&effects).await)?;
-            self.hub.changed(ids.into_iter().map(Fact::User).collect()).await;
+            self.hub.changed(ids.into_iter().map(MetadataChange::User).collect()).await;
         }
         Ok(())
     }

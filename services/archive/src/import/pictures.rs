@@ -5,7 +5,7 @@ use hubbub_protocol::{
     error::Refusal,
     rest::{CreateEmoji, UpdateCommunity},
 };
-use hubbub_storage::facts::Community;
+use hubbub_storage::metadata::Community;
 
 use super::{import_notes, importer::Importer};
 use crate::{
@@ -19,8 +19,16 @@ impl Importer {
         let (store, Community { id, owner, .. }) = (self.hub.store().clone(), self.community.clone());
         // An emoji that was deleted here does not come back, and one without a picture gets that of a later archive.
         let note = import_notes::content_hash(&format!("emoji\n{}\n{}", line.emoji, line.image.is_some()));
-        let known =
-            self.hub.directory().policy(id).await?.policy.emoji.iter().find(|one| one.name == line.emoji).cloned();
+        let known = self
+            .hub
+            .metadata_cache()
+            .policy(id)
+            .await?
+            .policy
+            .emoji
+            .iter()
+            .find(|one| one.name == line.emoji)
+            .cloned();
         let is_whole = known.as_ref().is_some_and(|known| known.image.is_some() || line.image.is_none());
         if is_whole || !import_notes::recorded(&*store, id, std::slice::from_ref(&note)).await?.is_empty() {
             return Ok(());

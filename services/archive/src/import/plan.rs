@@ -7,7 +7,7 @@
 use std::collections::HashMap;
 
 use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId, Seq, UserId};
-use hubbub_storage::facts::Room;
+use hubbub_storage::metadata::Room;
 
 use super::matching::{self, Incoming};
 use crate::{

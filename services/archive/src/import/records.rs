@@ -10,7 +10,7 @@ use hubbub_protocol::{
 use hubbub_storage::{
     Effect,
     effect::ImportKind,
-    facts::{self, Community},
+    metadata::{self, Community},
 };
 
 use crate::names;
@@ -26,10 +26,10 @@ pub(super) fn new_room(
     kind: RoomKind,
     name: String,
     parent: Option<Parent>,
-) -> facts::Room {
-    facts::Room {
+) -> metadata::Room {
+    metadata::Room {
         parent,
-        ..facts::Room::new(RoomId::from_raw(hub.next_id()), Some(community.id), kind, name, hub.now())
+        ..metadata::Room::new(RoomId::from_raw(hub.next_id()), Some(community.id), kind, name, hub.now())
     }
 }
 
@@ -41,13 +41,13 @@ pub(super) fn imported_account(
     bot: bool,
     now: Timestamp,
 ) -> [Effect; 3] {
-    let user = facts::User {
+    let user = metadata::User {
         display: if shows_nothing(name) { names::account_name(name, id) } else { name.to_owned() },
         imported: true,
         bot,
-        ..facts::User::new(id, names::account_name(name, id), now)
+        ..metadata::User::new(id, names::account_name(name, id), now)
     };
-    let member = facts::Member::new(community.id, id, now);
+    let member = metadata::Member::new(community.id, id, now);
     let note = import_record(community, ImportKind::User, name.to_owned(), id.raw());
     [Effect::PutUser(Box::new(user)), Effect::PutMember(member), note]
 }

@@ -5,7 +5,7 @@
 use std::collections::HashSet;
 
 use futures_util::future::BoxFuture;
-use hubbub_actors::peers::Fact;
+use hubbub_actors::peers::MetadataChange;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, Seq, UserId},
@@ -161,7 +161,7 @@ impl Importer {
 
     /// Lets authors post in the private rooms that they wrote in. The replay removes non-members when it ends.
     async fn add_authors_to_private_rooms(&self, lines: impl Iterator<Item = &Line>) -> Result<(), Refusal> {
-        let rooms = self.hub.directory().rooms_of(self.community.id).await?;
+        let rooms = self.hub.metadata_cache().rooms_of(self.community.id).await?;
         let private: HashSet<RoomId> = rooms.iter().filter(|room| room.private).map(|room| room.id).collect();
         let mut members = HashSet::new();
         for line in lines {
@@ -174,7 +174,7 @@ impl Importer {
         let put = members.iter().map(|(room, user)| Effect::PutRoomMember { room: *room, user: *user });
         let effects: Vec<Effect> = put.collect();
         self.hub.store().apply(&effects).await.map_err(|error| store_refusal(&error))?;
-        let facts = members.into_iter().map(|(room, user)| Fact::RoomMember { room, user });
+        let facts = members.into_iter().map(|(room, user)| MetadataChange::RoomMember { room, user });
         self.hub.changed(facts.collect()).await;
         Ok(())
     }

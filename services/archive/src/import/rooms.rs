@@ -8,7 +8,7 @@
 
 use std::collections::HashSet;
 
-use hubbub_actors::{Caller, peers::Fact};
+use hubbub_actors::{Caller, peers::MetadataChange};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, RoomId, Seq, UserId},
@@ -16,7 +16,7 @@ use hubbub_protocol::{
     rest::UpdateRoom,
     room::RoomKind,
 };
-use hubbub_storage::{Effect, effect::ImportKind, facts::Room};
+use hubbub_storage::{Effect, effect::ImportKind, metadata::Room};
 
 use super::{
     finding::Messages,
@@ -220,7 +220,7 @@ impl Importer {
             return Ok(());
         }
         let mut wanted: HashSet<UserId> = line.members.iter().filter_map(|name| self.known.user(name)).collect();
-        self.hub.communities().move_claimants(room, &wanted, &mut self.claims).await?;
+        self.hub.imported_people().move_claimants(room, &wanted, &mut self.claims).await?;
         self.claims.iter().for_each(|claim| _ = wanted.remove(&claim.person.user));
         let store = self.hub.store();
         let (mut members, mut after) = (Vec::new(), None);
@@ -242,7 +242,8 @@ impl Importer {
             return Ok(());
         }
         or_unavailable(store.apply(&effects).await)?;
-        let changed = wanted.symmetric_difference(&current).map(|user| Fact::RoomMember { room, user: *user });
+        let changed =
+            wanted.symmetric_difference(&current).map(|user| MetadataChange::RoomMember { room, user: *user });
         self.hub.changed(changed.collect()).await;
         Ok(())
     }
@@ -259,7 +260,7 @@ impl Importer {
         let Change { room, change, line, records } = change;
         if let Some(change) = change {
             let is_renamed = change.name.is_some();
-            match self.hub.communities().update_room(self.owner(), room, change).await {
+            match self.hub.room_manager().update_room(self.owner(), room, change).await {
                 Ok(_) => self.progress.changed += 1,
                 Err(refusal) if refusal.retryable => return Err(refusal),
                 Err(refusal) if is_renamed && refusal.code == ErrorCode::Conflict => {
@@ -302,12 +303,12 @@ impl Importer {
 
     async fn rename_room(&mut self, room: RoomId, name: String, line: u64) -> Result<(), Refusal> {
         let store = self.hub.store().clone();
-        let Some(facts) = or_unavailable(store.room(room).await)? else { return Ok(()) };
+        let Some(metadata) = or_unavailable(store.room(room).await)? else { return Ok(()) };
         let mut records = self.threads_by_room(room).await?;
         records.push(import_record(&self.community, ImportKind::Thread, room_name(&name), room.raw()));
         or_unavailable(store.apply(&records).await)?;
         self.known.learn_room(name.clone(), room);
-        if self.is_imported(&facts.name, room).await? {
+        if self.is_imported(&metadata.name, room).await? {
             let change = Some(UpdateRoom { name: Some(name), ..UpdateRoom::default() });
             self.deferred_changes.push(Change { room, change, line, records: Vec::new() });
         } else {

@@ -14,7 +14,7 @@ use hubbub_protocol::{
 use hubbub_storage::{
     Effect,
     effect::ImportKind,
-    facts::{self, Community},
+    metadata::{self, Community},
     refusal::store_refusal,
 };
 
@@ -32,7 +32,7 @@ const TITLES_PER_COMMIT: usize = 25;
 
 /// A thread with the title that it is to have, and the facts that say so.
 struct NewTitle {
-    room: facts::Room,
+    room: metadata::Room,
     is_new: bool,
     effects: Vec<Effect>,
 }

@@ -207,7 +207,7 @@ async fn what_cannot_be_taken_over_is_named_with_its_line_and_the_reason() {
     for ((lines, why), (line, wanted)) in reasons.iter().zip(wanted) {
         assert!(*lines == [line] && why.contains(wanted), "{reasons:?}");
     }
-    world.hub.communities().delete_room(caller, room).await.expect("the owner may");
+    world.hub.room_manager().delete_room(caller, room).await.expect("the owner may");
     let gone = import_lines(&world, &before).await;
     assert_eq!(gone.messages, 0);
     assert!(gone.left_out.iter().any(|reason| reason.count == 5 && reason.why.contains("its room was deleted")));
@@ -224,7 +224,7 @@ async fn an_archive_opens_no_room_that_is_private_here() {
     let room = rooms.iter().find(|room| room.name == "a").expect("a room").id;
     let caller = Caller { user: community.owner, device: DeviceId::from_raw(1) };
     let close = UpdateRoom { private: Some(true), ..UpdateRoom::default() };
-    world.hub.communities().update_room(caller, room, close).await.expect("the owner may");
+    world.hub.room_manager().update_room(caller, room, close).await.expect("the owner may");
     let progress = import_lines(&world, &[room_with("later"), message("2", "a", "ada", 1, "\"y\"")]).await;
     assert_eq!((progress.messages, progress.changed), (1, 1));
     let reasons = reasons(&progress.left_out);

@@ -35,9 +35,9 @@ impl Play {
         let wanted = CreateCommunity { name: "Play".to_owned(), description: String::new(), public: true };
         let community = world.hub.communities().create(people[0], wanted).await.expect("a community").id;
         for caller in &people[1..] {
-            world.hub.communities().join(*caller, community).await.expect("a public community");
+            world.hub.members().join(*caller, community).await.expect("a public community");
         }
-        let general = world.hub.communities().rooms(people[0], community).await.expect("rooms")[0].id;
+        let general = world.hub.room_manager().rooms(people[0], community).await.expect("rooms")[0].id;
         let dice = StdRng::seed_from_u64(seed);
         Self { world, dice, community, people, rooms: vec![(general, Vec::new())] }
     }
@@ -46,7 +46,7 @@ impl Play {
     async fn step(&mut self, number: usize) {
         self.world.clock.advance(std::time::Duration::from_millis(self.dice.random_range(0..50)));
         let (hub, owner) = (self.world.hub.clone(), self.people[0]);
-        let (communities, rooms) = (hub.communities(), hub.rooms());
+        let (hub, rooms) = (hub.clone(), hub.rooms());
         let caller = *self.people.choose(&mut self.dice).expect("people");
         let at = self.dice.random_range(0..self.rooms.len());
         let (room, seq) = (self.rooms[at].0, self.rooms[at].1.choose(&mut self.dice).copied());
@@ -56,15 +56,17 @@ impl Play {
                 let (name, private) = (format!("room {number}"), self.dice.random_bool(0.5));
                 let topic = if private { text } else { String::new() };
                 let wanted = CreateRoom { name, kind: None, topic, private, category: None };
-                if let Ok(made) = communities.create_room(owner, self.community, wanted).await {
+                if let Ok(made) = hub.room_manager().create_room(owner, self.community, wanted).await {
                     self.rooms.push((made.id, Vec::new()));
                 }
             }
-            (1, _) => _ = communities.add_room_member(owner, room, caller.user).await,
+            (1, _) => _ = hub.members().add_room_member(owner, room, caller.user).await,
             (2, _) => {
                 let archived = Some(self.dice.random_bool(0.3));
-                let _ =
-                    communities.update_room(owner, room, UpdateRoom { archived, ..UpdateRoom::default() }).await;
+                let _ = hub
+                    .room_manager()
+                    .update_room(owner, room, UpdateRoom { archived, ..UpdateRoom::default() })
+                    .await;
             }
             (3, Some(seq)) => {
                 let title = self.dice.random_bool(0.5).then(|| format!("thread {number}"));
@@ -130,7 +132,7 @@ async fn whatever_people_do_is_in_the_archive_and_comes_out_of_it_again() {
 
 /// Whether `user` can see a private room.
 async fn sees(world: &World, room: RoomId, user: UserId) -> bool {
-    world.hub.directory().access(user, room).await.is_ok()
+    world.hub.metadata_cache().access(user, room).await.is_ok()
 }
 
 #[tokio::test]
@@ -191,7 +193,7 @@ async fn rooms_of_one_name_stay_two_and_a_name_of_two_lines_is_one() {
     // Older releases created such rooms.
     for (raw, name) in [(77, "general"), (78, "two\nlines"), (79, "\u{200b}")] {
         let room =
-            hubbub_storage::facts::Room { id: RoomId::from_raw(raw), name: name.to_owned(), ..general.clone() };
+            hubbub_storage::metadata::Room { id: RoomId::from_raw(raw), name: name.to_owned(), ..general.clone() };
         world.store.apply(&[hubbub_storage::Effect::PutRoom(Box::new(room))]).await.expect("a store");
     }
     for (number, room) in (1..).zip([general.id, RoomId::from_raw(77), RoomId::from_raw(78), RoomId::from_raw(79)])

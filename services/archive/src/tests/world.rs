@@ -7,7 +7,7 @@ use hubbub_actors::{
     testing::{ManualClock, ports},
 };
 use hubbub_protocol::ids::{DeviceId, UserId};
-use hubbub_storage::{MemStore, Store, facts::User};
+use hubbub_storage::{MemStore, Store, metadata::User};
 
 pub(super) struct World {
     pub(super) hub: Hub,

@@ -12,7 +12,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     Effect, ErrorChain, StoreError,
-    facts::{Invite, User},
+    metadata::{Invite, User},
     refusal::store_refusal,
 };
 use tokio::time::Instant;
@@ -76,7 +76,7 @@ where
     for _ in 1..STORE_TRIES_MAX {
         match ask().await {
             Err(error @ (StoreError::Read { .. } | StoreError::Write { .. }))
-                if !error.is_away() && begun.elapsed() < STORE_TRIED_FOR =>
+                if !error.is_unavailable() && begun.elapsed() < STORE_TRIED_FOR =>
             {
                 tokio::time::sleep(STORE_PAUSE).await;
             }

@@ -2,14 +2,18 @@
 //!
 //! It is independent of any route, so that every sign-up method can share it.
 
-use hubbub_actors::{Caller, answer::unavailable, communities::Communities};
+use hubbub_actors::{
+    Caller,
+    answer::unavailable,
+    communities::{ImportedPeople, Members},
+};
 use hubbub_base::config::values::Registration;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::DeviceId,
     rest::RegisterByClaim,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 
 use super::{
     Auth,
@@ -25,7 +29,7 @@ impl Auth {
     /// Those of [`Auth::register`], and of joining.
     pub async fn admit(
         &self,
-        communities: Communities,
+        members: Members,
         account: NewAccount,
         (registration, invite): (Registration, Option<String>),
         is_local: bool,
@@ -36,7 +40,7 @@ impl Auth {
         let admission = tokio::spawn(async move {
             let (user, invite) = auth.register(account, (registration, invite.as_deref()), is_local).await?;
             if let Some(invite) = invite {
-                communities.admit_by(Caller { user: user.id, device: DeviceId::from_raw(0) }, &invite).await?;
+                members.admit_by(Caller { user: user.id, device: DeviceId::from_raw(0) }, &invite).await?;
             }
             Ok(user)
         });
@@ -47,13 +51,9 @@ impl Auth {
     ///
     /// # Errors
     /// `registration_closed`, and those of the link and of creating an account.
-    pub async fn admit_by_claim(
-        &self,
-        communities: &Communities,
-        wanted: RegisterByClaim,
-    ) -> Result<User, Refusal> {
+    pub async fn admit_by_claim(&self, people: &ImportedPeople, wanted: RegisterByClaim) -> Result<User, Refusal> {
         let RegisterByClaim { token, name, password } = wanted;
-        let offer = communities.claim_offer(&token).await?;
+        let offer = people.claim_offer(&token).await?;
         if self.config().registration == Registration::Closed {
             let message = "only an operator makes accounts here: ask for one, sign in, and open this link again";
             return Err(Refusal::new(ErrorCode::RegistrationClosed, message));
@@ -64,7 +64,7 @@ impl Auth {
         let user = self
             .make(NewAccount { name, password: Some(password), display, email: None, owner: false }, false)
             .await?;
-        communities.claim_by_link(Caller::without_device(user.id), &token).await?;
+        people.claim_by_link(Caller::without_device(user.id), &token).await?;
         Ok(user)
     }
 }

@@ -9,7 +9,7 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 
 use super::{Auth, accounts::unavailable};
 

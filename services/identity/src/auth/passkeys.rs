@@ -9,7 +9,7 @@ use hubbub_protocol::{
     ids::UserId,
     names, rest,
 };
-use hubbub_storage::{credentials::CredentialChange, facts::User};
+use hubbub_storage::{credentials::CredentialChange, metadata::User};
 use sha2::{Digest, Sha256};
 
 use super::{

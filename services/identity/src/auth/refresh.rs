@@ -17,7 +17,7 @@ use std::fmt;
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use hmac::Mac;
 use hubbub_protocol::{ids::DeviceId, time::Timestamp};
-use hubbub_storage::facts::Session;
+use hubbub_storage::metadata::Session;
 use sha2::{Digest, Sha256};
 
 use super::mac::{HmacSha256, hmac};

@@ -5,7 +5,7 @@
 
 use hubbub_actors::secrets;
 use hubbub_protocol::error::Refusal;
-use hubbub_storage::facts::Session;
+use hubbub_storage::metadata::Session;
 use serde::{Deserialize, Serialize};
 
 use super::{Auth, refresh::RefreshToken};

@@ -14,7 +14,7 @@ use hubbub_protocol::{
     ids::UserId,
     time::Timestamp,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 use rand::RngExt;
 
 use super::{Auth, accounts::unavailable, owners::can_sign_in, password::normalized, unauthorized};

@@ -15,7 +15,7 @@
 use std::time::Duration;
 
 use hubbub_protocol::time::Timestamp;
-use hubbub_storage::{StoreError, facts::Session};
+use hubbub_storage::{StoreError, metadata::Session};
 
 use super::{
     Auth,

@@ -11,7 +11,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     StoreError,
-    facts::{Session, User},
+    metadata::{Session, User},
     refusal::store_refusal,
 };
 

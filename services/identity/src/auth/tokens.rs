@@ -8,7 +8,7 @@ use hubbub_protocol::{
     names, rest,
     time::Timestamp,
 };
-use hubbub_storage::facts::{Session, User};
+use hubbub_storage::metadata::{Session, User};
 
 use super::{
     Auth, LASTING_TTL_MAX,

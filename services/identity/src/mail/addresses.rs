@@ -8,7 +8,7 @@ use hubbub_protocol::{
     ids::UserId,
     rest::MailSettings,
 };
-use hubbub_storage::{OrUnavailable as _, facts::User, mail::MailAddress};
+use hubbub_storage::{OrUnavailable as _, mail::MailAddress, metadata::User};
 
 use super::{Mailer, letter::Letter, payloads::Requested, smtp::Smtp, texts::Language};
 

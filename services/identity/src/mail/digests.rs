@@ -92,7 +92,7 @@ impl Mailer {
     async fn missed(&self, user: UserId, time: Range<Timestamp>, origin: &str) -> Result<Vec<Quote>, Refusal> {
         let (store, mut quotes) = (self.hub.store(), Vec::new());
         let (markers, own) =
-            (store.markers(user).await.or_unavailable()?, self.hub.directory().own_rooms(user).await?);
+            (store.markers(user).await.or_unavailable()?, self.hub.metadata_cache().own_rooms(user).await?);
         let conversations: Vec<RoomId> =
             own.iter().filter(|room| room.community.is_none()).map(|room| room.id).collect();
         let levels = store.levels_of(&[user], &conversations).await.or_unavailable()?;

@@ -12,8 +12,8 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     OrUnavailable as _,
-    facts::{Community, User},
     mail::MailAddress,
+    metadata::{Community, User},
 };
 
 use super::{
@@ -122,9 +122,10 @@ impl Mailer {
         to: &str,
         language: Language,
     ) -> Result<(), Refusal> {
-        let context = self.hub.directory().context(by, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
+        let context =
+            self.hub.metadata_cache().context(by, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
         context.require(Permissions::INVITE, "make invites")?;
-        if self.hub.communities().preview_invite(code).await?.community.id != id {
+        if self.hub.members().preview_invite(code).await?.community.id != id {
             return Err(Refusal::not_found("invite"));
         }
         self.server("copy the invite's link and pass it on")?;
@@ -140,7 +141,7 @@ impl Mailer {
         language: Language,
     ) -> Result<(String, Letter), Refusal> {
         let (Smtp { site, origin, .. }, name) = (self.smtp()?, self.account(by).await?.name);
-        let community = self.hub.communities().preview_invite(code).await?.community;
+        let community = self.hub.members().preview_invite(code).await?.community;
         Ok((to, language.invite(site, &name, &community.name, format!("{origin}/invite/{code}"))))
     }
 
@@ -172,7 +173,7 @@ impl Mailer {
     /// The community of an imported person who can still be claimed.
     async fn claimable_in(&self, person: &User) -> Result<Option<Arc<Community>>, Refusal> {
         let is_open = person.imported && person.claimed_by.is_none() && !person.bot && !person.disabled;
-        Ok(if is_open { self.hub.directory().communities_of(person.id).await?.pop() } else { None })
+        Ok(if is_open { self.hub.metadata_cache().communities_of(person.id).await?.pop() } else { None })
     }
 
     /// Without the `path` of a personal link, the mail has a link that makes one when it is opened. So a stranger's
@@ -195,7 +196,7 @@ impl Mailer {
         let person = self.account(self.auth.redeem(CLAIM, ticket).ok_or_else(link_is_over)?).await?;
         let community = self.claimable_in(&person).await?.ok_or_else(link_is_over)?;
         let action = Action { by: community.owner, community: community.id, reason: None };
-        let mut links = self.hub.communities().make_claim_links(&action, Some(person.id), None, true).await?;
+        let mut links = self.hub.imported_people().make_claim_links(&action, Some(person.id), None, true).await?;
         links.items.pop().map(|link| link.path).ok_or_else(link_is_over)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use hubbub_actors::{Caller, answer::unavailable, look_alike::look_alike, peers::Fact, secrets};
+use hubbub_actors::{Caller, answer::unavailable, look_alike::look_alike, peers::MetadataChange, secrets};
 use hubbub_base::config::{providers::role_rule, values::Registration};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -10,7 +10,7 @@ use hubbub_protocol::{
     names, rest,
     time::Timestamp,
 };
-use hubbub_storage::{OrUnavailable as _, facts::User};
+use hubbub_storage::{OrUnavailable as _, metadata::User};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -170,7 +170,7 @@ impl Oidc {
             .await,
         );
         match invite {
-            Some(invite) => hub.communities().admit_by(Caller::without_device(user.id), &invite).await.map(drop),
+            Some(invite) => hub.members().admit_by(Caller::without_device(user.id), &invite).await.map(drop),
             None => Ok(()),
         }
     }
@@ -182,7 +182,7 @@ impl Oidc {
             ..rest::UpdateMe::default()
         };
         self.0.auth.update(user, DeviceId::from_raw(0), change).await.ok()?;
-        self.0.hub.changed(vec![Fact::User(user)]).await;
+        self.0.hub.changed(vec![MetadataChange::User(user)]).await;
         Some(())
     }
 
@@ -196,7 +196,7 @@ impl Oidc {
         }
         for ((community, role), holds) in wanted {
             let place = format!("{community}/{}", role.unwrap_or_default());
-            match Box::pin(self.0.hub.communities().provide_role(community, user, role, holds)).await {
+            match Box::pin(self.0.hub.roles().provide_role(community, user, role, holds)).await {
                 Ok(true) => {
                     log.record(log.event(
                         if holds { "role.provided" } else { "role.withdrawn" },

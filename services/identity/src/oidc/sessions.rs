@@ -10,7 +10,7 @@ use hubbub_protocol::{
     rest,
     time::Timestamp,
 };
-use hubbub_storage::{OrUnavailable as _, facts::User};
+use hubbub_storage::{OrUnavailable as _, metadata::User};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};

@@ -47,7 +47,11 @@ impl Webhooks {
 
     async fn may_see(&self, user: UserId, room: RoomId) -> Result<bool, Refusal> {
         is_allowed(
-            self.hub.directory().access(user, room).await.map(|access| access.permissions.has(Permissions::VIEW)),
+            self.hub
+                .metadata_cache()
+                .access(user, room)
+                .await
+                .map(|access| access.permissions.has(Permissions::VIEW)),
         )
     }
 
@@ -56,7 +60,7 @@ impl Webhooks {
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`; `conflict` if the bot's address does not accept it.
     pub async fn run_command(&self, user: UserId, room: RoomId, wanted: RunCommand) -> Result<(), Refusal> {
-        let (access, RunCommand { name, text }) = (self.hub.directory().access(user, room).await?, wanted);
+        let (access, RunCommand { name, text }) = (self.hub.metadata_cache().access(user, room).await?, wanted);
         let community = access.room.community.ok_or_else(|| Refusal::not_found("command"))?;
         if !access.permissions.has(Permissions::USE_COMMANDS | Permissions::SEND) {
             return Err(Refusal::forbidden("use commands here"));

@@ -142,7 +142,7 @@ impl Webhooks {
         before: Option<EntryId>,
         limit: usize,
     ) -> Result<Vec<WebhookDelivery>, Refusal> {
-        self.hub.communities().webhook(action, id).await?;
+        self.hub.integrations().webhook(action, id).await?;
         Ok(self
             .hub
             .store()
@@ -164,7 +164,7 @@ impl Webhooks {
         id: EntryId,
         delivery: EntryId,
     ) -> Result<WebhookDelivery, Refusal> {
-        let (webhook, store) = (self.hub.communities().webhook(action, id).await?, self.hub.store());
+        let (webhook, store) = (self.hub.integrations().webhook(action, id).await?, self.hub.store());
         let found = store
             .deliveries(id, Some(EntryId::from_raw(delivery.raw().saturating_add(1))), 1)
             .await

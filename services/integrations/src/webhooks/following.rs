@@ -13,9 +13,9 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     OrUnavailable as _, StoredEvent,
-    facts::Room,
     integrations::{Delivery, Integration, Outgoing},
     jobs::WEBHOOK_DELIVERY,
+    metadata::Room,
 };
 
 use super::Webhooks;
@@ -96,7 +96,7 @@ impl Webhooks {
         let is_new = |event: &StoredEvent| stored.get(&bits.shard_of(event.room)) < Some(&event.shard_seq);
         let (mut webhooks, mut deliveries) = (HashMap::new(), Vec::new());
         for event in events.iter().filter(|event| is_new(event) && !Imported::is_in(&event.push)) {
-            let Some(room) = self.hub.directory().room(event.room).await? else { continue };
+            let Some(room) = self.hub.metadata_cache().room(event.room).await? else { continue };
             let Some(community) = room.community.filter(|id| communities.contains(id)) else { continue };
             if let Entry::Vacant(unread) = webhooks.entry(community) {
                 unread.insert(self.sending(community).await?);

@@ -104,9 +104,11 @@ impl Webhooks {
         for kind in [ImportKind::PersonId, ImportKind::RoomId].into_iter().filter(|_| !named.is_empty()) {
             ids.extend(self.hub.store().imported(community, kind, &named).await.or_unavailable()?);
         }
-        let claims =
-            Claims::of(self.hub.directory(), ids.values().map(|(id, _)| UserId::from_raw(*id)).collect::<Vec<_>>())
-                .await;
+        let claims = Claims::of(
+            self.hub.metadata_cache(),
+            ids.values().map(|(id, _)| UserId::from_raw(*id)).collect::<Vec<_>>(),
+        )
+        .await;
         let text = posted.text(&mut |target| {
             let (sign, id) = target.split_at_checked(1).filter(|(sign, _)| ["@", "#"].contains(sign))?;
             let id = ids
@@ -169,7 +171,7 @@ impl Webhooks {
         posted: &Posted,
     ) -> Result<Message, Refusal> {
         if let Some(thread) = thread {
-            let parent = self.hub.directory().room(thread).await?.and_then(|thread| thread.parent);
+            let parent = self.hub.metadata_cache().room(thread).await?.and_then(|thread| thread.parent);
             parent.filter(|parent| parent.room == room).ok_or_else(|| Refusal::not_found("thread"))?;
         }
         let text = self.text_of(webhook.community, posted).await?;

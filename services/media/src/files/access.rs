@@ -1,4 +1,4 @@
-//! Who may know of a file and read it. The rights to a file are those to its messages, at the time of reading.
+//! Who may know of a file and read it. The permissions to a file are those to its messages, at the time of reading.
 
 use hubbub_actors::room::files::not_ready;
 use hubbub_protocol::{
@@ -36,7 +36,7 @@ impl Files {
     async fn as_seen_by(&self, reader: Option<UserId>, mut file: File) -> Result<File, Refusal> {
         let rooms = self.hub.rooms();
         let may_read = match reader {
-            // Once it has been sent, its uploader has no more rights than any reader.
+            // Once it has been sent, its uploader has no more permissions than any reader.
             Some(user) if !file.was_attached => user == file.owner,
             Some(user) => rooms.may_read_file(user, file.id()).await?,
             None => file.was_attached && rooms.is_file_published(file.id()).await?,
@@ -59,7 +59,7 @@ impl Files {
     /// count.
     pub(super) async fn is_held(&self, file: &File, reader: Option<UserId>) -> Result<bool, Refusal> {
         let Some(holder) = file.holder else { return Ok(false) };
-        let (directory, id) = (self.hub.directory(), Some(file.id().to_string()));
+        let (directory, id) = (self.hub.metadata_cache(), Some(file.id().to_string()));
         if holder == file.owner.raw() {
             return Ok(directory.user(file.owner).await?.is_some_and(|user| user.avatar == id));
         }

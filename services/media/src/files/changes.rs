@@ -34,7 +34,7 @@ impl Files {
     ///
     /// # Errors
     /// `bad_request`, `not_found`, `file_not_ready`, `file_rejected`, `conflict`, `unavailable`.
-    pub async fn hold(
+    pub async fn reference(
         &self,
         user: UserId,
         field: &str,

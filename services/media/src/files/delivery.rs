@@ -138,7 +138,7 @@ impl Files {
     ///
     /// # Errors
     /// `busy`, `unavailable`.
-    pub async fn elsewhere(&self, file: &File, rendition: Rendition) -> Result<Option<FileLink>, Refusal> {
+    pub async fn redirect_url(&self, file: &File, rendition: Rendition) -> Result<Option<FileLink>, Refusal> {
         let (cdn, now) = (self.settings.cdn_url.trim_end_matches('/'), self.hub.now());
         if rendition == Rendition::Preview {
             return Ok(None);
@@ -187,14 +187,14 @@ impl Files {
     pub async fn link(&self, reader: UserId, id: FileId, rendition: Rendition) -> Result<FileLink, Refusal> {
         let file = self.readable(Some(reader), id).await?;
         rendition.check(&file)?;
-        if let Some(link) = self.elsewhere(&file, rendition).await? {
+        if let Some(link) = self.redirect_url(&file, rendition).await? {
             return Ok(link);
         }
         let expires_at = self.hub.now().plus_ms(LINK_VALID_MS);
         Ok(FileLink { url: self.signed_path(id, rendition, Some(reader), expires_at).await?, expires_at })
     }
 
-    /// The file that a signed address is for, and when the address expires. A reader's rights are checked again.
+    /// The file that a signed address is for, and when the address expires. A reader's permissions are checked again.
     ///
     /// # Errors
     /// `forbidden`, and those of [`Files::readable`].

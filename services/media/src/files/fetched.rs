@@ -47,7 +47,7 @@ impl Files {
             stored: None,
         };
         let mut id = Some(self.add(user, &named, &given).await.ok()??.id.to_string());
-        self.hold(user, "avatar", &mut id, user.raw()).await.ok()?;
+        self.reference(user, "avatar", &mut id, user.raw()).await.ok()?;
         id
     }
 }

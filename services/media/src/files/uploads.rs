@@ -117,7 +117,7 @@ impl Files {
         }
         let description = description(text.unwrap_or_default())?;
         if let Some(room) = room {
-            self.hub.rooms().check_room_for(&self.hub.directory().access(user, room).await?, size).await?;
+            self.hub.rooms().check_room_for(&self.hub.metadata_cache().access(user, room).await?, size).await?;
         }
         self.check_storage(size, PROBE_COUNTS).await?;
         let named = Attachment::new(

@@ -78,9 +78,9 @@ async fn what_was_deleted_under_the_release_before_is_told_no_more() {
         let insert = insert.bind(event.target.map(Seq::to_sql)).bind(body_of(&event.push));
         insert.execute(&mut old).await.expect("a row");
     }
-    let facts = "INSERT INTO mention VALUES (101, 5000, 1), (101, 5000, 9); INSERT INTO room_tally VALUES (5000, 3, 1, 1); \
+    let metadata = "INSERT INTO mention VALUES (101, 5000, 1), (101, 5000, 9); INSERT INTO room_tally VALUES (5000, 3, 1, 1); \
          INSERT INTO room VALUES (5001, 7, 'thread', 'SWORDFISH', '', 0, 5000, 1, NULL, 0, 0, 0, 0)";
-    sqlx::raw_sql(facts).execute(&mut old).await.expect("rows");
+    sqlx::raw_sql(metadata).execute(&mut old).await.expect("rows");
     old.close().await.expect("it closes");
 
     let store = SqliteStore::open(&file).await.expect("an old file opens");

@@ -151,8 +151,8 @@ pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
         let (clean, changes) = (trial.is_quiet(), trial.changes());
         trial.bar(true);
         let world = trial.node(trial.any_node(&mut dice));
-        let communities = world.hub.communities();
-        let removed = communities.remove_member(ada, community, victim.user, None);
+        let members = world.hub.members();
+        let removed = members.remove_member(ada, community, victim.user, None);
         let removed = timeout(MEMBERSHIP, removed).await.is_ok_and(|removed| removed.is_ok());
         if removed {
             let clean = clean && trial.changes() == changes;
@@ -166,7 +166,7 @@ pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
         }
         loop {
             let world = trial.node(trial.any_node(&mut dice));
-            let joined = timeout(MEMBERSHIP, world.hub.communities().join(victim, community)).await;
+            let joined = timeout(MEMBERSHIP, world.hub.members().join(victim, community)).await;
             if joined.is_ok_and(|joined| joined.is_ok()) {
                 break;
             }

@@ -8,8 +8,8 @@ use hubbub_pages::offline;
 use hubbub_protocol::{error::Refusal, ids::CommunityId, permissions::Permissions, time::Timestamp};
 use hubbub_storage::{
     AuditFilter, Store, StoreError,
-    facts::{Community, Room, SanctionKind},
     integrations::{Integration, IntegrationKind},
+    metadata::{Community, Room, SanctionKind},
     refusal::store_refusal,
 };
 use serde::Deserialize;
@@ -55,10 +55,10 @@ async fn settings(
         && let Some((last, _)) = page.last()
     {
         after = Some(last.user);
-        let with_rights = page
+        let with_permissions = page
             .iter()
             .filter(|(member, _)| !member.roles.is_empty() || member.extra_permissions != Permissions::NONE);
-        members.extend(with_rights.map(|(member, user)| json!({"id": user.id, "name": user.name, "roles": member.roles, "permissions": member.extra_permissions})));
+        members.extend(with_permissions.map(|(member, user)| json!({"id": user.id, "name": user.name, "roles": member.roles, "permissions": member.extra_permissions})));
     }
     let integration = |one: &Integration| match &one.kind {
         IntegrationKind::Incoming { room, .. } => json!({"name": one.name, "room": room}),

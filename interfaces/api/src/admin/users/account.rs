@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::UserId,
     rest,
 };
-use hubbub_storage::{facts::User, refusal::store_refusal};
+use hubbub_storage::{metadata::User, refusal::store_refusal};
 use serde::{Deserialize, Serialize};
 
 /// Finds the account that an operator names: by canonical id first, then by name ignoring case, then by id ignoring

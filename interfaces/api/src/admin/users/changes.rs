@@ -1,7 +1,7 @@
 //! Operator changes to existing accounts: who may sign in, who runs the installation, and passwords.
 
 use axum::{Json, extract::State};
-use hubbub_actors::peers::Fact;
+use hubbub_actors::peers::MetadataChange;
 use hubbub_app::state::App;
 use hubbub_archive::import::community;
 use hubbub_protocol::{
@@ -10,7 +10,7 @@ use hubbub_protocol::{
     push::Push,
     time::Timestamp,
 };
-use hubbub_storage::facts::User;
+use hubbub_storage::metadata::User;
 use serde::{Deserialize, Serialize};
 use serde_json::Map;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -95,7 +95,7 @@ impl std::fmt::Debug for PasswordReset {
 
 /// Notifies every node and the user's devices of a changed account, then returns it.
 async fn announce(app: &App, user: &User) -> Json<Account> {
-    app.hub.changed(vec![Fact::User(user.id)]).await;
+    app.hub.changed(vec![MetadataChange::User(user.id)]).await;
     let changed = Map::from_iter([("owner".to_owned(), user.owner.into())]);
     app.hub.push(user.id, &Push::User { changed });
     Json(user.into())

@@ -48,8 +48,9 @@ impl ReplayLink {
 #[async_trait]
 impl ReplayNode for ReplayLink {
     async fn look_up(&self, lines: &[ReplayLine]) -> Result<ReplayAnswer, ReplayError> {
-        let unreadable =
-            |error: &dyn std::fmt::Display| ReplayError::Failed(format!("cannot read the node's response: {error}"));
+        let unreadable = |error: &dyn std::fmt::Display| {
+            ReplayError::Failed(format!("cannot read the node's response: {error}"))
+        };
         let response = self.post_lines("known", lines).await.map_err(passed_through)?;
         let response = to_bytes(response, RESPONSE_BYTES_MAX).await.map_err(|error| unreadable(&error))?;
         serde_json::from_slice(&response).map_err(|error| unreadable(&error))

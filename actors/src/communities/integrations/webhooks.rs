@@ -1,0 +1,219 @@
+//! Creates, pauses and deletes webhooks.
+//!
+//! An incoming webhook is a member with an account of its own, so permissions, automod and slow mode apply to it as to
+//! anybody. It gets no permission that its creator lacks in the room.
+
+use std::sync::Arc;
+
+use hubbub_protocol::{
+    error::Refusal,
+    event::EventKind,
+    ids::{EntryId, RoomId},
+    names,
+    permissions::Permissions,
+    rest,
+    roles::{Overwrite, SubjectKind},
+    room::RoomKind,
+    shard::ShardId,
+};
+use hubbub_storage::{
+    Effect, ModerationEffect, feed,
+    integrations::{Integration, IntegrationKind, Outgoing},
+};
+
+use super::{Integrations, account, is_bot, membership};
+use crate::{
+    answer::OrUnavailable as _,
+    communities::shared::{Action, audited_change::State},
+    permissions::MemberContext,
+    secrets,
+};
+
+/// Entries of each list in a filter.
+const FILTER_MAX: usize = 100;
+
+fn rest_webhook(one: Integration) -> Option<rest::Webhook> {
+    let Integration { id, name, by, created_at, kind, .. } = one;
+    let webhook = rest::Webhook { id, name, by, created_at, room: None, url: None, filter: None, paused: None };
+    match kind {
+        IntegrationKind::Incoming { room, .. } => Some(rest::Webhook { room: Some(room), ..webhook }),
+        IntegrationKind::Outgoing(Outgoing { url, filter, paused, .. }) => {
+            Some(rest::Webhook { url: Some(url), filter: Some(filter), paused, ..webhook })
+        }
+        IntegrationKind::Bot { .. } => None,
+    }
+}
+
+fn check_filter(filter: &rest::WebhookFilter) -> Result<(), Refusal> {
+    if filter.events.len().max(filter.rooms.len()).max(filter.words.len()) > FILTER_MAX {
+        return Err(Refusal::field("filter", format!("each list of a filter has at most {FILTER_MAX} entries")));
+    }
+    if let Some(unknown) = filter.events.iter().find(|name| EventKind::from_name(name).is_none()) {
+        return Err(Refusal::field(
+            "filter.events",
+            format!("`{unknown}` is no type of event; one is `message.created`"),
+        ));
+    }
+    filter.words.iter().try_for_each(|word| names::checked("filter.words", word.clone()).map(drop))
+}
+
+fn wrong_kind() -> Refusal {
+    Refusal::field("room", "a webhook writes in a text room or an announcement room")
+}
+
+/// What lets a new incoming webhook write in `room`, where its creator has `permissions`.
+fn admission(
+    state: &State,
+    one: &Integration,
+    room: RoomId,
+    permissions: Permissions,
+) -> Result<Vec<Effect>, Refusal> {
+    let room = state.rooms.iter().find(|known| known.id == room).ok_or_else(|| Refusal::not_found("room"))?;
+    if !matches!(room.kind, RoomKind::Text | RoomKind::Announcement) {
+        return Err(wrong_kind());
+    }
+    if !permissions.has(Permissions::SEND) {
+        return Err(Refusal::forbidden("send here, and so neither may your webhook"));
+    }
+    let shared = |wanted: &[Permissions]| {
+        wanted.iter().filter(|one| permissions.has(**one)).fold(Permissions::NONE, |all, one| all | *one)
+    };
+    let member = membership(
+        one,
+        shared(&[Permissions::PUBLISH, Permissions::BYPASS_SLOW_MODE, Permissions::MENTION_EVERYONE]),
+    );
+    let context = MemberContext { user: one.user(), member: Some(Arc::new(member.clone())), ..state.actor.clone() };
+    let mut effects = vec![Effect::PutUser(Box::new(account(one))), Effect::PutMember(member)];
+    effects.extend(room.private.then_some(Effect::PutRoomMember { room: room.id, user: one.user() }));
+    if !context.in_room(room.kind, room, true).has(Permissions::SEND) {
+        let allow =
+            shared(&[Permissions::VIEW, Permissions::SEND, Permissions::SEND_IN_THREADS, Permissions::PUBLISH]);
+        let mut overwrites = room.overwrites.clone();
+        overwrites.push(Overwrite {
+            id: one.user().into(),
+            kind: SubjectKind::Member,
+            allow,
+            deny: Permissions::NONE,
+        });
+        overwrites.sort_by_key(|overwrite| overwrite.id);
+        effects.push(ModerationEffect::PutOverwrites(vec![room.id], overwrites).of(state.id()));
+    }
+    Ok(effects)
+}
+
+impl Integrations {
+    /// The webhooks, oldest first.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn webhooks(&self, action: &Action) -> Result<Vec<rest::Webhook>, Refusal> {
+        Ok(self.managed(action).await?.into_iter().filter_map(rest_webhook).collect())
+    }
+
+    /// One webhook, for a member who manages them.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn webhook(&self, action: &Action, id: EntryId) -> Result<Integration, Refusal> {
+        let found = self.managed(action).await?.into_iter().find(|one| one.id == id && !is_bot(one));
+        found.ok_or_else(|| Refusal::not_found("webhook"))
+    }
+
+    /// Creates a webhook. The caller has checked that its `url` may be used.
+    ///
+    /// # Errors
+    /// `bad_request`, `forbidden`, `not_found`, `conflict`, `unavailable`.
+    pub async fn create_webhook(
+        &self,
+        action: &Action,
+        wanted: rest::CreateWebhook,
+    ) -> Result<rest::MadeWebhook, Refusal> {
+        let rest::CreateWebhook { name, room, url, filter } = wanted;
+        self.managed(action).await?;
+        check_filter(&filter)?;
+        let (one, secret) = match (room, url) {
+            (Some(room), None) => {
+                let access = self.shared.metadata_cache.access(action.by, room).await?;
+                if access.room.parent.is_some() {
+                    return Err(wrong_kind());
+                }
+                let (permissions, secret) = (access.permissions, secrets::token());
+                let kind = IntegrationKind::Incoming { room, secret_hash: secrets::hash(&secret) };
+                (
+                    self.create_integration(action, name, kind, &|state, one| {
+                        admission(state, one, room, permissions)
+                    })
+                    .await?,
+                    secret,
+                )
+            }
+            (None, Some(url)) => {
+                let (secret, since) = (secrets::signing_key(), self.shared.env.now());
+                self.skip_to_present().await?;
+                let kind = IntegrationKind::Outgoing(Outgoing {
+                    url,
+                    secret: secret.clone(),
+                    filter,
+                    since,
+                    paused: None,
+                });
+                (self.create_integration(action, name, kind, &|_, _| Ok(Vec::new())).await?, secret)
+            }
+            _ => {
+                return Err(Refusal::field(
+                    "room",
+                    "give a `room` for an incoming webhook, or a `url` for an outgoing one",
+                ));
+            }
+        };
+        let path = room.map(|_| format!("/v1/hooks/{}/{secret}", one.id));
+        Ok(rest::MadeWebhook {
+            webhook: rest_webhook(one).ok_or_else(|| Refusal::not_found("webhook"))?,
+            secret,
+            path,
+        })
+    }
+
+    /// Nobody follows the logs while no webhook sends, so the first one would otherwise wait for all of that to be read.
+    async fn skip_to_present(&self) -> Result<(), Refusal> {
+        let env = &self.shared.env;
+        let shards: Vec<ShardId> = (0..env.ports.placement.shard_bits().count()).map(ShardId).collect();
+        let heads = feed::heads(&*env.store, &shards).await.or_unavailable()?;
+        if env.store.sending_communities().await.or_unavailable()?.is_empty() {
+            env.store.add_deliveries(&[], &heads).await.or_unavailable()?;
+        }
+        Ok(())
+    }
+
+    /// Pauses an outgoing webhook for the reason `paused`, or resumes it. The caller has checked that this is allowed.
+    ///
+    /// # Errors
+    /// `bad_request` for an incoming one, `not_found`, `unavailable`.
+    pub async fn pause_webhook(
+        &self,
+        action: &Action,
+        id: EntryId,
+        paused: Option<&str>,
+    ) -> Result<rest::Webhook, Refusal> {
+        self.skip_to_present().await?;
+        let now = self.shared.env.now();
+        let edit = |one: &mut Integration, _: &[Integration]| {
+            let IntegrationKind::Outgoing(outgoing) = &mut one.kind else {
+                return Err(Refusal::field("paused", "only an outgoing webhook can be paused"));
+            };
+            if outgoing.paused.is_some() != paused.is_some() {
+                (outgoing.paused, outgoing.since) = (paused.map(str::to_owned), now);
+            }
+            Ok(())
+        };
+        rest_webhook(self.edit_integration(action, id, &edit).await?).ok_or_else(|| Refusal::not_found("webhook"))
+    }
+
+    /// Deletes a webhook.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn delete_webhook(&self, action: &Action, id: EntryId) -> Result<(), Refusal> {
+        self.delete_integration(action, &self.webhook(action, id).await?).await
+    }
+}

@@ -1,0 +1,148 @@
+//! Reports by members and by automod, and the moderators' queue.
+//!
+//! Reports are not in the community's log, and the audit log does not name the reporter. Nobody but the owner sees
+//! or resolves a report about themselves.
+
+use std::time::Duration;
+
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    ids::{CommunityId, EntryId, UserId},
+    limits::REASON_CHARS_MAX,
+    permissions::Permissions,
+    rest::{self, ReportOutcome},
+    text::line,
+};
+use hubbub_storage::{ModerationEffect, metadata::Report};
+use serde_json::{Map, json};
+
+use super::Moderation;
+use crate::{answer::OrUnavailable as _, caller::Caller, communities::shared::Action, peers::wire::Who};
+
+/// The right to work on the queue.
+const RIGHT: Permissions = Permissions::MANAGE_MESSAGES;
+/// Waiting reports of one member, and of automod.
+const OF_MEMBER_MAX: u64 = 25;
+const OF_AUTOMOD_MAX: u64 = 10_000;
+/// Reports within this time are announced together, since each announcement asks every node who is connected.
+const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
+
+impl Moderation {
+    /// Reports a message or a member. Reporting the same thing again changes nothing.
+    ///
+    /// # Errors
+    /// `bad_request`, `conflict` past the limit, `forbidden`, `not_found`, `unavailable`.
+    pub async fn report(&self, caller: Caller, id: CommunityId, wanted: rest::CreateReport) -> Result<(), Refusal> {
+        let now = self.shared.require(caller, id, Permissions::NONE, "report here").await?.now;
+        let reason = line("reason", wanted.reason, REASON_CHARS_MAX)?;
+        let user = match (wanted.room, wanted.seq, wanted.user) {
+            (Some(room), Some(seq), None) => {
+                let is_here = self.shared.room_metadata(caller, room).await?.0.community == Some(id);
+                let message = self.shared.env.store.message(room, seq).await.or_unavailable()?;
+                message
+                    .filter(|message| is_here && !message.deleted)
+                    .ok_or_else(|| Refusal::not_found("message"))?
+                    .by
+            }
+            (None, None, Some(user)) => {
+                self.shared.metadata_cache.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?.user
+            }
+            _ => {
+                return Err(Refusal::field(
+                    "user",
+                    "name either a message, by `room` and `seq`, or a member, by `user`",
+                ));
+            }
+        };
+        let report = Report::new(id, EntryId::from_raw(self.shared.env.next_id()), user, reason, now);
+        let _lock = self.shared.user_locks.lock(caller.user).await;
+        self.add_report(Report { reporter: Some(caller.user), room: wanted.room, seq: wanted.seq, ..report }).await
+    }
+
+    pub(crate) async fn add_report(&self, report: Report) -> Result<(), Refusal> {
+        let (store, id) = (&self.shared.env.store, report.community);
+        let max = if report.reporter.is_some() { OF_MEMBER_MAX } else { OF_AUTOMOD_MAX };
+        if store.report_count(id, report.reporter).await.or_unavailable()? >= max {
+            let message =
+                format!("{max} of your reports are still waiting: try again once a moderator has seen them");
+            return Err(Refusal::new(ErrorCode::Conflict, message));
+        }
+        store.apply(&[ModerationEffect::AddReport(report).of(id)]).await.or_unavailable()?;
+        if self.shared.announcing_reports.lock().insert(id) {
+            tokio::spawn(self.clone().announce_reports(id));
+        }
+        Ok(())
+    }
+
+    async fn announce_reports(self, id: CommunityId) {
+        tokio::time::sleep(ANNOUNCE_AFTER).await;
+        self.shared.announcing_reports.lock().remove(&id);
+        self.shared
+            .push_to_members(id, Who::Holders(RIGHT.0), Map::from_iter([("reports".to_owned(), true.into())]))
+            .await;
+    }
+
+    /// Checks that a user may work on the queue, and returns whose reports are hidden from them.
+    async fn hidden_subject(&self, user: UserId, id: CommunityId) -> Result<Option<UserId>, Refusal> {
+        let context = self.shared.context(user, id).await?;
+        context.require(RIGHT, "manage messages")?;
+        Ok((!context.is_owner()).then_some(user))
+    }
+
+    /// Up to `limit` waiting reports after the report `after`, oldest first.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn reports(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        after: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<rest::ModerationReport>, Refusal> {
+        let except = self.hidden_subject(caller.user, id).await?;
+        let mut shown = Vec::new();
+        for report in self.shared.env.store.reports(id, except, after, limit).await.or_unavailable()? {
+            let text = self.reported_text(caller, &report).await?;
+            let Report { id, reporter, user, room, seq, reason, created_at, .. } = report;
+            shown.push(rest::ModerationReport { id, reporter, user, room, seq, reason, text, created_at });
+        }
+        Ok(shown)
+    }
+
+    async fn reported_text(&self, caller: Caller, report: &Report) -> Result<Option<String>, Refusal> {
+        let Some(room) = report.room else { return Ok(None) };
+        match self.shared.metadata_cache.access(caller.user, room).await {
+            Ok(access) if access.permissions.has(Permissions::HISTORY) => {}
+            Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
+            _ => return Ok(None),
+        }
+        let Some(seq) = report.seq.filter(|_| report.excerpt.is_none()) else { return Ok(report.excerpt.clone()) };
+        let message = self.shared.env.store.message(room, seq).await.or_unavailable()?;
+        // Automod reports a message before it is stored; if that fails, the seq goes to another one.
+        Ok(message.filter(|message| !message.deleted && message.by == report.user).map(|message| message.text))
+    }
+
+    /// Takes a report off the queue and records the verdict in the audit log.
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn resolve_report(
+        &self,
+        action: &Action,
+        id: EntryId,
+        outcome: ReportOutcome,
+    ) -> Result<(), Refusal> {
+        let (store, community) = (&self.shared.env.store, action.community);
+        let hidden = self.hidden_subject(action.by, community).await?;
+        let report = store.report(community, id).await.or_unavailable()?;
+        let report =
+            report.filter(|report| Some(report.user) != hidden).ok_or_else(|| Refusal::not_found("report"))?;
+        let name = if outcome == ReportOutcome::Upheld { "report.upheld" } else { "report.dismissed" };
+        let entry =
+            self.shared.env.audit_entry(Some(action.by), name, action.reason.clone()).about_user(report.user);
+        let entry = entry.with_values(&json!({"report": report.reason, "room": report.room, "seq": report.seq}));
+        let effects = [ModerationEffect::DeleteReport(id), ModerationEffect::AddAuditEntry(entry)];
+        store.apply(&effects.map(|effect| effect.of(community))).await.or_unavailable()
+    }
+}

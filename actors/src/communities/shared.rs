@@ -1,0 +1,177 @@
+//! What all subjects share: their parts, the checks of permissions, and the steps of a change.
+
+pub(super) mod audited_change;
+pub(super) mod changing;
+pub(super) mod join_steps;
+pub(super) mod notifying;
+
+use std::{collections::HashSet, sync::Arc};
+
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    ids::{CommunityId, RoomId, UserId},
+    permissions::Permissions,
+    rest,
+    room::RoomKind,
+};
+use hubbub_storage::{Effect, metadata};
+use parking_lot::Mutex;
+
+use self::{join_steps::JoinSteps, notifying::about_room};
+use crate::{
+    answer::OrUnavailable as _,
+    appender::Appenders,
+    caller::Caller,
+    env::Env,
+    member_lists::MemberLists,
+    metadata_cache::MetadataCache,
+    peers::{Invalidator, MetadataChange, Notifier, wire::Who},
+    permissions::MemberContext,
+    room::Rooms,
+    user_locks::UserLocks,
+};
+
+/// The parts that all subjects use.
+#[derive(Debug)]
+pub(crate) struct Shared {
+    /// The store, the clock and the ids.
+    pub(crate) env: Arc<Env>,
+    /// Metadata and permissions.
+    pub(crate) metadata_cache: Arc<MetadataCache>,
+    /// Serialises each user's operations.
+    pub(crate) user_locks: Arc<UserLocks>,
+    /// Used to wait for a log's pending appends.
+    pub(crate) appenders: Arc<Appenders>,
+    /// Notifies the affected users.
+    pub(crate) notifier: Arc<Notifier>,
+    /// Propagates changed metadata to every node.
+    pub(crate) invalidator: Arc<Invalidator>,
+    /// The logs of communities and rooms.
+    pub(crate) rooms: Rooms,
+    /// Communities whose moderators are about to be told of new reports.
+    pub(crate) announcing_reports: Mutex<HashSet<CommunityId>>,
+    /// The batched steps of joining.
+    pub(crate) joins: JoinSteps,
+    /// Who belongs to communities.
+    pub(crate) member_lists: Arc<MemberLists>,
+}
+
+/// Who changes a community, and why.
+#[derive(Debug, Clone)]
+pub struct Action {
+    /// Who acts.
+    pub by: UserId,
+    /// The community.
+    pub community: CommunityId,
+    /// The reason, for the audit log; already validated.
+    pub reason: Option<String>,
+}
+
+impl Shared {
+    pub(crate) async fn metadata(&self, id: CommunityId) -> Result<Arc<metadata::Community>, Refusal> {
+        self.metadata_cache.community(id).await?.ok_or_else(|| Refusal::not_found("community"))
+    }
+
+    /// The metadata that decide a member's permissions. Others get `not_found`, unless the community is public.
+    pub(crate) async fn context(&self, user: UserId, id: CommunityId) -> Result<MemberContext, Refusal> {
+        let context = self.metadata_cache.context(user, id).await?;
+        context
+            .filter(|context| context.is_member() || context.community.public)
+            .ok_or_else(|| Refusal::not_found("community"))
+    }
+
+    pub(crate) async fn permissions(&self, caller: Caller, id: CommunityId) -> Result<Permissions, Refusal> {
+        Ok(self.context(caller.user, id).await?.in_community())
+    }
+
+    /// Checks that the caller is a member with `right`; [`Permissions::NONE`] asks only for membership.
+    pub(crate) async fn require(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        right: Permissions,
+        what: &str,
+    ) -> Result<MemberContext, Refusal> {
+        let context = self.context(caller.user, id).await?;
+        context.require(right, what).map(|()| context)
+    }
+
+    pub(crate) async fn rest_community(&self, community: &metadata::Community) -> Result<rest::Community, Refusal> {
+        Ok(rest_community_with(community, self.metadata_cache.community_member_count(community.id).await?))
+    }
+
+    /// Adds the caller's permissions. A failed read leaves them out, so that it cannot turn a finished change into an error.
+    pub(crate) async fn with_permissions(&self, caller: Caller, community: rest::Community) -> rest::Community {
+        let permissions = self.metadata_cache.permissions(caller.user, community.id).await.ok();
+        rest::Community { permissions, ..community }
+    }
+
+    /// Records a change that has already happened. A failure is logged, not returned, because the caller would
+    /// repeat the change.
+    pub(crate) async fn record_or_warn(&self, log: RoomId, by: UserId, body: EventBody) {
+        if let Err(refusal) = self.rooms.record(log, by, body, Vec::new()).await {
+            tracing::warn!(room.id = %log, %refusal, "a log does not tell of something that was done");
+        }
+    }
+
+    /// A community with the caller's permissions in it.
+    pub(crate) async fn community_for(&self, caller: Caller, id: CommunityId) -> Result<rest::Community, Refusal> {
+        let permissions = Some(self.permissions(caller, id).await?);
+        Ok(rest::Community { permissions, ..self.rest_community(&*self.metadata(id).await?).await? })
+    }
+
+    pub(crate) async fn room_metadata(
+        &self,
+        caller: Caller,
+        room: RoomId,
+    ) -> Result<(Arc<metadata::Room>, Permissions), Refusal> {
+        let access = self.metadata_cache.access(caller.user, room).await?;
+        if access.room.kind == RoomKind::Community {
+            return Err(Refusal::not_found("room"));
+        }
+        Ok((access.room, access.permissions))
+    }
+
+    pub(crate) async fn put_room_member(
+        &self,
+        by: UserId,
+        room: &metadata::Room,
+        user: UserId,
+    ) -> Result<(), Refusal> {
+        let effects = vec![Effect::PutRoomMember { room: room.id, user }];
+        self.rooms.record(room.id, by, EventBody::MemberJoined { user }, effects).await?;
+        self.invalidator.metadata_changed(vec![MetadataChange::RoomMember { room: room.id, user }]).await;
+        if let Some(community) = room.community {
+            self.push_without_sync(community, Who::Users(vec![user]), about_room(room.id, None)).await;
+        }
+        Ok(())
+    }
+
+    /// Checks that none of `others` has blocked `user`.
+    pub(crate) async fn check_not_blocked(&self, user: UserId, others: &[UserId]) -> Result<(), Refusal> {
+        if self.env.store.blockers(others, user).await.or_unavailable()?.is_empty() {
+            return Ok(());
+        }
+        Err(Refusal::new(ErrorCode::Forbidden, "somebody you have chosen does not accept conversations with you"))
+    }
+}
+
+pub(crate) fn rest_community_with(community: &metadata::Community, member_count: u64) -> rest::Community {
+    rest::Community {
+        id: community.id,
+        name: community.name.clone(),
+        description: community.description.clone(),
+        avatar: community.avatar.clone(),
+        owner: community.owner,
+        public: community.public,
+        created_at: community.created_at,
+        member_count,
+        permissions: None,
+    }
+}
+
+/// The metadata of a new room.
+pub(crate) fn new_room(env: &Env, community: CommunityId, name: String, kind: RoomKind) -> metadata::Room {
+    metadata::Room::new(RoomId::from_raw(env.next_id()), Some(community), kind, name, env.now())
+}

@@ -1,0 +1,99 @@
+//! Drops cached metadata that has changed.
+
+use std::{slice, sync::atomic::Ordering};
+
+use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
+
+use super::{MetadataCache, counted_cache::between_increments};
+
+impl MetadataCache {
+    /// Grows with every fact that is forgotten: while it stands still, what was read before still holds.
+    #[must_use]
+    pub fn version(&self) -> u64 {
+        self.version.load(Ordering::Acquire)
+    }
+
+    /// Grows with every forgotten fact that a user's permissions rest on, but not with the memberships of others.
+    #[must_use]
+    pub fn version_for(&self, user: UserId) -> u64 {
+        self.shared_version.load(Ordering::Acquire) + self.memberships.stamp(user)
+    }
+
+    /// Forgets every fact: some may have changed without this node being told.
+    pub fn forget_everything(&self) {
+        self.changed_for_all(|| {
+            self.rooms.forget_all();
+            self.communities.forget_all();
+            self.policies.forget_all();
+            self.blocks.forget_all();
+            self.users.forget_all();
+            self.lists.forget_all();
+            self.memberships.forget_all();
+            self.counts.forget_all();
+            self.participants.forget_all();
+        });
+    }
+
+    /// To be called after a room's metadata changed.
+    pub fn forget_room(&self, room: RoomId, community: Option<CommunityId>) {
+        self.changed_for_all(|| {
+            self.rooms.forget(room);
+            self.blocks.forget(room);
+            self.forget_members_of(room);
+            community.into_iter().for_each(|community| self.lists.forget(community));
+        });
+    }
+
+    /// To be called after a community's metadata changed.
+    pub fn forget_community(&self, community: CommunityId) {
+        self.changed_for_all(|| {
+            self.communities.forget(community);
+            self.policies.forget(community);
+            self.lists.forget(community);
+        });
+    }
+
+    /// To be called after an account changed.
+    pub fn forget_user(&self, user: UserId) {
+        self.changed(|| self.users.forget(user));
+    }
+
+    /// To be called after a membership of a community changed.
+    pub fn forget_member(&self, community: CommunityId, user: UserId) {
+        self.changed(|| {
+            self.memberships.forget(user);
+            self.counts.forget(community.log());
+        });
+    }
+
+    /// To be called after a membership of a room changed.
+    pub fn forget_room_member(&self, room: RoomId, user: UserId) {
+        self.changed(|| {
+            self.memberships.forget(user);
+            self.forget_members_of(room);
+        });
+    }
+
+    /// To be called after a membership of a community ended: forgets the user's memberships in its
+    /// private rooms too.
+    pub fn forget_rooms_of_member(&self, rooms: &[RoomId], user: UserId) {
+        self.changed(|| {
+            rooms.iter().for_each(|room| self.forget_members_of(*room));
+            self.memberships.forget(user);
+        });
+    }
+
+    fn forget_members_of(&self, room: RoomId) {
+        self.counts.forget(room);
+        self.participants.forget(room);
+    }
+
+    fn changed(&self, forget: impl FnOnce()) {
+        between_increments(slice::from_ref(&self.version), forget);
+    }
+
+    /// A change that may alter anybody's permissions.
+    fn changed_for_all(&self, forget: impl FnOnce()) {
+        self.changed(|| between_increments(slice::from_ref(&self.shared_version), forget));
+    }
+}

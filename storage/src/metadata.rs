@@ -1,0 +1,361 @@
+//! The metadata that a store keeps beside the log.
+//!
+//! Each has a constructor that takes the required fields and gives the others their defaults. Build a fact with it, as in
+//! `Room { private: true, ..Room::new(…) }`, so that a new field changes only this file and the stores.
+
+mod moderation;
+
+use hubbub_protocol::{
+    ids::{CommunityId, DeviceId, RoleId, RoomId, SessionId, UserId},
+    permissions::Permissions,
+    roles::Overwrite,
+    room::{Parent, RoomKind},
+    time::Timestamp,
+};
+use serde::{Deserialize, Serialize};
+
+pub use self::moderation::{Policy, Report, Sanction, SanctionKind};
+
+/// An account.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct User {
+    /// Its id.
+    pub id: UserId,
+    /// Its unique name, 3–32 of `a-z 0-9 _ . -`.
+    pub name: String,
+    /// Its display name.
+    pub display: String,
+    /// A mail address, if given.
+    pub email: Option<String>,
+    /// File id of a picture, if any.
+    pub avatar: Option<String>,
+    /// Whether it owns this installation and so may use `/v1/admin`.
+    pub owner: bool,
+    /// Whether it may no longer sign in.
+    pub disabled: bool,
+    /// Whether it was created for an author in an imported archive.
+    pub imported: bool,
+    /// Whether pages of published rooms leave its name out.
+    #[serde(default)]
+    pub unnamed_on_web: bool,
+    /// Whether it has chosen to look offline. Only [`crate::PreferenceStore::set_invisible`] changes it.
+    #[serde(default)]
+    pub invisible: bool,
+    /// Whether it is a bot or a webhook. This never changes.
+    #[serde(default)]
+    pub bot: bool,
+    /// For an imported person, the member who has claimed them. Only [`crate::Effect::PutClaim`] and its opposite
+    /// change it.
+    #[serde(default)]
+    pub claimed_by: Option<UserId>,
+    /// When it was created.
+    pub created_at: Timestamp,
+}
+
+impl User {
+    /// An ordinary account whose display name is its name.
+    #[must_use]
+    pub fn new(id: UserId, name: impl Into<String>, created_at: Timestamp) -> Self {
+        let name = name.into();
+        Self {
+            id,
+            display: name.clone(),
+            name,
+            email: None,
+            avatar: None,
+            owner: false,
+            disabled: false,
+            imported: false,
+            unnamed_on_web: false,
+            invisible: false,
+            bot: false,
+            claimed_by: None,
+            created_at,
+        }
+    }
+}
+
+/// One signed-in device.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Session {
+    /// The family's id, `sid` in access tokens.
+    pub id: DeviceId,
+    /// The user.
+    pub user: UserId,
+    /// The client's description of itself.
+    pub device: String,
+    /// SHA-256 of the current refresh token.
+    pub refresh_hash: [u8; 32],
+    /// SHA-256 of the previous refresh token, and when it was replaced.
+    pub previous: Option<([u8; 32], Timestamp)>,
+    /// When it began.
+    pub created_at: Timestamp,
+    /// When it was last refreshed.
+    pub used_at: Timestamp,
+    /// When its refresh token expires.
+    pub expires_at: Timestamp,
+    /// When it was signed out, if it was.
+    pub ended_at: Option<Timestamp>,
+    /// The address it was last signed in or refreshed from, if that is known.
+    pub address: Option<String>,
+    /// Whether it is a token created for a program, with its own expiry.
+    pub token: bool,
+}
+
+impl Session {
+    /// A session that has just begun, on an unnamed device.
+    #[must_use]
+    pub const fn new(
+        id: DeviceId,
+        user: UserId,
+        refresh_hash: [u8; 32],
+        created_at: Timestamp,
+        expires_at: Timestamp,
+    ) -> Self {
+        Self {
+            id,
+            user,
+            device: String::new(),
+            refresh_hash,
+            previous: None,
+            created_at,
+            used_at: created_at,
+            expires_at,
+            ended_at: None,
+            address: None,
+            token: false,
+        }
+    }
+}
+
+/// A community.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Community {
+    /// Its id; its own log has the same number.
+    pub id: CommunityId,
+    /// Its name.
+    pub name: String,
+    /// A short description.
+    pub description: String,
+    /// The file id of its picture, if it has one.
+    #[serde(default)]
+    pub avatar: Option<String>,
+    /// Who owns it.
+    pub owner: UserId,
+    /// Whether anyone may join without an invite.
+    pub public: bool,
+    /// The permissions of the role of everyone.
+    pub member_permissions: Permissions,
+    /// When it was created.
+    pub created_at: Timestamp,
+}
+
+impl Community {
+    /// An invite-only community whose members have the default permissions.
+    #[must_use]
+    pub fn new(id: CommunityId, name: impl Into<String>, owner: UserId, created_at: Timestamp) -> Self {
+        Self {
+            id,
+            name: name.into(),
+            description: String::new(),
+            avatar: None,
+            owner,
+            public: false,
+            member_permissions: Permissions::MEMBER,
+            created_at,
+        }
+    }
+}
+
+/// A membership of a community.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Member {
+    /// The community.
+    pub community: CommunityId,
+    /// The user.
+    pub user: UserId,
+    /// Personal permissions, in addition to those of roles.
+    pub extra_permissions: Permissions,
+    /// When the user joined.
+    pub joined_at: Timestamp,
+    /// The end of a timeout. Until then the member may only read.
+    #[serde(default)]
+    pub timed_out_until: Option<Timestamp>,
+    /// The member's roles, sorted, without that of everyone.
+    #[serde(default)]
+    pub roles: Vec<RoleId>,
+    /// The code of the invite that the user joined with.
+    #[serde(default)]
+    pub invite: Option<String>,
+    /// Whether the community had rules when the user joined, which the user has not accepted yet.
+    #[serde(default)]
+    pub rules_pending: bool,
+    /// Whether the account has a second factor. It follows from its credentials, and is ignored when a member is written.
+    #[serde(skip)]
+    pub has_second_factor: bool,
+}
+
+impl Member {
+    /// A member with the community's default permissions.
+    #[must_use]
+    pub const fn new(community: CommunityId, user: UserId, joined_at: Timestamp) -> Self {
+        Self {
+            community,
+            user,
+            extra_permissions: Permissions::NONE,
+            joined_at,
+            timed_out_until: None,
+            roles: Vec::new(),
+            invite: None,
+            rules_pending: false,
+            has_second_factor: false,
+        }
+    }
+}
+
+/// A room.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Room {
+    /// Its id.
+    pub id: RoomId,
+    /// The community it belongs to; none for conversations.
+    pub community: Option<CommunityId>,
+    /// What it is for.
+    pub kind: RoomKind,
+    /// Its name.
+    pub name: String,
+    /// Its topic.
+    pub topic: String,
+    /// Whether only its own members see it.
+    pub private: bool,
+    /// For a thread, the message it was started from.
+    pub parent: Option<Parent>,
+    /// The category it is listed under.
+    pub category: Option<String>,
+    /// Its place in the list.
+    pub position: i64,
+    /// Seconds between two sends of one member; 0 for none.
+    pub slow_mode_s: u32,
+    /// Whether it is closed to new messages.
+    pub archived: bool,
+    /// Whether its community's owner lets anyone read it on the web.
+    #[serde(default)]
+    pub published: bool,
+    /// Its overwrites, sorted by id. A thread has none and uses its parent's.
+    #[serde(default)]
+    pub overwrites: Vec<Overwrite>,
+    /// Of a forum, the tags that it offers; of a post, those that it has.
+    #[serde(default)]
+    pub tags: Vec<String>,
+    /// Whether a forum's posts need a tag.
+    #[serde(default)]
+    pub require_tag: bool,
+    /// Whether only those who manage threads may write in this thread.
+    #[serde(default)]
+    pub locked: bool,
+    /// Whether this thread's question has been answered.
+    #[serde(default)]
+    pub solved: bool,
+    /// Seconds without a message after which its threads are listed as archived; 0 for never.
+    #[serde(default)]
+    pub auto_archive_s: Option<u32>,
+    /// Whether links in its messages, and in those of its threads, get previews.
+    #[serde(default)]
+    pub link_previews: bool,
+    /// When it was created.
+    pub created_at: Timestamp,
+}
+
+impl Room {
+    /// A room with default settings, which all members of its community can see.
+    #[must_use]
+    pub fn new(
+        id: RoomId,
+        community: Option<CommunityId>,
+        kind: RoomKind,
+        name: impl Into<String>,
+        created_at: Timestamp,
+    ) -> Self {
+        Self {
+            id,
+            community,
+            kind,
+            name: name.into(),
+            topic: String::new(),
+            private: false,
+            parent: None,
+            category: None,
+            position: 0,
+            slow_mode_s: 0,
+            archived: false,
+            published: false,
+            overwrites: Vec::new(),
+            tags: Vec::new(),
+            require_tag: false,
+            locked: false,
+            solved: false,
+            auto_archive_s: None,
+            link_previews: false,
+            created_at,
+        }
+    }
+
+    /// Whether the room has members of its own, rather than those of its community.
+    #[must_use]
+    pub const fn own_membership(&self) -> bool {
+        self.private || matches!(self.kind, RoomKind::Dm | RoomKind::Group)
+    }
+}
+
+/// An invite to a community.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Invite {
+    /// The code to share.
+    pub code: String,
+    /// The community it invites to.
+    pub community: CommunityId,
+    /// Who created it.
+    pub by: UserId,
+    /// How many times it may be used; none for no limit.
+    pub max_uses: Option<u32>,
+    /// How many times it has been used.
+    pub uses: u32,
+    /// When it expires, if ever.
+    pub expires_at: Option<Timestamp>,
+    /// The roles that it gives, sorted.
+    #[serde(default)]
+    pub roles: Vec<RoleId>,
+    /// When it was created.
+    pub created_at: Timestamp,
+}
+
+impl Invite {
+    /// An unused invite without limit or expiry.
+    #[must_use]
+    pub fn new(code: impl Into<String>, community: CommunityId, by: UserId, created_at: Timestamp) -> Self {
+        Self {
+            code: code.into(),
+            community,
+            by,
+            max_uses: None,
+            uses: 0,
+            expires_at: None,
+            roles: Vec::new(),
+            created_at,
+        }
+    }
+}
+
+/// The state that a client session needs to resume after its node is gone. Written asynchronously, about once a
+/// second.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ResumeState {
+    /// The session.
+    pub session: SessionId,
+    /// The user.
+    pub user: UserId,
+    /// Subscriptions and modes, in the session's own encoding.
+    pub state: Vec<u8>,
+    /// When it was written.
+    pub saved_at: Timestamp,
+}
