@@ -228,7 +228,7 @@ impl Hub {
         self.parts.notifier.push(users, push, None);
     }
 
-    /// Call after changing metadata in the store. Invalidates them on every node and notifies users of rooms that are
+    /// Call after changing metadata in the store. Invalidates it on every node and notifies users of rooms that are
     /// new to them. Returns once the old metadata is no longer in use.
     pub async fn changed(&self, metadata: Vec<MetadataChange>) {
         self.parts.invalidator.metadata_changed(metadata.clone()).await;

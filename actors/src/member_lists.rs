@@ -121,7 +121,7 @@ impl MemberLists {
         found.into_iter().map(|(session, watcher)| (*session, watcher.room)).collect()
     }
 
-    /// Takes note of who came or went, as changed metadata say.
+    /// Takes note of who came or went, according to changed metadata.
     pub(crate) fn metadata_changed(&self, metadata: &[MetadataChange]) {
         for changed_item in metadata {
             match changed_item {

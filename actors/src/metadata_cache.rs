@@ -2,7 +2,7 @@
 //!
 //! # Invariants
 //!
-//! * A call that starts after `forget_…` has returned never sees the old fact: a value read from the store before
+//! * A call that starts after `forget_…` has returned never sees the old value: a value read from the store before
 //!   the change is not cached after it.
 //! * [`MetadataCache::current_permissions`] returns the current permissions, never those from a membership that has
 //!   ended: the version is incremented before a permission is removed.

@@ -15,7 +15,7 @@
 //!
 //! # Invariants
 //!
-//! * Nothing here is needed for the truth: the log and the metadata is in the store, and whoever missed a message of
+//! * Nothing here is needed for the truth: the log and the metadata are in the store, and whoever missed a message of
 //!   another node's reads them there.
 
 pub(crate) mod first_markers;

@@ -33,7 +33,7 @@ use hubbub_storage::metadata::{Community, Member, Policy, Room};
 
 pub use self::explain::{explain_conversation, explain_lock};
 
-/// The metadata that decide a user's permissions in a community, at one moment.
+/// The metadata that decides a user's permissions in a community, at one moment.
 #[derive(Debug, Clone)]
 pub struct MemberContext {
     /// The community.
@@ -139,7 +139,7 @@ impl MemberContext {
         (member.roles.is_empty() && Some(member.joined_at) > self.policy.raid_mode.joined_after).then_some(until)
     }
 
-    /// Until when the member may only read. At that time the permissions change although no fact does.
+    /// Until when the member may only read. At that time the permissions change although no metadata does.
     #[must_use]
     pub fn restricted_until(&self) -> Option<Timestamp> {
         self.timed_out_until().max(self.newcomer_until())

@@ -13,7 +13,7 @@
 //! * The answer to `subscribe` goes ahead of the first event, and events from the log ahead of live
 //!   ones.
 //! * After [`RelayMessage::Revoke`] is answered, nothing more reaches that user from here: a follower
-//!   is judged when it arrives, and whoever takes a right away changes the metadata before it revokes.
+//!   is judged when it arrives, and whoever takes a permission away changes the metadata before it revokes.
 //! * The event that tells of a member's removal is the last of the room that reaches the member.
 
 mod delivery;

@@ -76,7 +76,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "new messages cannot be searched for on {{ $labels.instance }}"
-          remedy: "`hubbub doctor` says why; make room if the disk is full"
+          remedy: "`hubbub doctor` says why; free up space if the disk is full"
       - alert: HubbubNoLeader
         expr: min by (job) (hubbub_raft_leader_known) == 0
         for: 1m

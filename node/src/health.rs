@@ -147,7 +147,7 @@ async fn run_check(disk: Disk, store: Option<Arc<dyn Store>>) -> Findings {
         if let Err(error) = write {
             let why = match error.diagnosis() {
                 Some(trouble) => trouble.to_string(),
-                None => format!("make room if the disk is full ({})", root(&error)),
+                None => format!("free up space if the disk is full ({})", root(&error)),
             };
             found.reasons.push(format!("the store cannot write, and sends are refused until it can: {why}"));
         }

@@ -33,7 +33,7 @@ pub enum StoreError {
         /// Why not.
         source: Cause,
     },
-    /// A fact collides with one that is there.
+    /// A row collides with an existing one.
     #[error("{what} is taken")]
     Taken {
         /// What is.

@@ -1,6 +1,6 @@
 //! The metadata that a store keeps beside the log.
 //!
-//! Each has a constructor that takes the required fields and gives the others their defaults. Build a fact with it, as in
+//! Each has a constructor that takes the required fields and gives the others their defaults. Build a row with it, as in
 //! `Room { private: true, ..Room::new(…) }`, so that a new field changes only this file and the stores.
 
 mod moderation;

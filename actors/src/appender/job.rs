@@ -28,7 +28,7 @@ pub struct Append {
     pub failed: Arc<AtomicBool>,
     /// The events with their pushes, in seq order.
     pub events: Vec<(Event, Arc<Frame>)>,
-    /// Metadata that commit with them.
+    /// Metadata that commits with them.
     pub effects: Vec<Effect>,
     /// Whether their batch may linger for more appends.
     pub may_linger: bool,

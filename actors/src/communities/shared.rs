@@ -73,7 +73,7 @@ impl Shared {
         self.metadata_cache.community(id).await?.ok_or_else(|| Refusal::not_found("community"))
     }
 
-    /// The metadata that decide a member's permissions. Others get `not_found`, unless the community is public.
+    /// The metadata that decides a member's permissions. Others get `not_found`, unless the community is public.
     pub(crate) async fn context(&self, user: UserId, id: CommunityId) -> Result<MemberContext, Refusal> {
         let context = self.metadata_cache.context(user, id).await?;
         context

@@ -40,7 +40,7 @@ struct Entry {
 pub(crate) struct Rosters {
     store: Arc<dyn Store>,
     entries: Mutex<BoundedCache<CommunityId, Arc<Entry>>>,
-    /// The communities that may have an entry, to find them when a fact names only the user.
+    /// The communities that may have an entry, to find them when a change names only the user.
     known: Mutex<BTreeSet<CommunityId>>,
 }
 

@@ -27,7 +27,7 @@ pub struct Access {
     /// The automod rules that the user's texts must pass, if there are any.
     pub screening: Option<Arc<Screening>>,
     version: u64,
-    /// When the permissions change even if no fact does.
+    /// When the permissions change even if no metadata does.
     expires_at: Option<Timestamp>,
 }
 
@@ -37,7 +37,7 @@ impl Access {
     }
 }
 
-/// A room of a community, with the metadata that decide about a user's access to it.
+/// A room of a community, with the metadata that decides a user's access to it.
 struct CommunityRoom {
     room: Arc<Room>,
     /// The room itself or, for a thread, its parent.
@@ -89,7 +89,7 @@ impl MetadataCache {
         MemberContext { community, policy: policy.policy.clone(), user, member, now: self.clock.now() }
     }
 
-    /// The metadata that decide a user's permissions in a community; `None` if there is no such community.
+    /// The metadata that decides a user's permissions in a community; `None` if there is no such community.
     ///
     /// # Errors
     /// `unavailable`.
@@ -153,7 +153,7 @@ impl MetadataCache {
     }
 
     /// The current state of `access`, without waiting. Returns `None` if it must be reloaded: the user has lost
-    /// the room, or a fact has changed and is not cached yet.
+    /// the room, or metadata has changed and is not cached yet.
     #[must_use]
     pub fn current<'a>(&self, access: &'a Access, user: UserId) -> Option<Cow<'a, Access>> {
         let version = self.version_for(user);

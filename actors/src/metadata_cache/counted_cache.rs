@@ -99,12 +99,12 @@ impl<K: Key, V: Clone + Send + Sync + 'static> CountedCache<K, V> {
         between_increments(&self.stamps, || self.cache.invalidate_all());
     }
 
-    /// Looks up a fact without counting.
+    /// Looks up an entry without counting.
     pub(super) fn get(&self, key: &K) -> Option<V> {
         self.cache.get(key)
     }
 
-    /// Looks up a fact and counts the hit or miss.
+    /// Looks up an entry and counts the hit or miss.
     pub(super) fn find(&self, key: &K) -> Option<V> {
         let found = self.cache.get(key);
         let count = if found.is_some() { &self.hits } else { &self.misses };
@@ -123,7 +123,7 @@ impl<K: Key, V: Clone + Send + Sync + 'static> CountedCache<K, V> {
     }
 }
 
-/// Increments counters before `forget`, and again after it, so that a reader who got the old fact in between detects
+/// Increments counters before `forget`, and again after it, so that a reader who got the old value in between detects
 /// that it is stale.
 pub(super) fn between_increments(counters: &[AtomicU64], forget: impl FnOnce()) {
     let increment = || counters.iter().for_each(|counter| _ = counter.fetch_add(1, Ordering::AcqRel));

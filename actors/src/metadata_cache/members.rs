@@ -33,7 +33,7 @@ impl MetadataCache {
         self.count(id.log(), || self.reads.community_counts.get(id)).await
     }
 
-    /// Unlike a fact, a count that changed while it was read is returned: in a rush of joins it always has.
+    /// Unlike other metadata, a count that changed while it was read is returned: in a rush of joins it always has.
     async fn count<F>(&self, key: RoomId, read: impl FnOnce() -> F + Send) -> Result<u64, Refusal>
     where
         F: Future<Output = Result<Option<u64>, BatchLoadError>> + Send,

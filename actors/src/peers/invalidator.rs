@@ -1,7 +1,7 @@
 //! Makes every node forget changed metadata and enforce lost permissions, before the change is answered.
 //!
 //! A node that a change cannot be told to is gone, or cut off. One that is cut off finds its links broken within 4 s,
-//! and from then on believes no fact for longer than [`DISTRUST_EVERY`]: it forgets all it knows and checks its
+//! and from then on trusts no cached entry for longer than [`DISTRUST_EVERY`]: it forgets all it knows and checks its
 //! followers again, until every link stands again, and twice more. So no right outlives its end by more than 6 s.
 //!
 //! A process that was stopped for a moment finds its links whole, and may have been taken for dead meanwhile. It does the same
@@ -84,7 +84,7 @@ impl Default for Checks {
 }
 
 impl Invalidator {
-    /// Forgets metadata that has changed, here and on every other node; returns once nobody acts on the old ones.
+    /// Forgets metadata that has changed, here and on every other node; returns once nobody acts on the old values.
     pub async fn metadata_changed(&self, metadata: Vec<MetadataChange>) {
         self.forget(&metadata);
         self.peers.request_all::<Ack>(&MetadataChanged { metadata }).await;
@@ -122,7 +122,7 @@ impl Invalidator {
         self.syncer.everything_changed();
     }
 
-    /// Checks the followers of a relay by metadata read now, and takes those out that have lost the right; `then` tells
+    /// Checks the followers of a relay by metadata read now, and takes those out that have lost the permission; `then` tells
     /// the relay of a newer seq in the log.
     pub(crate) async fn check_followers(
         self: Arc<Self>,
@@ -165,7 +165,7 @@ impl Invalidator {
         self.reachability.link_changed(&self.peers.live());
     }
 
-    /// While any member that is not down cannot be reached, and for a while after: forgets every fact again and again.
+    /// While any member that is not down cannot be reached, and for a while after: drops every cached entry repeatedly.
     pub(crate) async fn run(self: Arc<Self>) {
         let mut has_distrusted = false;
         loop {

@@ -95,7 +95,7 @@ messages! {
         /// The seq.
         head: Seq,
     }
-    /// To every node: this metadata has changed. Answered by [`Ack`] once they are forgotten.
+    /// To every node: this metadata has changed. Answered by [`Ack`] once it is invalidated.
     107 MetadataChanged {
         /// The metadata.
         metadata: Vec<MetadataChange>,
@@ -335,7 +335,7 @@ pub enum Who {
     Holders(u64),
 }
 
-/// A fact that has changed in the store. New variants go to the end.
+/// Which metadata has changed in the store. New variants go to the end.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MetadataChange {
     /// A room's metadata, and the list of its community's rooms.

@@ -5,7 +5,7 @@
 //!
 //! * A hint is never what a session is restored from: that is with the node that has the session, or in the store. A
 //!   hint that is old names rooms whose metadata is read in vain, or not early.
-//! * The metadata themselves come from the store, and permissions are judged by them.
+//! * The metadata itself comes from the store, and permissions are checked against it.
 
 use std::collections::HashMap;
 

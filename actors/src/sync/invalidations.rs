@@ -1,4 +1,4 @@
-//! Tells whether a fact has changed while views were being built from it.
+//! Tells whether metadata has changed while views were being built from it.
 
 /// Ids share so many places: 64 KiB. Two ids in one place cost a needless second attempt.
 const PLACES: usize = 8_192;

@@ -28,7 +28,7 @@ use crate::{
     heads::table::Activity,
 };
 
-/// How often `sync` builds views while their metadata keep changing, before it answers `busy`.
+/// How often `sync` builds views while their metadata keeps changing, before it answers `busy`.
 const TRIES_MAX: usize = 20;
 /// Followers whose metadata is read together.
 const REFRESHED_AT_ONCE: usize = 256;

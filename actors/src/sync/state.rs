@@ -1,4 +1,4 @@
-//! What the tasks of [`super::Syncer`] share, and how changed metadata make followers stale.
+//! What the tasks of [`super::Syncer`] share, and how changed metadata makes followers stale.
 
 use std::{
     collections::{HashMap, HashSet},

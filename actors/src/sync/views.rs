@@ -32,7 +32,7 @@ const REMEMBERED_ROOMS_MAX: u64 = 200_000;
 pub(super) struct UserViews {
     /// One for each community, then the conversations.
     pub(super) views: Vec<Arc<View>>,
-    /// When a permission changes although no fact does.
+    /// When a permission changes although no metadata does.
     pub(super) expires_at: Option<Timestamp>,
 }
 

@@ -228,7 +228,7 @@ async fn remove_member(
     get, path = "/v1/rooms/{r}/permissions/{user}/explain", tag = "rooms",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
-        (status = 200, description = "The rights and where they come from", body = rest::Explained),
+        (status = 200, description = "The permissions and where they come from", body = rest::Explained),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
     )

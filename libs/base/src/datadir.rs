@@ -102,7 +102,7 @@ fn in_use(path: &Path, lock: &mut File) -> Failure {
 fn unwritable(path: &Path, error: &io::Error) -> Failure {
     let path = path.display();
     Failure::Failed(match error.kind() {
-        io::ErrorKind::StorageFull => format!("the disk of {path} is full: make room and start again"),
+        io::ErrorKind::StorageFull => format!("the disk of {path} is full: free up space and start again"),
         io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem => {
             format!("cannot write to the data directory {path}: make it writable for this user ({error})")
         }

@@ -46,7 +46,7 @@ impl Disk {
         let free_bytes = free_bytes(&self.path)?;
         (free_bytes < self.space_min_bytes).then(|| {
             format!(
-                "the disk of {} has {} left, less than `store.space_min` ({}): make room",
+                "the disk of {} has {} left, less than `store.space_min` ({}): free up space",
                 self.path.display(),
                 units::of_size(free_bytes),
                 units::of_size(self.space_min_bytes),

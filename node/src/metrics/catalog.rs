@@ -143,12 +143,12 @@ catalog! {
         USER_LOCKS_HELD: Gauge "hubbub_gates_held", "locks of users held by those who change memberships, of 256";
         ACTORS_FAILED: Counter "hubbub_actors_failed_total", "actors that failed; look at the log when it rises";
         ACTORS_PASSIVATED: Counter "hubbub_actors_passivated_total", "sessions and rooms that left memory to make place; while it rises, the node holds as many actors as it may";
-        CACHE_HITS: Counter "hubbub_cache_hits_total" ["cache"] up to CACHES.len(), "facts asked for that were in memory";
-        CACHE_MISSES: Counter "hubbub_cache_misses_total" ["cache"] up to CACHES.len(), "facts asked for that had to be read from the store";
-        CACHE_ENTRIES: Gauge "hubbub_cache_entries" ["cache"] up to CACHES.len(), "facts in memory";
+        CACHE_HITS: Counter "hubbub_cache_hits_total" ["cache"] up to CACHES.len(), "metadata lookups served from memory";
+        CACHE_MISSES: Counter "hubbub_cache_misses_total" ["cache"] up to CACHES.len(), "metadata lookups that read the store";
+        CACHE_ENTRIES: Gauge "hubbub_cache_entries" ["cache"] up to CACHES.len(), "metadata entries in memory";
     }
     "Store" {
-        STORE_CONNECTIONS: Gauge "hubbub_store_connections" ["pool"] up to POOLS, "connections to PostgreSQL open, by what they are for: `lanes` append, `readers` read, `writers` write facts; none of these show for the embedded store";
+        STORE_CONNECTIONS: Gauge "hubbub_store_connections" ["pool"] up to POOLS, "connections to PostgreSQL open, by what they are for: `lanes` append, `readers` read, `writers` write metadata; none of these show for the embedded store";
         STORE_CONNECTIONS_MAX: Gauge "hubbub_store_connections_max" ["pool"] up to POOLS, "connections that may be open: `store.lanes`, `store.readers`, `store.writers`";
         STORE_CONNECTIONS_IDLE: Gauge "hubbub_store_connections_idle" ["pool"] up to POOLS, "connections open and not at work";
         STORE_CONNECTIONS_LOST: Counter "hubbub_store_connections_lost_total" ["pool"] up to POOLS, "connections that failed or got no answer in time; a restart of the server costs some, a network that drops them costs more each hour";
@@ -196,7 +196,7 @@ catalog! {
         RAFT_TERM: Gauge "hubbub_raft_term", "term; it grows when a leader is elected, so a change every minute is a fault";
         RAFT_LEADER: Gauge "hubbub_raft_leader", "1 on the node that leads";
         RAFT_LEADER_KNOWN: Gauge "hubbub_raft_leader_known", "1 while this node knows who leads";
-        RAFT_LAG: Gauge "hubbub_raft_lag_entries", "entries of the log here that have not made facts here yet";
+        RAFT_LAG: Gauge "hubbub_raft_lag_entries", "Raft log entries that this node has not applied yet";
         RAFT_PROPOSALS: Counter "hubbub_raft_proposals_total", "changes of the cluster proposed by this node";
         RAFT_PROPOSALS_FAILED: Counter "hubbub_raft_proposals_failed_total", "those of them that nobody confirmed in time";
         PEER_LINKED: Gauge "hubbub_peer_linked" ["peer"] up to PEERS_MAX, "1 while there is a link to that node";

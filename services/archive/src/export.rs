@@ -65,7 +65,7 @@ const CHUNK_BYTES: usize = 64 * 1024;
 pub const CHUNKS_AHEAD: usize = 16;
 
 fn disk_refusal(error: &std::io::Error) -> Refusal {
-    Refusal::new(ErrorCode::Unavailable, format!("cannot sort the archive: {error}: make room on the disk"))
+    Refusal::new(ErrorCode::Unavailable, format!("cannot sort the archive: {error}: free up disk space"))
 }
 
 impl Exporter {

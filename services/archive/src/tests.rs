@@ -151,7 +151,7 @@ fn title(thread: &str, room: &str, title: &str) -> Vec<u8> {
 
 /// The folder of real archives: `$HUBBUB_CORPORA`, or next to the repository.
 fn corpora() -> Option<PathBuf> {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
+    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data");
     let folder = std::env::var_os("HUBBUB_CORPORA").map_or(beside, PathBuf::from).join("chat");
     folder.is_dir().then_some(folder)
 }

@@ -124,7 +124,7 @@ fn in_use() -> Refusal {
 fn disk_refusal(error: io::Error) -> Refusal {
     Refusal::new(
         ErrorCode::Unavailable,
-        format!("cannot keep the upload ({error}): make room on the disk, and go on"),
+        format!("cannot keep the upload ({error}): free up disk space, and continue"),
     )
 }
 
@@ -180,7 +180,7 @@ impl UploadedExport {
             let (free, needed) = (units::of_size(free), units::of_size(needed));
             return Err(Refusal::new(
                 ErrorCode::TooLarge,
-                format!("this import needs {needed} on the node's disk, which has {free}: make room there"),
+                format!("this import needs {needed} on the node's disk, which has {free}: free up space there"),
             ));
         }
         *file = Some(tempfile::Builder::new().prefix(PREFIX).tempfile_in(&self.folder).map_err(disk_refusal)?);

@@ -65,7 +65,7 @@ pub async fn embedded(data: &DataDir, schemas: Schemas, keep_copy: bool) -> Resu
     if let Some(copy) = &copy {
         write_copy(&file, copy).await.map_err(|why| {
             Failure::Failed(format!(
-                "{why}; the store is unchanged: make room for a copy of it, or make a backup on another disk and run \
+                "{why}; the store is unchanged: free up space for a copy of it, or make a backup on another disk and run \
                  `hubbub store upgrade --no-copy`"
             ))
         })?;

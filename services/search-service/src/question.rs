@@ -70,7 +70,9 @@ impl Question {
             further.push((field, parsed.map_err(|error| refused(field, error))?));
         }
         let written = written(asked);
-        let other = || Refusal::field("cursor", "`cursor` is of another search, or damaged: begin without it");
+        let other = || {
+            Refusal::field("cursor", "`cursor` belongs to another search, or is damaged: search again without it")
+        };
         let after = filled(asked.cursor.as_ref());
         let after = after.map(|cursor| Cursor::decode(cursor, &written).ok_or_else(other)).transpose()?;
         let community = filled(asked.community.as_ref()).map(str::parse::<CommunityId>).transpose();

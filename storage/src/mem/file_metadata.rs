@@ -1,4 +1,4 @@
-//! Files and their uses in memory, and how effects change them.
+//! Files and their uses in memory, and how effects change it.
 
 use std::collections::{BTreeMap, BTreeSet};
 

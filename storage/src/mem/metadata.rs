@@ -1,4 +1,4 @@
-//! The metadata in memory, and how effects change them.
+//! The metadata in memory, and how effects change it.
 //!
 //! All effects are checked before the first is applied, and applying cannot fail, so either all apply or none do.
 

@@ -32,7 +32,7 @@ fn sentence(error: &sqlx::Error) -> Option<&'static str> {
             "the database is read-only, as a standby is: set `store.url` to the primary server, or its \
              `default_transaction_read_only` to off"
         }
-        (DISK_FULL, _) => "the disk of the database is full: make room on its server",
+        (DISK_FULL, _) => "the disk of the database is full: free up space on its server",
         ("53300", _) => {
             "the database has no connection left: raise the server's max_connections, or lower `store.lanes`, \
              `store.readers` and `store.writers`"
@@ -45,7 +45,7 @@ fn sentence(error: &sqlx::Error) -> Option<&'static str> {
             "the database's certificate is not believed: see `sslrootcert` in `store.url`"
         }
         ("", sqlx::Error::Io(error)) if awaits_standby(error) => AWAITS_STANDBY,
-        ("", sqlx::Error::Io(_)) => "the database cannot be reached: start it, or mend the way to it",
+        ("", sqlx::Error::Io(_)) => "the database cannot be reached: start it, or check the network to it",
         _ => return None,
     })
 }

@@ -116,7 +116,7 @@ pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
             "the user {user} may not make tables in {url}: make it the database's owner, or grant it CREATE on \
              the schema"
         ),
-        (DISK_FULL, _) => format!("the disk of {url} is full: make room on the server and start again"),
+        (DISK_FULL, _) => format!("the disk of {url} is full: free up space on the server and start again"),
         ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::InvalidData => not_believed(url, error),
         ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::NotFound => format!(
             "cannot speak TLS with {url}: a file that `store.url` names in `sslrootcert`, `sslcert` or `sslkey` is \

@@ -213,7 +213,7 @@ pub(crate) fn open_failed(file: &Path, error: &sqlx::Error) -> StoreError {
             return StoreError::Damaged(sentence);
         }
         Some(8 | 14) => format!("cannot write {file}: make the directory writable for this user ({error})"),
-        Some(13) => format!("the disk of {file} is full: make room and start again"),
+        Some(13) => format!("the disk of {file} is full: free up space and start again"),
         _ if is_busy(error) => format!("{file} is in use by another process: stop that one first"),
         _ => format!("cannot open {file}: {error}"),
     })

@@ -358,7 +358,7 @@ fn a_disk_that_takes_no_backup_is_told_with_the_remedy() {
     let Some(mount) = Mount::tmpfs(folder.path(), "size=8k") else { return };
     fs::write(mount.path.join("ballast"), [0; 8 * 1024]).expect("there is so much room");
     let (code, said) = refused(&data, &["backup", "create", text(&mount.path)]);
-    assert!(code == 1 && said.contains("is full: make room"), "{code} {said}");
+    assert!(code == 1 && said.contains("is full: free up space"), "{code} {said}");
     assert_eq!(names(&mount.path), ["ballast"]);
     mount.again("ro");
     let (code, said) = refused(&data, &["backup", "create", text(&mount.path)]);

@@ -62,7 +62,7 @@ async fn survives_a_full_disk(node: Node, make_room: impl FnOnce()) {
     }
     let (head, body) = get(node.admin(), "/readyz", "");
     assert!(head.starts_with("HTTP/1.1 503"), "{head} {body}");
-    assert!(body.contains("make room"), "{body}");
+    assert!(body.contains("free up space"), "{body}");
     let newest = person.rest.history(room, "limit=1").await.expect("reading goes on");
     assert_eq!(newest.messages.len(), 1);
     make_room();
@@ -138,7 +138,7 @@ fn an_import_that_fills_the_disk_names_the_remedy_and_continues_when_there_is_ro
 
     let stopped = import();
     let said = [stopped.stdout, stopped.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).concat();
-    assert!(stopped.status.code() == Some(1) && said.contains("make room if its disk is full"), "{said}");
+    assert!(stopped.status.code() == Some(1) && said.contains("free up space if its disk is full"), "{said}");
     mount.again("size=64m");
     let counts = || {
         let done: Value = serde_json::from_slice(&import().stdout).expect("a report");
@@ -156,7 +156,7 @@ fn a_disk_that_is_full_at_the_start_is_told_with_the_remedy() {
     fs::write(mount.path.join("ballast"), vec![0; 60 * 1024]).expect("there is so much room");
     let (exit, said) = not_served(&mount.path.join("data"));
     assert_eq!(exit, Some(1), "{said}");
-    assert!(said.contains("is full: make room and start again"), "{said}");
+    assert!(said.contains("is full: free up space and start again"), "{said}");
 }
 
 #[test]

@@ -198,7 +198,7 @@ async fn a_database_whose_disk_is_full_loses_nothing_says_so_and_goes_on_when_th
     }
     let ballast = ballast(&mount.path);
     diary.sends_until_refused(&text, 3, 50);
-    says_what_to_do(&node, "the disk of the database is full: make room on its server").await;
+    says_what_to_do(&node, "the disk of the database is full: free up space on its server").await;
     fs::remove_file(ballast).expect("our own file");
     all_is_well(node, &url, diary, &text).await;
 }
@@ -224,7 +224,7 @@ async fn a_database_whose_journal_finds_no_room_loses_nothing_and_goes_on_when_i
     let ballast = ballast(&mount.path);
     server.sql("SELECT pg_switch_wal()");
     diary.sends_until_refused(&text, 3, 10_000);
-    says_what_to_do(&node, "the database cannot be reached: start it, or mend the way to it").await;
+    says_what_to_do(&node, "the database cannot be reached: start it, or check the network to it").await;
     let said = fs::read_to_string(server.place().join("data/server.log")).expect("the server's log");
     assert!(said.contains("No space left on device"), "{said}");
     fs::remove_file(ballast).expect("our own file");
@@ -250,7 +250,7 @@ async fn a_database_whose_files_may_not_grow_loses_nothing_says_so_and_goes_on_w
     };
     limit(&FILE_BYTES_MAX.to_string());
     diary.sends_until_refused(&text, 3, FILE_BYTES_MAX / LONG + 100);
-    says_what_to_do(&node, "make room").await;
+    says_what_to_do(&node, "free up space").await;
     limit("unlimited");
     all_is_well(node, &url, diary, &text).await;
 }

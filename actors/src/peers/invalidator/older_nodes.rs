@@ -56,7 +56,7 @@ impl Invalidator {
             }
             tokio::time::sleep(PAUSE).await;
         }
-        tracing::error!("nodes of an earlier release were not told of lost rights: upgrade them now");
+        tracing::error!("nodes of an earlier release were not told of lost permissions: upgrade them now");
         None
     }
 

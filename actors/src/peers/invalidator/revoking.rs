@@ -5,7 +5,7 @@
 //!
 //! # Invariants
 //!
-//! * Metadata is forgotten first. Whoever subscribes during a recheck is judged by the new ones, by the relay.
+//! * Metadata is forgotten first. Whoever subscribes during a recheck is judged by the new metadata, by the relay.
 //! * Every room in the scope that a user cannot see is revoked, not only those that this change has hidden: of two
 //!   concurrent changes, each could otherwise leave a room to the other.
 //! * A user whose permissions cannot be read loses the room.
@@ -143,7 +143,7 @@ impl Invalidator {
         outsiders
     }
 
-    /// Removes `users` from the `rooms` of a deleted community on every node. No metadata is left to recheck them by.
+    /// Removes `users` from the `rooms` of a deleted community on every node. No metadata is left to recheck them against.
     pub(crate) async fn community_deleted(&self, id: CommunityId, users: Vec<UserId>, rooms: Vec<RoomId>) {
         let revoke = Revoke { users, rooms, community: Some(id) };
         let (_, _) = tokio::join!(self.revoke_here(&revoke), self.peers.request_all::<Ack>(&revoke));

@@ -13,7 +13,7 @@ use hubbub_app::state::App;
 use hubbub_base::net::proxies::OverHttps;
 use hubbub_identity::oidc::{
     Outcome, SvixHeaders,
-    flow::{FLOW_LIFE, Purpose},
+    flow::{Callback, FLOW_LIFE, Purpose},
 };
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -184,7 +184,8 @@ async fn provider_callback(
     let ticket = cookies::cookie(&parts.headers, &cookie_name(&state)).unwrap_or_default();
     let ended = match query.code.filter(|_| query.error.is_none()) {
         Some(code) => {
-            Box::pin(app.oidc.finish(&provider, ticket, [&state, &code], device(&parts.headers, peer))).await
+            let callback = Callback { state: &state, code: &code };
+            Box::pin(app.oidc.finish(&provider, ticket, callback, device(&parts.headers, peer))).await
         }
         None => Err(Refusal::new(ErrorCode::Unauthorized, "the provider has not let you in: begin again")),
     };

@@ -113,7 +113,7 @@ impl JoinTokenFacts {
 
 /// This node's cluster membership.
 pub(crate) fn member(app: &AppState) -> Result<&Member, Refusal> {
-    let alone = "this node is not one of a cluster: `hubbub init` founds one, `hubbub join` joins one";
+    let alone = "this node is not part of a cluster: `hubbub init` creates one, `hubbub join` joins one";
     app.member.get().map(|member| &**member).ok_or_else(|| Refusal::new(ErrorCode::Conflict, alone))
 }
 
@@ -146,7 +146,7 @@ fn join_refusal(refusal: JoinRefusal) -> Refusal {
     responses(
         (status = 200, description = "Tokens", body = Page<JoinTokenFacts>),
         (status = 403, description = "`forbidden`"),
-        (status = 409, description = "`conflict`: the node is not one of a cluster"),
+        (status = 409, description = "`conflict`: the node is not part of a cluster"),
         (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
 )]
@@ -164,7 +164,7 @@ async fn list(State(app): State<App>, _: Operator) -> ApiResult<Json<Page<JoinTo
         (status = 201, description = "The token; it is not told again", body = MadeJoinToken),
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
-        (status = 409, description = "`conflict`: the node is not one of a cluster"),
+        (status = 409, description = "`conflict`: the node is not part of a cluster"),
         (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
 )]
@@ -196,7 +196,7 @@ async fn create(
         (status = 200, description = "The token as it was", body = JoinTokenFacts),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
-        (status = 409, description = "`conflict`: the node is not one of a cluster"),
+        (status = 409, description = "`conflict`: the node is not part of a cluster"),
         (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
 )]

@@ -120,7 +120,7 @@ async fn hand_over(
     get, path = "/v1/admin/rooms/{r}/permissions/{user}", tag = "admin",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id or name")),
     responses(
-        (status = 200, description = "The rights and where they come from", body = rest::Explained),
+        (status = 200, description = "The permissions and where they come from", body = rest::Explained),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
     )

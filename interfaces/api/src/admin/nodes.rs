@@ -229,7 +229,7 @@ fn wish_view(wish: Result<(), OperationError>) -> ApiResult<Json<WishView>> {
     responses(
         (status = 200, description = "The cluster", body = ClusterView),
         (status = 403, description = "`forbidden`"),
-        (status = 409, description = "`conflict`: the node is not one of a cluster"),
+        (status = 409, description = "`conflict`: the node is not part of a cluster"),
     )
 )]
 async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterView>> {

@@ -199,7 +199,7 @@ async fn set_personal_permissions(
     get, path = "/v1/communities/{c}/permissions/{user}/explain", tag = "roles",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
-        (status = 200, description = "The rights and where they come from", body = rest::Explained),
+        (status = 200, description = "The permissions and where they come from", body = rest::Explained),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
     )

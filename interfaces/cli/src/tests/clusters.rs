@@ -38,7 +38,7 @@ async fn a_node_alone_says_how_it_becomes_one_of_a_cluster() {
         let answer = world.request("GET", path).by(&root).send().await;
         assert_eq!((answer.status.as_u16(), answer.code()), (409, "conflict"), "{path}");
         let message = answer.body["error"]["message"].as_str().expect("a sentence");
-        assert!(message.contains("`hubbub init` founds one, `hubbub join` joins one"), "{message}");
+        assert!(message.contains("`hubbub init` creates one, `hubbub join` joins one"), "{message}");
         let stranger = world.request("GET", path).send().await;
         assert_eq!(stranger.status.as_u16(), 401, "{path}");
     }

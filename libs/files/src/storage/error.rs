@@ -3,7 +3,7 @@
 use std::{error::Error, io};
 
 const MISSING: &str = "the file storage does not have this file: ask the operator to check `files.url`";
-const FULL: &str = "the file storage is full: ask the operator to make room";
+const FULL: &str = "the file storage is full: ask the operator to free up space";
 const KEYS: &str = "the file storage refuses the server's keys: ask the operator to check `files.access_key`, \
                     `files.secret_key` and `files.region`";
 const CLOCK: &str = "the clocks of the server and the file storage differ: ask the operator to set them right";

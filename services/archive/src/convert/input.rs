@@ -21,7 +21,7 @@ impl ConvertError {
 
     /// A temporary file cannot be written.
     pub(crate) fn disk(error: &io::Error) -> Self {
-        Self(format!("cannot write a temporary file ({error}): make room on the disk, and import again"))
+        Self(format!("cannot write a temporary file ({error}): free up disk space, and import again"))
     }
 }
 

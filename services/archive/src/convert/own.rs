@@ -54,7 +54,7 @@ pub(super) fn verify(out: &mut Output<'_>, root: &str) -> Result<String, Convert
         .map_err(|error| ConvertError::damaged(&name, &error))?;
     if manifest.version != 1 {
         return Err(ConvertError(
-            "this export is of a later version of Hubbub: update this one, and import again".to_owned(),
+            "this export is from a later version of Hubbub: upgrade this node, and import again".to_owned(),
         ));
     }
     for entry in manifest.files.iter().filter(|entry| entry.path == ARCHIVE || entry.path.starts_with(FILES)) {

@@ -71,5 +71,5 @@ impl ImportedFiles {
 }
 
 fn disk_refusal(error: io::Error) -> Refusal {
-    Refusal::new(ErrorCode::Unavailable, format!("cannot keep the archive's files: {error}: make room on the disk"))
+    Refusal::new(ErrorCode::Unavailable, format!("cannot keep the archive's files: {error}: free up disk space"))
 }

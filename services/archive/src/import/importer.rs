@@ -90,7 +90,7 @@ fn for_operator(refusal: Refusal) -> Refusal {
         return refusal;
     }
     let message =
-        "the store has failed: make room if its disk is full, and the same import continues where it stopped";
+        "the store has failed: free up space if its disk is full, and the same import continues where it stopped";
     Refusal { message: message.to_owned(), ..refusal }
 }
 

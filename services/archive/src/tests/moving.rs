@@ -1,5 +1,11 @@
 //! Other platforms' exports, imported: the real ones, and a later one of the same community.
 
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+};
+
 use serde_json::{Value, json};
 
 use super::{
@@ -68,13 +74,26 @@ async fn a_later_export_knows_renamed_people_and_rooms_and_tells_namesakes_apart
     assert_eq!(messages[5], json!(["Hi <@ana>", people[1][0], "general"]));
 }
 
+/// Exports with the counts that they hold: the sample of Slack, and real ones where they are present.
+fn counted_exports(scratch: &Path) -> Vec<(PathBuf, Value)> {
+    let sample = scratch.join("slack.zip");
+    fs::write(&sample, zipped(&samples::slack(), "")).expect("a file");
+    let mut exports =
+        vec![(sample, json!({"messages": 5, "channels": 2, "threads": 1, "with_reactions": 1, "edited": 1}))];
+    if let Some(folder) = corpora().map(|chat| chat.with_file_name("import")) {
+        let expected: BTreeMap<String, Value> =
+            serde_json::from_slice(&fs::read(folder.join("EXPECTED.json")).expect("a file")).expect("JSON");
+        exports.extend(expected.into_iter().map(|(name, counts)| (folder.join(name), counts)));
+    }
+    exports
+}
+
 #[tokio::test]
-async fn the_real_exports_arrive_with_the_counts_that_they_hold() {
-    let Some(folder) = corpora().map(|chat| chat.with_file_name("import")) else { return };
-    let expected: Value =
-        serde_json::from_slice(&std::fs::read(folder.join("EXPECTED.json")).expect("a file")).expect("JSON");
-    for (name, counts) in expected.as_object().expect("files") {
-        let (world, conversion) = (World::new().await, read_path(&folder.join(name)).expect("an export"));
+async fn exports_arrive_with_the_counts_that_they_hold() {
+    let scratch = tempfile::tempdir().expect("a folder");
+    for (path, counts) in counted_exports(scratch.path()) {
+        let (world, conversion) = (World::new().await, read_path(&path).expect("an export"));
+        let name = path.display();
         let preview = conversion.preview.clone();
         let progress = import(&world, &archive_of(conversion), 500).await.expect("an import");
         let count = |field: &str| counts.pointer(field).and_then(Value::as_u64);

@@ -44,6 +44,16 @@ struct Flow {
     purpose: Purpose,
 }
 
+/// What a provider sends back with the browser.
+#[derive(Clone, Copy)]
+#[expect(missing_debug_implementations, reason = "the code is a secret")]
+pub struct Callback<'a> {
+    /// The `state` with which the flow began.
+    pub state: &'a str,
+    /// The authorization code.
+    pub code: &'a str,
+}
+
 /// Where a provider sends people back to.
 #[must_use]
 pub fn redirect_uri(origin: &str, name: &str) -> String {
@@ -88,20 +98,15 @@ impl Provider {
     }
 
     /// The address at which a sign-in begins.
-    pub(super) fn authorization_url(
-        &self,
-        endpoints: &Value,
-        redirect: &str,
-        [state, nonce, verifier]: [&str; 3],
-    ) -> Option<Url> {
+    fn authorization_url(&self, endpoints: &Value, flow: &Flow) -> Option<Url> {
         let parameters = [
             ("response_type", "code"),
             ("client_id", &self.settings.given.client_id),
-            ("redirect_uri", redirect),
+            ("redirect_uri", &flow.redirect),
             ("scope", &self.settings.scopes),
-            ("state", state),
-            ("nonce", nonce),
-            ("code_challenge", &secrets::hash(verifier)),
+            ("state", &flow.state),
+            ("nonce", &flow.nonce),
+            ("code_challenge", &secrets::hash(&flow.verifier)),
             ("code_challenge_method", "S256"),
         ];
         Url::parse_with_params(text(endpoints, "authorization_endpoint"), parameters)
@@ -131,12 +136,17 @@ impl Oidc {
         let provider = Some(self.provider(name)?).filter(|one| !one.settings.given.client_id.is_empty());
         let provider = provider.ok_or_else(|| Refusal::not_found("provider"))?;
         let endpoints = provider.endpoints(self.0.hub.now()).await?;
-        let (state, nonce, verifier) = (secrets::token(), secrets::token(), secrets::token() + &secrets::token());
-        let redirect = redirect_uri(origin, name);
-        let url = provider.authorization_url(&endpoints, &redirect, [&state, &nonce, &verifier]);
+        let flow = Flow {
+            state: secrets::token(),
+            nonce: secrets::token(),
+            verifier: secrets::token() + &secrets::token(),
+            redirect: redirect_uri(origin, name),
+            purpose,
+        };
+        let url = provider.authorization_url(&endpoints, &flow);
         let url = url.ok_or_else(|| provider.fault("it names no `authorization_endpoint`"))?;
-        let flow = Flow { state: state.clone(), nonce, verifier, redirect, purpose };
-        Ok((url.into(), state, self.0.auth.issue(&format!("oidc {name}"), &flow, FLOW_LIFE)))
+        let ticket = self.0.auth.issue(&format!("oidc {name}"), &flow, FLOW_LIFE);
+        Ok((url.into(), flow.state, ticket))
     }
 
     async fn subject_of(&self, provider: &Arc<Provider>, flow: &Flow, code: &str) -> Result<Subject, Refusal> {
@@ -209,7 +219,7 @@ impl Oidc {
         &self,
         name: &str,
         ticket: &str,
-        [state, code]: [&str; 2],
+        Callback { state, code }: Callback<'_>,
         device: Device<'_>,
     ) -> Result<(UserId, Outcome, String), Refusal> {
         let provider = self.provider(name)?;

@@ -99,7 +99,7 @@ pub struct BackupStatus {
 impl fmt::Display for BackupStatus {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.last {
-            Some(last) => write!(f, "the last backup is of {}", last.cut)?,
+            Some(last) => write!(f, "the last backup is from {}", last.cut)?,
             None => f.write_str("there is no backup yet")?,
         }
         if let Some(failure) = &self.failure {
@@ -304,7 +304,7 @@ mod tests {
         let well = BackupStatus { last: Some(last), due: Some(Timestamp(0)), ..BackupStatus::default() };
         assert!(well.to_string().ends_with("the next is due at 1970-01-01T00:00:00.000Z"), "{well}");
         let failed = BackupStatus { failure: Some("the disk is full".to_owned()), ..well };
-        assert!(failed.to_string().starts_with("the last backup is of 1970"), "{failed}");
+        assert!(failed.to_string().starts_with("the last backup is from 1970"), "{failed}");
         assert!(failed.to_string().contains("THE LAST TRY FAILED: the disk is full"), "{failed}");
     }
 

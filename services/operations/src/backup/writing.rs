@@ -92,7 +92,7 @@ fn failed(folder: &Path, error: &io::Error) -> Failure {
     let folder = folder.display();
     Failure::Failed(match error.kind() {
         ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
-            format!("the disk of {folder} is full: make room, or name another folder; no backup was made")
+            format!("the disk of {folder} is full: free up space, or name another folder; no backup was made")
         }
         ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
             format!("cannot write to {folder}: make it writable for this user, or name another folder ({error})")
@@ -126,7 +126,7 @@ pub fn write(
         Stop::Disk(error) => failed(folder, &error),
         Stop::Source(why) => Failure::Failed(why),
         Stop::Store => Failure::Failed(format!(
-            "the disk of {} has no room for a backup beside what the store needs: make room, or name a folder on another \
+            "the disk of {} has no room for a backup beside what the store needs: free up space, or name a folder on another \
              disk; no backup was made",
             folder.display()
         )),

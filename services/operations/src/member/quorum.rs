@@ -51,7 +51,7 @@ fn remedy(status: &ClusterStatus, problem: &[NodeId]) -> String {
         return "start the others".to_owned();
     }
     let named: Vec<String> = problem.iter().take(NAMED_MAX).map(|node| named(status, *node)).collect();
-    format!("start {}, or mend the network to there", named.join(" or "))
+    format!("start {}, or repair the network to them", named.join(" or "))
 }
 
 /// A node as an operator finds it: number, name, address.
@@ -87,7 +87,7 @@ mod tests {
             said([false, false], None).as_deref(),
             Some(
                 "a majority of the voters is missing (1 of 3 reached, 2 needed): start node 2 `n2` (10.0.0.2:7400) or \
-                 node 3 `n3` (10.0.0.3:7400), or mend the network to there"
+                 node 3 `n3` (10.0.0.3:7400), or repair the network to them"
             )
         );
         // A leader that has lost the others goes on calling itself one.

@@ -42,7 +42,7 @@ pub async fn make(data: &DataDir, config: &NodeConfig) -> Result<TempDir, Failur
     remove_leftover(data);
     let failed = |why: String| {
         Failure::Failed(format!(
-            "the store has the format of an earlier version, and a temporary copy for reading failed ({why}): make room \
+            "the store has the format of an earlier version, and a temporary copy for reading failed ({why}): free up space \
              in {}, or upgrade the store with `hubbub store upgrade`",
             data.path().display()
         ))

@@ -215,7 +215,7 @@ async fn into_part(part: &Path, file: &Path, job: &mut RestoreJob<'_>) -> Result
     in_place(part, file).map_err(|error| {
         let file = file.display();
         open(StoreError::Open(format!(
-            "cannot put {file} in place: make room and rights, and restore again ({error})"
+            "cannot put {file} in place: free up space, check permissions, and restore again ({error})"
         )))
     })?;
     Ok(moved)
