@@ -1,10 +1,10 @@
 //! What every transport promises: one suite, run over QUIC on loopback and in memory.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
-use crate::support::{self, Memory, PATIENCE, Pair, Quic, Received, World, number};
+use crate::support::{self, Memory, PATIENCE, Pair, Quic, Received, RecordingInbox, World, number};
 use bytes::Bytes;
-use hubbub_cluster::transport::{Transport, limits::class_bytes_max};
+use hubbub_cluster::transport::{MemoryNetwork, Transport, limits::class_bytes_max};
 use hubbub_protocol::{
     ids::NodeId,
     peer::{Class, Envelope, LinkState, PeerBus, Rejection, RequestError, SendError, Stream},
@@ -190,6 +190,19 @@ async fn a_revoked_peer_is_cut_off_and_stays_so<W: World>() {
     pair.heard_b.until("it is cut off", |heard| heard.changes(A).last() == Some(&LinkState::Down)).await;
     assert!(!pair.b.wait_linked(A, Duration::from_millis(700)).await, "a revoked node dials in vain");
     assert_eq!(pair.a.send(B, RAFT, number(1)), Err(SendError::Unreachable { node: B }));
+}
+
+/// Regression test: the link stayed open, so the revoked node never dialled again and was never told.
+#[tokio::test(start_paused = true)]
+async fn a_peer_that_is_revoked_while_it_dials_in_memory_is_told() {
+    let network = MemoryNetwork::new(1);
+    let [a, b] = [A, B].map(|node| Arc::new(network.join(node, Arc::new(RecordingInbox::default()))));
+    // On one thread, tasks run in the order in which they were spawned: the dial, the revocation, the link.
+    b.add_peer(A, Vec::new());
+    let revoking = a.clone();
+    tokio::spawn(async move { revoking.revoke(B) });
+    tokio::time::timeout(PATIENCE, b.removed()).await.expect("it is told");
+    assert!(a.peers().iter().all(|peer| !peer.linked));
 }
 
 async fn a_peer_that_starts_anew_is_linked_anew<W: World>() {

@@ -40,6 +40,7 @@ impl Wire for Datagrams {
 
 /// One end of a connection: its own link, and what the peer's link sends to it.
 struct End {
+    me: NodeId,
     links: Arc<Links>,
     link: Arc<Link>,
     arriving: Vec<(StreamId, QueueReader)>,
@@ -77,14 +78,29 @@ fn ends(network: &Arc<Network>, dialler: &Node, dialled: &Node, purpose: Purpose
     let (there, datagrams_there, links_here) = one_way(dialler, dialled);
     let (back, datagrams_here, links_there) = one_way(dialled, dialler);
     let (arriving_here, arriving_there) = (back.take_readers(), there.take_readers());
-    let end = |links, link, arriving, datagrams| End { links, link, arriving, datagrams, network: network.clone() };
-    [end(links_here, there, arriving_here, datagrams_here), end(links_there, back, arriving_there, datagrams_there)]
+    let end = |me, links, link, arriving, datagrams| End {
+        me,
+        links,
+        link,
+        arriving,
+        datagrams,
+        network: network.clone(),
+    };
+    [
+        end(dialler.me, links_here, there, arriving_here, datagrams_here),
+        end(dialled.me, links_there, back, arriving_there, datagrams_there),
+    ]
 }
 
 impl End {
     async fn serve(self) {
-        let Self { links, link, arriving, mut datagrams, network } = self;
+        let Self { me, links, link, arriving, mut datagrams, network } = self;
         let Ok(registration) = links.register(link.clone()).await else { return };
+        // A revocation since the link was dialled found nothing to close.
+        let node = network.state.lock().node(me);
+        if node.is_some_and(|node| node.refuses(link.peer)) {
+            return;
+        }
         let dispatcher = Dispatcher::new(link.clone(), links.inbox.clone());
         let streams = arriving.into_iter().map(|(id, queue)| carry(id, queue, &dispatcher, &network));
         let read_datagrams = async {
