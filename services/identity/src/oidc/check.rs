@@ -6,7 +6,12 @@ use hubbub_protocol::time::Timestamp;
 use reqwest::{Method, StatusCode};
 use serde_json::json;
 
-use super::{flow::redirect_uri, provider::Provider, settings::Settings, tokens::text};
+use super::{
+    flow::{Flow, Purpose, redirect_uri},
+    provider::Provider,
+    settings::Settings,
+    tokens::text,
+};
 
 /// The difference between the clocks that is worth a word.
 const SKEW_MS_MAX: u64 = 60_000;
@@ -66,7 +71,7 @@ pub async fn check(
         ));
     }
     let url = provider
-        .authorization_url(&endpoints, &redirect, [&unknown; 3])
+        .authorization_url(&endpoints, &Flow::new(redirect.clone(), Purpose::default()))
         .ok_or("it names no `authorization_endpoint`")?;
     let status = provider.ask(Method::GET, url.as_str(), |request| request).await?.status;
     if status == StatusCode::BAD_REQUEST {

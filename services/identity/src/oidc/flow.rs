@@ -36,12 +36,19 @@ pub struct Purpose {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Flow {
+pub(super) struct Flow {
     state: String,
     nonce: String,
     verifier: String,
     redirect: String,
     purpose: Purpose,
+}
+
+impl Flow {
+    pub(super) fn new(redirect: String, purpose: Purpose) -> Self {
+        let verifier = secrets::token() + &secrets::token();
+        Self { state: secrets::token(), nonce: secrets::token(), verifier, redirect, purpose }
+    }
 }
 
 /// What a provider sends back with the browser.
@@ -98,7 +105,7 @@ impl Provider {
     }
 
     /// The address at which a sign-in begins.
-    fn authorization_url(&self, endpoints: &Value, flow: &Flow) -> Option<Url> {
+    pub(super) fn authorization_url(&self, endpoints: &Value, flow: &Flow) -> Option<Url> {
         let parameters = [
             ("response_type", "code"),
             ("client_id", &self.settings.given.client_id),
@@ -136,13 +143,7 @@ impl Oidc {
         let provider = Some(self.provider(name)?).filter(|one| !one.settings.given.client_id.is_empty());
         let provider = provider.ok_or_else(|| Refusal::not_found("provider"))?;
         let endpoints = provider.endpoints(self.0.hub.now()).await?;
-        let flow = Flow {
-            state: secrets::token(),
-            nonce: secrets::token(),
-            verifier: secrets::token() + &secrets::token(),
-            redirect: redirect_uri(origin, name),
-            purpose,
-        };
+        let flow = Flow::new(redirect_uri(origin, name), purpose);
         let url = provider.authorization_url(&endpoints, &flow);
         let url = url.ok_or_else(|| provider.fault("it names no `authorization_endpoint`"))?;
         let ticket = self.0.auth.issue(&format!("oidc {name}"), &flow, FLOW_LIFE);
