@@ -1,6 +1,6 @@
 //! REST calls to one node, with as little of HTTP/1.1 as they need.
 //!
-//! A release build does not optimise reqwest, and the evening counts every byte. Members share a pool of connections,
+//! The evening counts every byte, which reqwest does not report. Members share a pool of connections,
 //! as they would behind a proxy: connections of their own would exceed the limit on open files.
 
 use std::{cell::RefCell, net::SocketAddr, time::Duration};
