@@ -79,6 +79,6 @@ async fn a_password_is_reset_and_owners_have_successors() {
     let communities = run(&["community", "list"]).0;
     assert!(communities.contains("Lab") && communities.contains("bob"), "{communities}");
     assert_eq!(run(&["user", "enable", "ada"]).0, "enabled account ada");
-    assert_eq!(run(&["community", "hand-over", "Lab", "--to", "ada"]).0, "Lab belongs to ada now");
+    assert_eq!(run(&["community", "hand-over", "Lab", "--to", "ada"]).0, "Lab is now owned by ada");
     assert_eq!(run(&["community", "hand-over", "Sea", "--to", "ada"]).1.0, Some(5));
 }

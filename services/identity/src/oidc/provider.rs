@@ -220,8 +220,8 @@ impl Provider {
         now: Timestamp,
     ) -> Result<Option<(String, Arc<Known>)>, Refusal> {
         let Some(issuer) = self.issuer_of(jwt) else { return Ok(None) };
-        let known = self.known(now, |known| names_one_of(&jwt, &known.keys)).await?;
-        Ok(is_signed_by_one_of(&jwt, &known.keys).then_some((issuer, known)))
+        let known = self.known(now, |known| names_one_of(jwt, &known.keys)).await?;
+        Ok(is_signed_by_one_of(jwt, &known.keys).then_some((issuer, known)))
     }
 
     pub(super) fn issuer_of(&self, jwt: &Token<'_>) -> Option<String> {

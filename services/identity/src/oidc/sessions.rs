@@ -173,7 +173,7 @@ impl Oidc {
         let (now, id) = (self.0.hub.now(), jwt.claims.sub.clone().ok_or(TokenError::Invalid)?);
         let is_meant = |one: &&Arc<Provider>| {
             one.issuer_of(jwt).is_some()
-                && is_access_token_for(&jwt, &one.settings.audience, &one.settings.given.client_id)
+                && is_access_token_for(jwt, &one.settings.audience, &one.settings.given.client_id)
         };
         let provider = self.0.providers.iter().find(is_meant).ok_or(TokenError::Invalid)?;
         let (issuer, known) = provider.verify(jwt, now).await?.ok_or(TokenError::Invalid)?;

@@ -110,7 +110,7 @@ mod tests {
             peers: vec![peer(2, linked)],
             ..cluster_status()
         };
-        assert!(problem(&status(false)).expect("nobody leads").contains("start node 2, or mend"));
+        assert!(problem(&status(false)).expect("nobody leads").contains("start node 2, or repair"));
         assert!(problem(&status(true)).expect("nobody leads").contains("knows a leader"));
     }
 }
