@@ -43,7 +43,7 @@ impl Conversations {
     /// The same; with a `name` it is always a new group.
     ///
     /// # Errors
-    /// Those of [`Communities::create_dm`].
+    /// Those of [`Self::create_dm`].
     pub async fn create_conversation(
         &self,
         caller: Caller,

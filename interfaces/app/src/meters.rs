@@ -1,4 +1,4 @@
-//! Counters and timers that requests update as they pass. [`metrics`](hubbub::metrics) reads them at each scrape.
+//! Counters and timers that requests update as they pass. `/metrics` reads them at each scrape.
 //!
 //! [`ops`] counts WebSocket requests and the frames dropped for slow clients; [`routes`] counts REST requests.
 

@@ -14,7 +14,7 @@
 //!
 //! A session is ended in the store, then in the cache, then its sockets are closed, then the request is answered.
 //!
-//! Rate limits and cookies belong to [`hubbub_api`].
+//! Rate limits and cookies belong to the API.
 
 pub mod accounts;
 mod admission;

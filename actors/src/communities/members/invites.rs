@@ -187,7 +187,7 @@ impl Members {
         self.add_by_invite(caller, invite).await
     }
 
-    /// [`Communities::admit_by`], with the caller's lock already held.
+    /// [`Self::admit_by`], with the caller's lock already held.
     async fn add_by_invite(&self, caller: Caller, invite: &metadata::Invite) -> Result<rest::Joined, Refusal> {
         let joined = self.add_member(caller, invite.community, Admission::Invite(invite)).await;
         if joined.is_err() {

@@ -60,7 +60,7 @@ impl Members {
         self.add_member(caller, id, admission).await
     }
 
-    /// [`Communities::admit`], with the caller's lock already held.
+    /// [`Self::admit`], with the caller's lock already held.
     pub(crate) async fn add_member(
         &self,
         caller: Caller,

@@ -47,7 +47,7 @@ impl Roles {
     /// Sets the overwrite of a role or member in a room; one that allows and denies nothing is removed.
     ///
     /// # Errors
-    /// As [`Communities::overwrites`]; `conflict` if the room has too many.
+    /// As [`Self::overwrites`]; `conflict` if the room has too many.
     pub async fn set_overwrite(
         &self,
         caller: Caller,
@@ -76,7 +76,7 @@ impl Roles {
     /// Replaces a room's overwrites with those of its category.
     ///
     /// # Errors
-    /// As [`Communities::overwrites`]; `conflict` if the room is in no category.
+    /// As [`Self::overwrites`]; `conflict` if the room is in no category.
     pub async fn copy_overwrites(
         &self,
         caller: Caller,

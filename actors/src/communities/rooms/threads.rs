@@ -123,7 +123,7 @@ impl RoomManager {
     /// Follows a thread, or stops until the caller next writes or is mentioned there.
     ///
     /// # Errors
-    /// Those of [`Communities::is_following`].
+    /// Those of [`Self::is_following`].
     pub async fn follow(&self, caller: Caller, thread: RoomId, following: bool) -> Result<(), Refusal> {
         self.check_is_thread(caller, thread).await?;
         let follow = Follow::by_choice(thread, caller.user, following, self.shared.rooms.head(thread).await?);

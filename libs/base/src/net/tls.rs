@@ -4,7 +4,7 @@
 //! either has changed and the two match, new handshakes use the new certificate; established connections keep the
 //! old one.
 //!
-//! Without them, a node that has a domain gets its certificate from [`hubbub::acme`].
+//! Without them, a node that has a domain gets its certificate from an ACME server.
 //!
 //! # Failure
 //!

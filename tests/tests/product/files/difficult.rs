@@ -13,6 +13,7 @@ use std::{
 };
 
 use flate2::{Compression, write::GzEncoder};
+use hubbub_protocol::attachment::FileState;
 use hubbub_tests::{
     Node,
     archive::corpora,
@@ -75,7 +76,12 @@ async fn every_file_has_its_expected_result_in_bounded_time_and_memory() {
     for (path, bytes) in made_here().into_iter().chain(collected()) {
         let begun = Instant::now();
         let result = match ada.upload(path.rsplit('/').next().expect("a name"), &bytes).await {
-            Ok(file) => {
+            Ok(mut file) => {
+                // The node responds before a picture that is slow to decode is ready.
+                while file.state == FileState::Processing && begun.elapsed() < EACH_WITHIN {
+                    tokio::time::sleep(Duration::from_millis(100)).await;
+                    file = ada.person.rest.get(&format!("/v1/files/{}/info", file.id)).await.expect("its state");
+                }
                 assert!(file.state.is_ready(), "{path}: {file:?}");
                 let served = ada.bytes(&file.id.to_string()).await;
                 if let Some((width, height)) = file.width.zip(file.height) {
