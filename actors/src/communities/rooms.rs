@@ -29,10 +29,9 @@ use hubbub_storage::{Effect, metadata};
 use serde_json::{Map, Value, json};
 
 use super::shared::{
-    Shared,
+    Shared, about_room,
     changing::{CommunityChange, check_name_is_free},
     new_room,
-    notifying::about_room,
 };
 use crate::{
     answer::OrUnavailable as _,

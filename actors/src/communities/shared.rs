@@ -17,8 +17,9 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{Effect, metadata};
 use parking_lot::Mutex;
+use serde_json::{Map, Value};
 
-use self::{join_steps::JoinSteps, notifying::about_room};
+use self::join_steps::JoinSteps;
 use crate::{
     answer::OrUnavailable as _,
     appender::Appenders,
@@ -174,4 +175,10 @@ pub(crate) fn rest_community_with(community: &metadata::Community, member_count:
 /// The metadata of a new room.
 pub(crate) fn new_room(env: &Env, community: CommunityId, name: String, kind: RoomKind) -> metadata::Room {
     metadata::Room::new(RoomId::from_raw(env.next_id()), Some(community), kind, name, env.now())
+}
+
+/// The fields of a push that name a room, and what has become of it.
+pub(crate) fn about_room(room: RoomId, flag: Option<&str>) -> Map<String, Value> {
+    let flag = flag.map(|flag| (flag.to_owned(), true.into()));
+    std::iter::once(("room".to_owned(), room.to_string().into())).chain(flag).collect()
 }

@@ -4,11 +4,11 @@ pub mod directory;
 pub mod emoji;
 pub mod invites;
 pub mod member_lists;
+mod params;
 pub mod roles;
 pub mod welcome;
 
 use axum::{Json, extract::State, http::StatusCode};
-use hubbub_actors::{Caller, communities::Action};
 use hubbub_app::state::App;
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
@@ -17,6 +17,8 @@ use hubbub_protocol::{
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+pub use self::params::ReasonQuery;
+pub(crate) use self::params::user_of;
 use crate::{
     error::ApiResult,
     extract::{
@@ -202,14 +204,6 @@ async fn members(
     Ok(Json(page(members, limit, |member| member.user.id)))
 }
 
-/// Parses a user in a path: a user id, or `@me` for the caller.
-pub(crate) fn user_of(text: &str, me: UserId) -> Result<UserId, hubbub_protocol::error::Refusal> {
-    if text == "@me" {
-        return Ok(me);
-    }
-    text.parse().map_err(|_| hubbub_protocol::error::Refusal::not_found("user"))
-}
-
 /// Joins a public community (`@me`).
 #[utoipa::path(
     put, path = "/v1/communities/{c}/members/{user}", tag = "communities",
@@ -249,14 +243,6 @@ async fn member(
     Ok(Json(app.hub.members().member(caller, id, user).await?))
 }
 
-/// The query of a change that the audit log records.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-pub struct ReasonQuery {
-    /// The reason, for the log; at most 512 characters.
-    pub reason: Option<String>,
-}
-
 /// The query of leaving a community.
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -265,21 +251,6 @@ pub struct LeaveQuery {
     pub reason: Option<String>,
     /// The member who takes over the community when its owner leaves.
     pub successor: Option<UserId>,
-}
-
-impl ReasonQuery {
-    pub(crate) fn checked(self) -> Result<Option<String>, hubbub_protocol::error::Refusal> {
-        let max = hubbub_protocol::limits::REASON_CHARS_MAX;
-        self.reason.map(|text| hubbub_protocol::text::optional_line("reason", text, max)).transpose()
-    }
-
-    pub(crate) fn action(
-        self,
-        caller: Caller,
-        community: CommunityId,
-    ) -> Result<Action, hubbub_protocol::error::Refusal> {
-        Ok(Action { by: caller.user, community, reason: self.checked()?.filter(|text| !text.trim().is_empty()) })
-    }
 }
 
 /// Leaves a community (`@me`), or removes a member from it.

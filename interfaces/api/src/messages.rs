@@ -2,6 +2,7 @@
 
 pub mod events;
 pub mod forwards;
+mod key;
 pub mod link_previews;
 pub mod polls;
 pub mod search;
@@ -16,15 +17,15 @@ use hubbub_app::state::App;
 use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
-    ids::{MessageKey, RoomId, Seq},
+    ids::{RoomId, Seq},
     message::Message,
     op::Page,
     rest::{self, limit_of},
-    time::Timestamp,
 };
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
+pub(crate) use self::key::key_of;
 use crate::{
     communities::ReasonQuery,
     error::ApiResult,
@@ -95,19 +96,6 @@ async fn history(
 ) -> ApiResult<Json<rest::History>> {
     let (page, limit) = (page_of(&query)?, limit_of(query.limit)?);
     Ok(Json(app.hub.rooms().history(caller, room, page, limit).await?))
-}
-
-/// The key from the header, or a fresh one. A fresh key carries the current time, which saves the room from
-/// searching for it.
-pub(crate) fn key_of(headers: &HeaderMap, now: Timestamp) -> Result<(MessageKey, bool), Refusal> {
-    let Some(value) = headers.get("idempotency-key") else {
-        let ms = u64::try_from(now.0).unwrap_or_default();
-        let fresh = uuid::Builder::from_unix_timestamp_millis(ms, &rand::random()).into_uuid();
-        return Ok((MessageKey(fresh), false));
-    };
-    let key = value.to_str().ok().and_then(|text| text.trim_matches('"').parse().ok());
-    let wrong = || Refusal::field("Idempotency-Key", "`Idempotency-Key` must be a UUID");
-    key.map(|key| (MessageKey(key), true)).ok_or_else(wrong)
 }
 
 /// Sends a message. A retry with the same `Idempotency-Key` returns the original message with 200.

@@ -87,7 +87,7 @@ async fn a_script_knows_by_the_exit_code_what_went_wrong() {
         (&["chat", "send", "nowhere", "x", "--url", &url, "--token", &token], 5, "no room `nowhere`"),
         (&["chat", "rooms", "--url", "http://127.0.0.1:1", "--token", &token], 3, ""),
         (&["export", "jsonl", "--community", "Lab", "--url", &url, "--token", &token], 4, ""),
-        (&["export", "jsonl", "--community", "None", "--data-dir", &data], 5, "community"),
+        (&["export", "jsonl", "--community", "None", "--data-dir", &data], 5, "there is no data"),
     ];
     for (arguments, code, sentence) in cases {
         let output = hubbub(arguments);

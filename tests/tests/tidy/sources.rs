@@ -58,6 +58,8 @@ pub(crate) fn written_without_a_sync(repository: &Repository) -> Vec<String> {
             && path.contains("/src/")
             && !path.contains("test")
             && !path.ends_with("/disk.rs")
+            // It writes only to temporary files.
+            && *path != "libs/files/src/decoder.rs"
     };
     let mut findings = Vec::new();
     for path in repository.ending(&[".rs"]).filter(is_product) {

@@ -13,7 +13,7 @@ use hubbub_protocol::{
 use hubbub_storage::metadata;
 use serde_json::{Map, Value};
 
-use super::Shared;
+use super::{Shared, about_room};
 use crate::{
     briefs::community_brief,
     peers::{
@@ -105,10 +105,4 @@ impl Shared {
     pub(crate) fn push_changed(&self, users: &[UserId], community: CommunityId, changed: Map<String, Value>) {
         self.notifier.push(users, &Push::Community { community, removed: false, changed }, None);
     }
-}
-
-/// The fields of a push that name a room, and what has become of it.
-pub(crate) fn about_room(room: RoomId, flag: Option<&str>) -> Map<String, Value> {
-    let flag = flag.map(|flag| (flag.to_owned(), true.into()));
-    std::iter::once(("room".to_owned(), room.to_string().into())).chain(flag).collect()
 }
