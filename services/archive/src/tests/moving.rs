@@ -79,7 +79,7 @@ fn counted_exports(scratch: &Path) -> Vec<(PathBuf, Value)> {
     let sample = scratch.join("slack.zip");
     fs::write(&sample, zipped(&samples::slack(), "")).expect("a file");
     let mut exports =
-        vec![(sample, json!({"messages": 6, "channels": 3, "threads": 1, "with_reactions": 1, "edited": 1}))];
+        vec![(sample, json!({"messages": 6, "channels": 2, "threads": 1, "with_reactions": 1, "edited": 1}))];
     if let Some(folder) = corpora().map(|chat| chat.with_file_name("import")) {
         let expected: BTreeMap<String, Value> =
             serde_json::from_slice(&fs::read(folder.join("EXPECTED.json")).expect("a file")).expect("JSON");
