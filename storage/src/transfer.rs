@@ -19,7 +19,7 @@ pub(crate) mod packed;
 pub(crate) mod shape;
 mod tables;
 
-use futures_util::{TryStreamExt as _, future::BoxFuture};
+use futures_util::TryStreamExt as _;
 use sqlx::{AssertSqlSafe, Connection as _, Executor as _, PgConnection, Row};
 
 use self::{
@@ -45,41 +45,30 @@ pub async fn to_postgres(
     to: &PostgresUrl,
     mut progress: impl FnMut(Progress) + Send,
 ) -> Result<TransferSummary, TransferError> {
-    transfer(from, to, &mut progress).await
-}
-
-fn transfer<'a>(
-    from: &'a SqliteStore,
-    to: &'a PostgresUrl,
-    progress: &'a mut (dyn FnMut(Progress) + Send),
-) -> BoxFuture<'a, Result<TransferSummary, TransferError>> {
-    // Boxed so that it is compiled, and optimised, in this crate.
-    Box::pin(async move {
-        // Creates the tables and checks that the server is suitable.
-        PostgresStore::open(to, PostgresConfig::default()).await?.close().await;
-        let mut rows = StoreConnection::Sqlite(from.detached_reader().await.map_err(source)?);
-        let shapes = shapes();
-        let mut into = begin(to, &shapes).await?;
-        let mut total = 0;
-        for shape in &shapes {
-            total += rows.count(shape).await.map_err(source)?;
-        }
-        let mut steps = Progress { done: 0, total: total * 2 };
-        let mut step = |rows: u64| {
-            steps.done += rows;
-            progress(steps);
-        };
-        let mut written = Vec::new();
-        for shape in &shapes {
-            written.push(copy(shape, &mut rows, &mut into, &mut step).await?);
-        }
-        let moved = compare(&shapes, &written, &mut into, &mut step).await?;
-        into.run("COMMIT").await.map_err(target)?;
-        // Without statistics the first page queries would be planned blindly.
-        into.run("ANALYZE").await.map_err(target)?;
-        into.close().await.map_err(target)?;
-        Ok(moved)
-    })
+    // Creates the tables and checks that the server is suitable.
+    PostgresStore::open(to, PostgresConfig::default()).await?.close().await;
+    let mut rows = StoreConnection::Sqlite(from.detached_reader().await.map_err(source)?);
+    let shapes = shapes();
+    let mut into = begin(to, &shapes).await?;
+    let mut total = 0;
+    for shape in &shapes {
+        total += rows.count(shape).await.map_err(source)?;
+    }
+    let mut steps = Progress { done: 0, total: total * 2 };
+    let mut step = |rows: u64| {
+        steps.done += rows;
+        progress(steps);
+    };
+    let mut written = Vec::new();
+    for shape in &shapes {
+        written.push(copy(shape, &mut rows, &mut into, &mut step).await?);
+    }
+    let moved = compare(&shapes, &written, &mut into, &mut step).await?;
+    into.run("COMMIT").await.map_err(target)?;
+    // Without statistics the first page queries would be planned blindly.
+    into.run("ANALYZE").await.map_err(target)?;
+    into.close().await.map_err(target)?;
+    Ok(moved)
 }
 
 /// Begins the transaction that fills the database at `to`, whose tables must exist and be empty.

@@ -27,7 +27,6 @@ use std::{
 };
 
 use bytes::Bytes;
-use futures_util::future::BoxFuture;
 use hubbub_actors::permissions::is_open;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -135,34 +134,31 @@ impl Exporter {
     ///
     /// # Errors
     /// `unavailable`: the store cannot be read, or `folder` cannot be written.
-    pub fn run(mut self, folder: PathBuf, out: mpsc::Sender<Bytes>) -> BoxFuture<'static, Result<(), Refusal>> {
-        // Boxed so that it is compiled, and optimised, in this crate.
-        Box::pin(async move { self.write_all(folder, out).await })
+    pub async fn run(mut self, folder: PathBuf, out: mpsc::Sender<Bytes>) -> Result<(), Refusal> {
+        self.write_all(folder, out).await
     }
 
     /// Writes the archive and the files into a whole export: with every person, the emoji, and mentions by name.
     ///
     /// # Errors
     /// As [`Exporter::run`].
-    pub fn run_into<'a>(
+    pub async fn run_into(
         mut self,
-        bundle: &'a Bundle,
-        files: &'a dyn ArchiveFiles,
+        bundle: &Bundle,
+        files: &dyn ArchiveFiles,
         folder: PathBuf,
-    ) -> BoxFuture<'a, Result<(), Refusal>> {
-        Box::pin(async move {
-            (self.is_whole, self.files) = (true, None);
-            bundle.file(ARCHIVE, Vec::new()).await?;
-            let (lines, mut written) = mpsc::channel(CHUNKS_AHEAD);
-            let pass_on = async move {
-                while let Some(chunk) = written.recv().await {
-                    bundle.write(chunk).await?;
-                }
-                Ok(())
-            };
-            tokio::try_join!(self.write_all(folder, lines), pass_on)?;
-            bundle.add_content(files, &self.written_content).await
-        })
+    ) -> Result<(), Refusal> {
+        (self.is_whole, self.files) = (true, None);
+        bundle.file(ARCHIVE, Vec::new()).await?;
+        let (lines, mut written) = mpsc::channel(CHUNKS_AHEAD);
+        let pass_on = async move {
+            while let Some(chunk) = written.recv().await {
+                bundle.write(chunk).await?;
+            }
+            Ok(())
+        };
+        tokio::try_join!(self.write_all(folder, lines), pass_on)?;
+        bundle.add_content(files, &self.written_content).await
     }
 
     async fn write_all(&mut self, folder: PathBuf, out: mpsc::Sender<Bytes>) -> Result<(), Refusal> {

@@ -2,7 +2,6 @@
 
 use std::{str::FromStr, sync::Arc};
 
-use futures_util::future::BoxFuture;
 use hubbub_base::failure::Failure;
 use hubbub_storage::{HintCache, NoCache, RedisCache, RedisUrl, Store, StoreError};
 
@@ -23,26 +22,23 @@ pub fn display_url(url: &str) -> String {
 ///
 /// # Errors
 /// A message with the remedy: the URL is invalid, or the store cannot provide the installation's secret.
-pub fn open<'a>(
-    url: &'a str,
-    membership: Option<&'a Membership>,
-    store: &'a dyn Store,
-) -> BoxFuture<'a, Result<Arc<dyn HintCache>, Failure>> {
-    // Boxed so that it is compiled, and optimised, in this crate.
-    Box::pin(async move {
-        if url.is_empty() {
-            return Ok(Arc::new(NoCache) as Arc<dyn HintCache>);
-        }
-        let cache = to_redis(url, membership, &secret(store).await?).map_err(Failure::Usage)?;
-        match cache.probe().await {
-            Ok(_) => tracing::info!(redis = %cache.url(), "hints are shared by Redis"),
-            Err(why) => tracing::warn!(
-                redis = %cache.url(),
-                "Redis does not answer ({why}): the node goes on without it, and tries again"
-            ),
-        }
-        Ok(Arc::new(cache))
-    })
+pub async fn open(
+    url: &str,
+    membership: Option<&Membership>,
+    store: &dyn Store,
+) -> Result<Arc<dyn HintCache>, Failure> {
+    if url.is_empty() {
+        return Ok(Arc::new(NoCache) as Arc<dyn HintCache>);
+    }
+    let cache = to_redis(url, membership, &secret(store).await?).map_err(Failure::Usage)?;
+    match cache.probe().await {
+        Ok(_) => tracing::info!(redis = %cache.url(), "hints are shared by Redis"),
+        Err(why) => tracing::warn!(
+            redis = %cache.url(),
+            "Redis does not answer ({why}): the node goes on without it, and tries again"
+        ),
+    }
+    Ok(Arc::new(cache))
 }
 
 /// Creates the Redis cache without logging anything.

@@ -1,7 +1,4 @@
-//! The binary `hubbub`.
-//!
-//! It is a package of its own because the allocator's entry points are compiled here and must be optimised, whereas the
-//! command line is not.
+//! The binary `hubbub`: the command line, and the choice of allocator.
 
 use std::process::ExitCode;
 

@@ -16,7 +16,6 @@ use std::{
     sync::Arc,
 };
 
-use futures_util::future::BoxFuture;
 use hubbub_actors::{Hub, answer::unavailable};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -183,32 +182,29 @@ impl Importer {
         Self::import_batches(hub, Some(files), community, batches, &mut report).await
     }
 
-    fn import_batches<'a>(
+    async fn import_batches(
         hub: Hub,
         files: Option<Arc<dyn ArchiveFiles>>,
-        community: &'a str,
+        community: &str,
         batches: mpsc::Receiver<Result<Batch, SourceError>>,
-        report: &'a mut (dyn FnMut(Progress) + Send),
-    ) -> BoxFuture<'a, Result<Progress, Refusal>> {
-        // Boxed so that it is compiled, and optimised, in this crate.
-        Box::pin(async move {
-            let ((reports, mut reported), community) = (mpsc::channel(1), community.to_owned());
-            // On a thread of its own: planning a batch takes 20 ms, for which it would hold up everybody's messages.
-            let import = tokio::task::spawn_blocking(move || {
-                Handle::current().block_on(async {
-                    tokio::select! {
-                        biased;
-                        () = reports.closed() => Err(unavailable()),
-                        done = Box::pin(Self::run(hub, files, &community, batches, &reports)) => done,
-                    }
-                })
-            });
-            while let Some(progress) = reported.recv().await {
-                report(progress);
-            }
-            let broke = |_| Refusal::new(ErrorCode::Internal, "something broke in the import");
-            import.await.map_err(broke)?.map_err(for_operator)
-        })
+        report: &mut (dyn FnMut(Progress) + Send),
+    ) -> Result<Progress, Refusal> {
+        let ((reports, mut reported), community) = (mpsc::channel(1), community.to_owned());
+        // On a thread of its own: planning a batch takes 20 ms, for which it would hold up everybody's messages.
+        let import = tokio::task::spawn_blocking(move || {
+            Handle::current().block_on(async {
+                tokio::select! {
+                    biased;
+                    () = reports.closed() => Err(unavailable()),
+                    done = Box::pin(Self::run(hub, files, &community, batches, &reports)) => done,
+                }
+            })
+        });
+        while let Some(progress) = reported.recv().await {
+            report(progress);
+        }
+        let broke = |_| Refusal::new(ErrorCode::Internal, "something broke in the import");
+        import.await.map_err(broke)?.map_err(for_operator)
     }
 
     async fn run(

@@ -4,7 +4,6 @@
 
 use std::collections::HashSet;
 
-use futures_util::future::BoxFuture;
 use hubbub_actors::peers::MetadataChange;
 use hubbub_protocol::{
     error::Refusal,
@@ -106,56 +105,53 @@ impl Importer {
     ///
     /// # Errors
     /// `busy`, `unavailable`.
-    pub fn check_lines(mut self, requests: Vec<ReplayLine>) -> BoxFuture<'static, Result<ReplayAnswer, Refusal>> {
-        // Boxed so that it is compiled, and optimised, in this crate.
-        Box::pin(async move {
-            let (mut lines, mut titles, mut rooms, mut final_settings) =
-                (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-            for request in requests {
-                match request {
-                    ReplayLine::Message { number, id_seen, line } => {
-                        lines.push(Incoming { number, id_seen, line: *line })
-                    }
-                    ReplayLine::Title(title) => titles.push(title),
-                    ReplayLine::Room(number, room) => rooms.push((number, RoomLine { archived: false, ..*room })),
-                    ReplayLine::RoomAtTheEnd(number, room) => final_settings.push((number, *room)),
+    pub async fn check_lines(mut self, requests: Vec<ReplayLine>) -> Result<ReplayAnswer, Refusal> {
+        let (mut lines, mut titles, mut rooms, mut final_settings) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        for request in requests {
+            match request {
+                ReplayLine::Message { number, id_seen, line } => {
+                    lines.push(Incoming { number, id_seen, line: *line })
                 }
+                ReplayLine::Title(title) => titles.push(title),
+                ReplayLine::Room(number, room) => rooms.push((number, RoomLine { archived: false, ..*room })),
+                ReplayLine::RoomAtTheEnd(number, room) => final_settings.push((number, *room)),
             }
-            self.describe_rooms(rooms).await?;
-            let sorted = self.classify(lines).await?;
-            let later = sorted.updates.iter().map(|incoming| incoming.number).collect();
-            let new_lines = || sorted.new.iter().map(|(incoming, _)| &incoming.line);
-            self.make_names(new_lines(), &[]).await?;
-            let store = self.hub.store().clone();
-            let places = self.known.add_reply_targets(&*store, new_lines(), sorted.positions).await?;
-            self.known.look_up_threads(&*store, new_lines()).await?;
-            self.add_authors_to_private_rooms(new_lines()).await?;
-            self.set_titles_of_threads(titles).await?;
-            let new = sorted.new.iter().filter_map(|(incoming, is_apart)| {
-                let line = &incoming.line;
-                let (room, by) = (self.known.room(&line.room)?, self.known.user(&line.user)?);
-                let thread = self.known.thread(line);
-                let answers = line.reply_to.as_ref().and_then(|target| {
-                    let at = |name: &str| places.get(name).filter(|(at, _)| *at == thread.unwrap_or(room)).copied();
-                    at(target).or_else(|| at(&matching::in_room(target, room)))
-                });
-                let who = line.reactions.iter().map(|reaction| self.known.user(reaction.user.as_deref()?));
-                let (number, name) = (incoming.number, matching::name(line, *is_apart));
-                Some(NewLine { number, name, room, thread, by, answers, reacted: who.collect() })
+        }
+        self.describe_rooms(rooms).await?;
+        let sorted = self.classify(lines).await?;
+        let later = sorted.updates.iter().map(|incoming| incoming.number).collect();
+        let new_lines = || sorted.new.iter().map(|(incoming, _)| &incoming.line);
+        self.make_names(new_lines(), &[]).await?;
+        let store = self.hub.store().clone();
+        let places = self.known.add_reply_targets(&*store, new_lines(), sorted.positions).await?;
+        self.known.look_up_threads(&*store, new_lines()).await?;
+        self.add_authors_to_private_rooms(new_lines()).await?;
+        self.set_titles_of_threads(titles).await?;
+        let new = sorted.new.iter().filter_map(|(incoming, is_apart)| {
+            let line = &incoming.line;
+            let (room, by) = (self.known.room(&line.room)?, self.known.user(&line.user)?);
+            let thread = self.known.thread(line);
+            let answers = line.reply_to.as_ref().and_then(|target| {
+                let at = |name: &str| places.get(name).filter(|(at, _)| *at == thread.unwrap_or(room)).copied();
+                at(target).or_else(|| at(&matching::in_room(target, room)))
             });
-            let new = new.collect();
-            for (number, line) in final_settings {
-                self.finish_room(number, line).await?;
-            }
-            self.change_rooms().await?;
-            Ok(ReplayAnswer {
-                community: self.community.id,
-                new,
-                later,
-                skipped: self.progress.skipped,
-                changed: self.progress.changed,
-                left_out: self.left_out.all(),
-            })
+            let who = line.reactions.iter().map(|reaction| self.known.user(reaction.user.as_deref()?));
+            let (number, name) = (incoming.number, matching::name(line, *is_apart));
+            Some(NewLine { number, name, room, thread, by, answers, reacted: who.collect() })
+        });
+        let new = new.collect();
+        for (number, line) in final_settings {
+            self.finish_room(number, line).await?;
+        }
+        self.change_rooms().await?;
+        Ok(ReplayAnswer {
+            community: self.community.id,
+            new,
+            later,
+            skipped: self.progress.skipped,
+            changed: self.progress.changed,
+            left_out: self.left_out.all(),
         })
     }
 

@@ -10,7 +10,7 @@ use std::{
     time::Duration,
 };
 
-use futures_util::{StreamExt, future::BoxFuture};
+use futures_util::StreamExt;
 use hubbub_protocol::time::Timestamp;
 use tokio::{
     io::AsyncRead,
@@ -115,27 +115,24 @@ impl Replay {
     ///
     /// # Errors
     /// Any error from the node.
-    pub fn begin<'a>(
+    pub async fn begin(
         node: Arc<dyn ReplayNode>,
-        url: &'a str,
+        url: &str,
         clients: usize,
         speed: Speed,
-    ) -> BoxFuture<'a, Result<Self, ReplayError>> {
-        // Boxed so that it is compiled, and optimised, in this crate.
-        Box::pin(async move {
-            let named = node.look_up(&[]).await?;
-            let authors = Arc::new(AuthorClients::new(Arc::clone(&node), url, clients));
-            let sender = Arc::new(LineSender::new(named.community, Arc::clone(&authors)));
-            let mut playing = JoinSet::new();
-            let workers = (0..clients).map(|_| {
-                let (to_worker, jobs) = mpsc::channel(WORKER_LINES);
-                playing.spawn(worker(Arc::clone(&sender), jobs));
-                to_worker
-            });
-            let workers = workers.collect();
-            let (pace, started_at) = (Pace::new(speed), Instant::now());
-            Ok(Self { node, sender, authors, workers, playing, pace, started_at, rooms: Vec::new() })
-        })
+    ) -> Result<Self, ReplayError> {
+        let named = node.look_up(&[]).await?;
+        let authors = Arc::new(AuthorClients::new(Arc::clone(&node), url, clients));
+        let sender = Arc::new(LineSender::new(named.community, Arc::clone(&authors)));
+        let mut playing = JoinSet::new();
+        let workers = (0..clients).map(|_| {
+            let (to_worker, jobs) = mpsc::channel(WORKER_LINES);
+            playing.spawn(worker(Arc::clone(&sender), jobs));
+            to_worker
+        });
+        let workers = workers.collect();
+        let (pace, started_at) = (Pace::new(speed), Instant::now());
+        Ok(Self { node, sender, authors, workers, playing, pace, started_at, rooms: Vec::new() })
     }
 
     /// Counts so far.

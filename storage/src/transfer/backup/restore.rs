@@ -10,7 +10,6 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use futures_util::future::BoxFuture;
 use tokio::sync::mpsc;
 
 use super::{
@@ -70,30 +69,19 @@ pub async fn restore(
     changes: &[SecretChange],
     mut progress: impl FnMut(Progress) + Send,
 ) -> Result<RestoreSummary, RestoreError> {
-    restore_from(Box::new(backup), target, changes, &mut progress).await
-}
-
-fn restore_from<'a>(
-    backup: Box<dyn Read + Send>,
-    target: RestoreTarget<'a>,
-    changes: &'a [SecretChange],
-    progress: &'a mut (dyn FnMut(Progress) + Send),
-) -> BoxFuture<'a, Result<RestoreSummary, RestoreError>> {
-    // Boxed so that it is compiled, and optimised, in this crate.
-    Box::pin(async move {
-        let (to, mut parts) = mpsc::channel(PARTS_AHEAD);
-        tokio::task::spawn_blocking(move || read(backup, &to));
-        let Some(Part::Header(header)) = parts.recv().await.transpose()? else {
-            return Err(Flaw::Damaged("it has no header").into());
-        };
-        let mut job = RestoreJob { header: &header, parts, changes, progress, done: 0 };
-        let moved = match target {
-            RestoreTarget::File(file) => into_file(file, &mut job).await,
-            RestoreTarget::Database(url) => into_database(url, &mut job).await,
-        };
-        drop(job);
-        Ok(RestoreSummary { moved: moved?, header: *header })
-    })
+    let backup: Box<dyn Read + Send> = Box::new(backup);
+    let (to, mut parts) = mpsc::channel(PARTS_AHEAD);
+    tokio::task::spawn_blocking(move || read(backup, &to));
+    let Some(Part::Header(header)) = parts.recv().await.transpose()? else {
+        return Err(Flaw::Damaged("it has no header").into());
+    };
+    let mut job = RestoreJob { header: &header, parts, changes, progress: &mut progress, done: 0 };
+    let moved = match target {
+        RestoreTarget::File(file) => into_file(file, &mut job).await,
+        RestoreTarget::Database(url) => into_database(url, &mut job).await,
+    };
+    drop(job);
+    Ok(RestoreSummary { moved: moved?, header: *header })
 }
 
 struct RestoreJob<'a> {

@@ -5,7 +5,6 @@
 
 use std::{collections::HashSet, path::Path};
 
-use futures_util::future::BoxFuture;
 use sqlx::{ConnectOptions as _, Connection as _, PgConnection, Row as _, sqlite::SqliteConnectOptions};
 
 use super::{Snapshot, header::Schemas};
@@ -34,36 +33,30 @@ impl Snapshot {
     ///
     /// # Errors
     /// [`StoreError::Open`] and [`StoreError::Damaged`], with the remedy.
-    pub fn of_file<'a>(file: &'a Path) -> BoxFuture<'a, Result<Self, StoreError>> {
-        // Boxed so that it is compiled, and optimised, in this crate.
-        Box::pin(async move {
-            // Refuses a copy that lacks its journal.
-            SqliteStore::inspect(file).await?;
-            let read = async {
-                let options = SqliteConnectOptions::new().filename(file).disable_statement_logging();
-                Self::as_it_is(StoreConnection::Sqlite(options.connect().await?)).await
-            };
-            read.await.map_err(|error| open_failed(file, &error))?.if_known(&file.display().to_string())
-        })
+    pub async fn of_file(file: &Path) -> Result<Self, StoreError> {
+        // Refuses a copy that lacks its journal.
+        SqliteStore::inspect(file).await?;
+        let read = async {
+            let options = SqliteConnectOptions::new().filename(file).disable_statement_logging();
+            Self::as_it_is(StoreConnection::Sqlite(options.connect().await?)).await
+        };
+        read.await.map_err(|error| open_failed(file, &error))?.if_known(&file.display().to_string())
     }
 
     /// The same for the database at `url`.
     ///
     /// # Errors
     /// As [`Snapshot::of_file`].
-    pub fn of_database<'a>(url: &'a PostgresUrl) -> BoxFuture<'a, Result<Self, StoreError>> {
-        // Boxed so that it is compiled, and optimised, in this crate.
-        Box::pin(async move {
-            // Reports the remedy if the server is unreachable or refuses the connection.
-            PostgresStore::inspect(url).await?;
-            let read = async {
-                let mut connection = StoreConnection::Postgres(PgConnection::connect_with(url.options()).await?);
-                connection.run(NO_TIMEOUT).await?;
-                Self::as_it_is(connection).await
-            };
-            let snapshot = read.await.map_err(|error| StoreError::Open(format!("cannot read {url}: {error}")))?;
-            snapshot.if_known(&url.to_string())
-        })
+    pub async fn of_database(url: &PostgresUrl) -> Result<Self, StoreError> {
+        // Reports the remedy if the server is unreachable or refuses the connection.
+        PostgresStore::inspect(url).await?;
+        let read = async {
+            let mut connection = StoreConnection::Postgres(PgConnection::connect_with(url.options()).await?);
+            connection.run(NO_TIMEOUT).await?;
+            Self::as_it_is(connection).await
+        };
+        let snapshot = read.await.map_err(|error| StoreError::Open(format!("cannot read {url}: {error}")))?;
+        snapshot.if_known(&url.to_string())
     }
 
     /// Reads the schema within the snapshot, so that it describes these rows even if somebody upgrades the store.

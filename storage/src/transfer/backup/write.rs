@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use bytes::Bytes;
-use futures_util::{TryStreamExt as _, future::BoxFuture};
+use futures_util::TryStreamExt as _;
 use hubbub_protocol::time::Timestamp;
 use tokio::sync::mpsc;
 
@@ -93,41 +93,33 @@ impl Snapshot {
     ///
     /// # Errors
     /// [`UnfinishedBackup`]: the output has no end frame, so it is not a valid backup.
-    pub fn write<'a>(
-        mut self,
-        about: BackupInfo,
-        to: &'a mpsc::Sender<Bytes>,
-    ) -> BoxFuture<'a, Result<Header, UnfinishedBackup>> {
-        // Boxed so that it is compiled, and optimised, in this crate.
-        Box::pin(async move {
-            let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
-            let (mut rows, mut events, mut files, mut named) = (0, 0, 0, BTreeMap::new());
-            for shape in &tables {
-                let count = self.connection.count(shape).await?;
-                rows += count;
-                files += if shape.name == content::TABLE { count } else { 0 };
-                events += if shape.by_room { count } else { 0 };
-            }
-            let BackupInfo { hubbub, now, shard_bits, settings, content } = about;
-            let store = if matches!(self.connection, StoreConnection::Sqlite(_)) { "sqlite" } else { "postgres" }
-                .to_owned();
-            let header =
-                Header { hubbub, cut: now, store, rows, events, files, shard_bits, settings, schema, tables };
-            give(to, MARK.to_vec()).await?;
-            let text = serde_json::to_vec(&header).map_err(|error| UnfinishedBackup::Store(error.into()))?;
-            give(to, Frame::bytes(Kind::Header, &text)).await?;
-            for (number, shape) in header.tables.iter().enumerate() {
-                let digests = self.table(number, shape, &mut named, to).await?;
-                give_digests(number, &digests, to).await?;
-            }
-            // Nothing was written, so an error while closing is harmless.
-            let _ = self.connection.close().await;
-            for (sha256, (size, media_type)) in named {
-                give_content(&NamedContent { sha256, size, media_type }, content.as_deref(), to).await?;
-            }
-            give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
-            Ok(header)
-        })
+    pub async fn write(mut self, about: BackupInfo, to: &mpsc::Sender<Bytes>) -> Result<Header, UnfinishedBackup> {
+        let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
+        let (mut rows, mut events, mut files, mut named) = (0, 0, 0, BTreeMap::new());
+        for shape in &tables {
+            let count = self.connection.count(shape).await?;
+            rows += count;
+            files += if shape.name == content::TABLE { count } else { 0 };
+            events += if shape.by_room { count } else { 0 };
+        }
+        let BackupInfo { hubbub, now, shard_bits, settings, content } = about;
+        let store =
+            if matches!(self.connection, StoreConnection::Sqlite(_)) { "sqlite" } else { "postgres" }.to_owned();
+        let header = Header { hubbub, cut: now, store, rows, events, files, shard_bits, settings, schema, tables };
+        give(to, MARK.to_vec()).await?;
+        let text = serde_json::to_vec(&header).map_err(|error| UnfinishedBackup::Store(error.into()))?;
+        give(to, Frame::bytes(Kind::Header, &text)).await?;
+        for (number, shape) in header.tables.iter().enumerate() {
+            let digests = self.table(number, shape, &mut named, to).await?;
+            give_digests(number, &digests, to).await?;
+        }
+        // Nothing was written, so an error while closing is harmless.
+        let _ = self.connection.close().await;
+        for (sha256, (size, media_type)) in named {
+            give_content(&NamedContent { sha256, size, media_type }, content.as_deref(), to).await?;
+        }
+        give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
+        Ok(header)
     }
 
     async fn table(
