@@ -93,6 +93,9 @@ impl Readiness {
             None => found.reasons.push(self.startup.waits_for()),
             Some(app) => {
                 found.warnings.extend(app.search.status().trouble());
+                let failing = app.hub.jobs().last_status().into_iter().filter(|kind| kind.error.is_some());
+                let warning = |kind: String| format!("the job `{kind}` is failing: `hubbub doctor` says why");
+                found.warnings.extend(failing.map(|status| warning(status.kind)));
                 if let Some(member) = app.member.get() {
                     of_cluster(&mut found, &member.cluster.status());
                 }

@@ -181,7 +181,11 @@ impl AppState {
     /// What a backup that begins now records about the node, and where it gets the bytes of files.
     #[must_use]
     pub fn backup_info(&self) -> BackupInfo {
-        let content = backup::files::source(self.files.storage(), self.backups.settings().files);
+        let content = Some(backup::content::source(
+            self.files.storage(),
+            self.backups.settings().files,
+            Some(self.hub.store().clone()),
+        ));
         BackupInfo { content, ..self.backups.about(self.now()) }
     }
 

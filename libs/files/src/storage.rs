@@ -197,11 +197,16 @@ impl Storage {
         Ok(())
     }
 
+    /// Stores a short text.
+    pub async fn put_text(&self, key: &str, text: String) -> Result<(), StorageError> {
+        let file = self.spool(stream::iter([Ok(Bytes::from(text))]).boxed()).await?;
+        self.put(key, &file, crate::media_type::TEXT).await
+    }
+
     /// Writes and deletes a small object, to find out why nothing can be stored.
     pub async fn probe(&self, name: u64) -> Result<(), StorageError> {
-        let (key, file) =
-            (key::probe(name), self.spool(stream::iter([Ok(Bytes::from_static(b"\n"))]).boxed()).await?);
-        self.put(&key, &file, crate::media_type::TEXT).await?;
+        let key = key::probe(name);
+        self.put_text(&key, "\n".to_owned()).await?;
         self.delete(&key).await
     }
 }

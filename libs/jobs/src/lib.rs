@@ -17,7 +17,7 @@ pub use self::{
     follower::{Feed, Follower, Positions},
     handle::Jobs,
     kind::{Backoff, Payload, Periodic, Queue, Shape},
-    meter::Meter,
+    meter::{Meter, ReceiverMeter},
     runner::Runner,
     status::{JobInfo, JobState, KindStatus},
 };

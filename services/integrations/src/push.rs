@@ -196,17 +196,21 @@ impl WebPush {
             .collect();
         let (results, meter) = (join_all(sending).await, self.hub.jobs().meter(WEB_PUSH));
         let (has_arrived, mut retry_at) = (results.iter().any(Result::is_ok), None);
-        meter.done(usize::from(has_arrived));
         // Each device counts, or one service that accepts pushes would hide another that refuses them all.
         for (to, result) in push.subscriptions.iter().zip(&results) {
+            let url = Url::parse(&to.endpoint).ok();
+            let service = url.as_ref().and_then(Url::host_str).unwrap_or_default();
+            let meter = meter.receiver(service);
             let (error, again) = match result {
-                Ok(()) | Err(PushError::Gone) => continue,
+                Ok(()) | Err(PushError::Gone) => {
+                    meter.done(usize::from(result.is_ok()));
+                    continue;
+                }
                 Err(error @ PushError::Busy(rejection)) => (error, rejection.retry_at.or(Some(self.hub.now()))),
                 Err(error @ PushError::Unreachable(_)) => (error, Some(self.hub.now())),
                 Err(error) => (error, None),
             };
-            let url = Url::parse(&to.endpoint).ok();
-            let why = format!("{}: {error}", url.as_ref().and_then(Url::host_str).unwrap_or_default());
+            let why = format!("{service}: {error}");
             if again.is_some() && !has_arrived {
                 meter.failed(&why);
                 retry_at = retry_at.max(again);

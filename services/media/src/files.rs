@@ -14,6 +14,7 @@
 //! | `access`, [`delivery`] | who may read a file, and where they get it |
 //! | `changes`, `holders` | descriptions, avatars, removal and later scans |
 //! | [`sweeping`] | removes what nothing uses |
+//! | [`health`] | whether the storage has the files, and is the same on all nodes |
 //! | `background` | retries, and events for rooms |
 //!
 //! # Invariants
@@ -28,6 +29,7 @@ mod background;
 mod changes;
 pub mod delivery;
 mod fetched;
+pub mod health;
 mod holders;
 pub mod opening;
 mod pipeline;

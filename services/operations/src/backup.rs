@@ -3,9 +3,11 @@
 //! [`hubbub_storage::transfer::backup`] defines the contents. This module writes them atomically to a file,
 //! optionally encrypted, in a folder that retains the newest backups.
 
+pub mod content;
 pub mod files;
 pub mod folder;
 pub mod hook;
+pub mod incomplete;
 pub mod opening;
 pub mod plan;
 pub mod restored;

@@ -48,7 +48,7 @@ mod tests;
 
 use crate::transfer::shape::Shape;
 
-pub use self::content::{ContentSource, NamedContent};
+pub use self::content::{Content, ContentSource, NamedContent};
 pub use self::error::{Flaw, RestoreError, UnfitEnd};
 pub use self::header::{Header, Schemas};
 pub use super::connection::SecretChange;

@@ -1,6 +1,7 @@
 //! `/v1/admin/files`: all files of the installation.
 
 use axum::{Json, extract::State};
+use futures_util::future::try_join_all;
 use hubbub_app::state::App;
 use hubbub_media::files::{
     shown,
@@ -42,6 +43,8 @@ struct FilesQuery {
     state: Option<FileState>,
     /// Only those of this uploader.
     by: Option<UserId>,
+    /// Only ready files that the file storage lacks. A page may then be empty although another follows.
+    missing: Option<bool>,
 }
 
 /// All files, oldest first.
@@ -51,6 +54,7 @@ struct FilesQuery {
         (status = 200, description = "A page of files", body = Page<rest::File>),
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
+        (status = 503, description = "`unavailable`, `file_storage_failed`"),
     )
 )]
 async fn all_files(
@@ -60,7 +64,12 @@ async fn all_files(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::File>>> {
     let filter = FileFilter { owner: wanted.by, state: wanted.state, ..FileFilter::default() };
-    Ok(Json(page_of_files(&app, &filter, &query).await?))
+    let mut page = page_of_files(&app, &filter, &query).await?;
+    if wanted.missing == Some(true) {
+        let missing = try_join_all(page.items.iter().map(|file| app.files.is_missing(file.id))).await?;
+        page.items = page.items.into_iter().zip(missing).filter_map(|(file, is)| is.then_some(file)).collect();
+    }
+    Ok(Json(page))
 }
 
 /// Removes the files that nothing uses, as the nodes do every hour.

@@ -207,8 +207,8 @@ pub struct MemberFacts {
 pub struct UploadFacts {
     /// `files.url`; empty for the node's own folder.
     pub url: String,
-    /// Whether other nodes run that cannot read that folder.
-    pub is_unshared: bool,
+    /// What reading from the storage has found, or why it cannot be read.
+    pub health: Result<hubbub_media::files::health::StorageHealth, String>,
     /// Why the storage takes no write.
     pub failure: Option<String>,
     /// The scanner's address, and why it does not answer.

@@ -9,10 +9,10 @@ pub(super) async fn probe(files: &Files) -> UploadFacts {
         let failure = files.scanner()?.ping().await.err();
         Some((files.settings().scanner.clone(), failure.map(|error| error.to_string())))
     };
-    let (written, scanner) = tokio::join!(files.probe(), scanner);
+    let (written, health, scanner) = tokio::join!(files.probe(), files.check_health(), scanner);
     UploadFacts {
         url: files.settings().url.clone(),
-        is_unshared: files.is_unshared(),
+        health,
         failure: written.err().map(|error| error.for_operators()),
         scanner,
     }

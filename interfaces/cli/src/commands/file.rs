@@ -53,6 +53,9 @@ pub enum FileCommand {
         /// Only those in this state, such as `quarantined` or `rejected`.
         #[arg(long, value_parser = state)]
         state: Option<FileState>,
+        /// Only those that the file storage should have and does not.
+        #[arg(long)]
+        missing: bool,
     },
     /// Remove files that are not used in any message or as a picture. Nodes do this every hour.
     RemoveUnused {
@@ -99,7 +102,7 @@ impl Files {
         let access = if matches!(self.command, FileCommand::List { .. }) { Access::Read } else { Access::Change };
         let node = self.reach.link_for(access, data_dir, config).await?;
         let done = match self.command {
-            FileCommand::List { state } => list(&node.link, state, self.json).await,
+            FileCommand::List { state, missing } => list(&node.link, state, missing, self.json).await,
             FileCommand::RemoveUnused { older_than, unknown, dry_run } => {
                 remove_unused(&node.link, RemoveUnused { older_than_s: older_than, unknown, dry_run }, self.json)
                     .await
@@ -111,9 +114,10 @@ impl Files {
     }
 }
 
-async fn files(link: &AdminLink, state: Option<FileState>) -> Result<Vec<rest::File>, Failure> {
-    paging::all(link, &state.map_or_else(|| PATH.to_owned(), |state| format!("{PATH}?state={}", state.as_str())))
-        .await
+async fn files(link: &AdminLink, state: Option<FileState>, missing: bool) -> Result<Vec<rest::File>, Failure> {
+    let state = state.map(|state| format!("state={}", state.as_str()));
+    let query: Vec<String> = state.into_iter().chain(missing.then(|| "missing=true".to_owned())).collect();
+    paging::all(link, format!("{PATH}?{}", query.join("&")).trim_end_matches('?')).await
 }
 
 /// Posts a request that may take longer than the link waits for others.
@@ -129,8 +133,8 @@ async fn post_patiently<T: DeserializeOwned>(
     serde_json::from_slice(&bytes).map_err(|error| unread(&error))
 }
 
-async fn list(link: &AdminLink, state: Option<FileState>, json: bool) -> Result<(), Failure> {
-    let files = files(link, state).await?;
+async fn list(link: &AdminLink, state: Option<FileState>, missing: bool, json: bool) -> Result<(), Failure> {
+    let files = files(link, state, missing).await?;
     if json {
         return output::json(&files);
     }
@@ -159,7 +163,7 @@ async fn remove_unused(link: &AdminLink, wanted: RemoveUnused, json: bool) -> Re
 async fn scan(link: &AdminLink, mut ids: Vec<FileId>, json: bool) -> Result<(), Failure> {
     let is_all = ids.is_empty();
     if is_all {
-        ids = files(link, Some(FileState::Ready)).await?.iter().map(|file| file.id).collect();
+        ids = files(link, Some(FileState::Ready), false).await?.iter().map(|file| file.id).collect();
     }
     let (mut clean, mut too_large, mut infected) = (0, 0, Vec::new());
     let mut bar = Bar::counting("files");

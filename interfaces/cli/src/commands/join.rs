@@ -140,6 +140,12 @@ impl Init {
             output::to_stderr(&format!("warning: {warning}"));
         }
         let token = token.to_string();
+        if config.files.url.is_empty() {
+            output::to_stderr(
+                "note: `files.url` is not set, so other nodes cannot serve uploaded files: move them to a bucket or a \
+                 shared folder, and set it on all nodes (docs/files.md)",
+            );
+        }
         output::to_stderr(&NewCluster { paths, config, address, token: &token }.next(is_free));
         output::to_stderr(&format!(
             "This token lets {FIRST_TOKEN_USES} nodes join as voters. It is valid for one day and is shown only \

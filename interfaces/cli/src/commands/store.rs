@@ -132,6 +132,9 @@ impl Migrate {
              be used until you run `hubbub store reuse`",
             data.store().display()
         ));
+        output::line(
+            "uploaded files were not moved: a cluster needs them where `files.url` points (docs/files.md)",
+        );
         Ok(())
     }
 }

@@ -1,6 +1,6 @@
 //! The keys of objects. Their layout is a stored format.
 
-use hubbub_protocol::ids::FileId;
+use hubbub_protocol::ids::{FileId, NodeId};
 
 use crate::job::Variant;
 
@@ -50,6 +50,12 @@ pub fn sha256_in(key: &str) -> Option<&str> {
 #[must_use]
 pub fn is_sha256(text: &str) -> bool {
     text.len() == 64 && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
+}
+
+/// The object that a member of a cluster writes, so that the others can tell whether they see the same storage.
+#[must_use]
+pub fn marker(node: NodeId) -> String {
+    format!("nodes/{node}")
 }
 
 pub(super) fn probe(name: u64) -> String {

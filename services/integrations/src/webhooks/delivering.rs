@@ -185,7 +185,8 @@ impl Webhooks {
             .filter(|_| delivery.error.is_some() && delivery.status != Some(410));
         delivery.due_at = wait.and_then(|seconds| Some(self.hub.now().plus_ms(seconds * 1_000)).max(retry_at));
         delivery.attempts += 1;
-        let meter = self.hub.jobs().meter(WEBHOOK_DELIVERY);
+        let (meter, receiver) = (self.hub.jobs().meter(WEBHOOK_DELIVERY), webhook.id.to_string());
+        let meter = meter.receiver(&receiver);
         let why = |error| format!("webhook {} of community {}: {error}", webhook.id, webhook.community);
         match (&delivery.error, wait) {
             (None, _) => meter.done(1),

@@ -7,7 +7,7 @@ use hubbub_protocol::error::Refusal;
 use hubbub_storage::{OrUnavailable as _, files::File, jobs::PROCESS_FILE};
 use tokio::time::sleep;
 
-use super::{ANNOUNCE_FILE, Files, sweeping::RemoveUnused};
+use super::{ANNOUNCE_FILE, Files, health::CHECK_FILE_STORAGE, sweeping::RemoveUnused};
 
 /// How often the store is asked for files that are due, and for what other nodes have changed.
 const POLL_EVERY: Duration = Duration::from_secs(2);
@@ -19,7 +19,7 @@ const REMOVALS_EVERY: Duration = Duration::from_mins(1);
 const SWEEP_EVERY: Duration = Duration::from_hours(1);
 
 impl Files {
-    /// Registers the continuing of files that are due, the events about their states, and sweeping.
+    /// Registers the continuing of files that are due, the events about their states, checks, and sweeping.
     pub fn register_jobs(self: &Arc<Self>, runner: &mut Runner) {
         runner.repeat(PROCESS_FILE, self, |files| async move { pace(files.continue_due().await).await });
         runner.repeat(
@@ -27,6 +27,8 @@ impl Files {
             self,
             |files| async move { pace(files.hub.rooms().announce_files().await).await },
         );
+        runner.repeat(CHECK_FILE_STORAGE, self, |files| async move { Ok(files.check_round().await) });
+        runner.repeat("mark_file_storage", self, |files| async move { files.mark_round().await });
         runner.repeat("remove_temporary_files", self, |files| async move {
             files.remove_temporary_files().await;
             Ok(SWEEP_EVERY)

@@ -1,17 +1,12 @@
-//! Uploaded files in a backup: including them, checking them, and putting them back.
+//! The uploaded files of an existing backup: checking them, and putting them back.
 
-use std::{
-    io::{self, Read},
-    path::Path,
-    sync::Arc,
-};
+use std::{io::Read, path::Path};
 
-use async_trait::async_trait;
 use futures_util::TryStreamExt;
-use hubbub_base::{config::values::BackupFiles, failure::Failure};
-use hubbub_files::storage::{ByteStream, Hasher, Storage, StorageError, key};
+use hubbub_base::failure::Failure;
+use hubbub_files::storage::{Hasher, Storage, StorageError, key};
 use hubbub_storage::transfer::backup::{
-    ContentSource, Flaw, NamedContent,
+    Flaw, NamedContent,
     frame::{Frame, Kind, Splitter},
 };
 use serde::Serialize;
@@ -22,30 +17,6 @@ use super::opening::{OpenBackup, flawed};
 
 /// Hashes of missing content that are listed; the rest are only counted.
 const LISTED_MAX: usize = 5;
-
-#[derive(Debug)]
-struct FromStorage(Arc<Storage>);
-
-#[async_trait]
-impl ContentSource for FromStorage {
-    async fn read(&self, sha256: &str) -> io::Result<Option<ByteStream>> {
-        match self.0.read(&key::content(sha256), None).await {
-            Ok((_, bytes)) => Ok(Some(bytes)),
-            Err(error) if error.is_missing() => {
-                tracing::warn!(sha256, "a backup lacks a file that the file storage does not have");
-                Ok(None)
-            }
-            Err(error) => Err(io::Error::other(error.for_operators())),
-        }
-    }
-}
-
-/// Where a backup gets the bytes of files from, if `backup.files` wants them.
-#[must_use]
-pub fn source(storage: &Arc<Storage>, wanted: BackupFiles) -> Option<Arc<dyn ContentSource>> {
-    let includes = wanted == BackupFiles::Include || wanted == BackupFiles::Auto && storage.bucket().is_none();
-    includes.then(|| Arc::new(FromStorage(storage.clone())) as _)
-}
 
 /// What has become of the files of a backup. Files with the same content count once.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
@@ -58,6 +29,15 @@ pub struct FileReport {
     pub missing: u64,
     /// The keys of the first of these.
     pub missing_keys: Vec<String>,
+}
+
+impl FileReport {
+    pub(super) fn add_missing(&mut self, named: &NamedContent) {
+        self.missing += 1;
+        if self.missing_keys.len() < LISTED_MAX {
+            self.missing_keys.push(key::content(&named.sha256));
+        }
+    }
 }
 
 /// What is done with the files.
@@ -157,8 +137,7 @@ impl Current {
         } else if is_stored(storage, &self.named, purpose).await? {
             report.found += 1;
         } else {
-            report.missing += 1;
-            report.missing_keys.extend((report.missing_keys.len() < LISTED_MAX).then_some(key));
+            report.add_missing(&self.named);
         }
         Ok(())
     }

@@ -82,7 +82,7 @@ pub fn name(cut: Timestamp, sealed: bool) -> String {
 }
 
 /// Parses the time from a backup's file name; `None` for any other name.
-fn moment(name: &str) -> Option<Timestamp> {
+pub(super) fn moment(name: &str) -> Option<Timestamp> {
     let rest = name.strip_prefix(BEGIN)?;
     let time = rest.strip_suffix(SEALED_END).or_else(|| rest.strip_suffix(END))?;
     let (date, time) = time.split_once('T')?;

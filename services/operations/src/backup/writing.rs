@@ -3,6 +3,7 @@
 //! # Failure
 //!
 //! If it ends early, there is no backup. A killed process leaves a hidden file, which the next backup removes.
+//! A backup that lacks uploaded files is a failure too ([`super::incomplete`]).
 
 use std::{
     fs::{self, File, Permissions},
@@ -24,7 +25,10 @@ use tempfile::NamedTempFile;
 use tokio::sync::mpsc;
 
 use super::{
+    content::FileCounter,
+    files::FileReport,
     folder::{PART_BEGIN, PART_END, name, remove_unfinished},
+    incomplete,
     sealing::{Passphrase, Sealer},
     spare::SpareRoom,
     status::LastBackup,
@@ -42,6 +46,8 @@ pub struct FinishedBackup {
     pub bytes: u64,
     /// What it says of itself.
     pub header: Header,
+    /// Its uploaded files.
+    pub files: FileReport,
 }
 
 impl FinishedBackup {
@@ -105,7 +111,7 @@ fn failed(folder: &Path, error: &io::Error) -> Failure {
 /// Writes `chunks` to the end, and leaves room to the store on the disk `store`. Blocks.
 ///
 /// # Errors
-/// A sentence with the remedy; there is no backup then.
+/// A sentence with the remedy; there is no complete backup then.
 pub fn write(
     folder: &Path,
     store: &Disk,
@@ -122,7 +128,7 @@ pub fn write(
         .tempfile_in(folder)
         .map_err(|error| failed(folder, &error))?;
     let spare = SpareRoom::beside(store, folder);
-    let header = fill(&part, spare.as_ref(), passphrase, chunks, step).map_err(|stop| match stop {
+    let (header, files) = fill(&part, spare.as_ref(), passphrase, chunks, step).map_err(|stop| match stop {
         Stop::Disk(error) => failed(folder, &error),
         Stop::Source(why) => Failure::Failed(why),
         Stop::Store => Failure::Failed(format!(
@@ -131,7 +137,10 @@ pub fn write(
             folder.display()
         )),
     })?;
-    publish(part, folder, header, passphrase.is_some()).map_err(|error| failed(folder, &error))
+    let made =
+        publish(part, folder, header, files, passphrase.is_some()).map_err(|error| failed(folder, &error))?;
+    incomplete::remove_superseded(&made.file, made.files.missing);
+    if made.files.missing > 0 { Err(incomplete::failure(&made.file, &made.files)) } else { Ok(made) }
 }
 
 enum Stop {
@@ -153,7 +162,7 @@ fn fill(
     passphrase: Option<&Passphrase>,
     mut chunks: mpsc::Receiver<Bytes>,
     step: Step<'_>,
-) -> Result<Header, Stop> {
+) -> Result<(Header, FileReport), Stop> {
     let file = part.as_file().try_clone()?;
     file.lock()?;
     let out = BufWriter::new(file);
@@ -166,13 +175,14 @@ fn fill(
     let source =
         |why: &dyn std::fmt::Display| Stop::Source(format!("what the node sends {why}: no backup was made"));
     let (mut frames, mut header, mut rows) = (Splitter::default(), None::<Header>, 0);
-    let mut is_packing = true;
+    let (mut is_packing, mut files) = (true, FileCounter::default());
     while let Some(chunk) = chunks.blocking_recv() {
         frames.push(&chunk);
         while let Some(frame) = frames.next_frame().map_err(|flaw| source(&flaw))? {
             if frame.kind == Kind::Header {
                 header = Some(frame.header().map_err(|flaw| source(&flaw))?);
             }
+            files.add(&frame).map_err(|flaw| source(&flaw))?;
             rows += frame.rows();
             step(rows, header.as_ref().map_or(0, |header| header.rows));
             // Most uploaded files are compressed already, and `folder::list` looks for the end as it is.
@@ -188,19 +198,25 @@ fn fill(
     let cut = || Stop::Source("the node could not go on, its log says why: no backup was made".to_owned());
     frames.end().map_err(|_| cut())?;
     out.finish()?.finish()?;
-    header.ok_or_else(cut)
+    Ok((header.ok_or_else(cut)?, files.report))
 }
 
 /// Renames the file. Two of one second differ by the time of the later one.
-fn publish(mut part: NamedTempFile, folder: &Path, header: Header, sealed: bool) -> io::Result<FinishedBackup> {
+fn publish(
+    mut part: NamedTempFile,
+    folder: &Path,
+    header: Header,
+    files: FileReport,
+    sealed: bool,
+) -> io::Result<FinishedBackup> {
     let bytes = part.as_file().metadata()?.len();
     let mut cut = header.cut;
     loop {
-        let file = folder.join(name(cut, sealed));
+        let file = folder.join(incomplete::name(name(cut, sealed), files.missing));
         match part.persist_noclobber(&file) {
             Ok(_) => {
                 disk::sync_folder_of(&file)?;
-                return Ok(FinishedBackup { file: fs::canonicalize(&file).unwrap_or(file), bytes, header });
+                return Ok(FinishedBackup { file: fs::canonicalize(&file).unwrap_or(file), bytes, header, files });
             }
             Err(error) if error.error.kind() == ErrorKind::AlreadyExists => part = error.file,
             Err(error) => return Err(error.error),

@@ -22,16 +22,39 @@ pub struct NamedContent {
     /// Its media type.
     #[serde(rename = "type")]
     pub media_type: String,
+    /// Whether the file storage did not have it when the backup was made.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub missing: bool,
+}
+
+/// What a backup gets of a file's content.
+pub enum Content {
+    /// Its bytes, in chunks of at most a few MiB.
+    Bytes(BoxStream<'static, io::Result<Bytes>>),
+    /// Only its name: the bytes stay in the file storage, or the file was deleted after the snapshot.
+    Named,
+    /// The file storage should have it, and does not.
+    Missing,
+}
+
+impl Debug for Content {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::Bytes(_) => "Bytes",
+            Self::Named => "Named",
+            Self::Missing => "Missing",
+        })
+    }
 }
 
 /// Where a backup gets the bytes of files.
 #[async_trait]
 pub trait ContentSource: Send + Sync + Debug {
-    /// The content with this hash in chunks of at most a few MiB; `None` if it is not there.
+    /// Looks for this content in the file storage.
     ///
     /// # Errors
-    /// It cannot be read.
-    async fn read(&self, sha256: &str) -> io::Result<Option<BoxStream<'static, io::Result<Bytes>>>>;
+    /// The storage cannot be read.
+    async fn read(&self, named: &NamedContent) -> io::Result<Content>;
 }
 
 /// Adds the content of a row of [`TABLE`] to `all`, if its file is ready.

@@ -8,7 +8,7 @@ use hubbub_protocol::time::Timestamp;
 use tokio::sync::mpsc;
 
 use super::{
-    content::{self, ContentSource, NamedContent},
+    content::{self, Content, ContentSource, NamedContent},
     frame::{Frame, Kind, MARK},
     header::{Header, Schemas},
 };
@@ -40,7 +40,7 @@ pub struct BackupInfo {
     pub shard_bits: u8,
     /// The node's settings, as a configuration file without passwords.
     pub settings: String,
-    /// Where the bytes of uploaded files come from; without it they are only named.
+    /// Where the bytes of uploaded files come from; without it they are only named, and not looked for.
     pub content: Option<Arc<dyn ContentSource>>,
 }
 
@@ -89,11 +89,11 @@ impl Snapshot {
         Ok(Self { connection, schema: Schemas::KNOWN, tables })
     }
 
-    /// Sends the whole backup to `to`, frame by frame.
+    /// Sends the whole backup to `to`, frame by frame. Returns how many files the file storage lacks.
     ///
     /// # Errors
     /// [`UnfinishedBackup`]: the output has no end frame, so it is not a valid backup.
-    pub async fn write(mut self, about: BackupInfo, to: &mpsc::Sender<Bytes>) -> Result<Header, UnfinishedBackup> {
+    pub async fn write(mut self, about: BackupInfo, to: &mpsc::Sender<Bytes>) -> Result<u64, UnfinishedBackup> {
         let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
         let (mut rows, mut events, mut files, mut named) = (0, 0, 0, BTreeMap::new());
         for shape in &tables {
@@ -115,11 +115,19 @@ impl Snapshot {
         }
         // Nothing was written, so an error while closing is harmless.
         let _ = self.connection.close().await;
+        let mut missing = 0;
         for (sha256, (size, media_type)) in named {
-            give_content(&NamedContent { sha256, size, media_type }, content.as_deref(), to).await?;
+            let named = NamedContent { sha256, size, media_type, missing: false };
+            let found = match &content {
+                Some(source) => source.read(&named).await?,
+                None => Content::Named,
+            };
+            let named = NamedContent { missing: matches!(found, Content::Missing), ..named };
+            missing += u64::from(named.missing);
+            give_content(&named, found, to).await?;
         }
         give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
-        Ok(header)
+        Ok(missing)
     }
 
     async fn table(
@@ -164,13 +172,11 @@ impl Snapshot {
 
 async fn give_content(
     named: &NamedContent,
-    source: Option<&dyn ContentSource>,
+    content: Content,
     to: &mpsc::Sender<Bytes>,
 ) -> Result<(), UnfinishedBackup> {
     give(to, Frame::bytes(Kind::File, serde_json::json!(named).to_string().as_bytes())).await?;
-    if let Some(source) = source
-        && let Some(mut bytes) = source.read(&named.sha256).await?
-    {
+    if let Content::Bytes(mut bytes) = content {
         while let Some(chunk) = bytes.try_next().await? {
             give(to, Frame::bytes(Kind::Bytes, &chunk)).await?;
         }

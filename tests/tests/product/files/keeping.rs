@@ -43,6 +43,42 @@ async fn a_backup_includes_the_files_of_a_folder_and_names_those_of_a_bucket() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so() {
+    let bucket = Bucket::start();
+    for settings in [String::new(), bucket.settings()] {
+        let backups = TempDir::new().expect("a temporary folder");
+        let schedule = format!("\n[backup]\nfolder = \"{}\"\nkeep = 1\n", text(backups.path()));
+        let node = Node::configured(&format!("{settings}{schedule}"));
+        let ada = Sender::at(&node).await;
+        ada.send("owl.gif", PICTURE).await;
+        ada.send("notes", b"notes").await;
+        let complete = json(node.folder(), &["backup", "create", "--json"]);
+        assert_eq!(complete[if settings.is_empty() { "files_included" } else { "files_listed" }], 2);
+        let doctor = || String::from_utf8_lossy(&hubbub(node.folder(), &["doctor"]).stdout).into_owned();
+        assert!(doctor().contains("a sample of 2 can be read"), "{}", doctor());
+
+        let stored = files_below(&if settings.is_empty() { node.folder().join("files") } else { bucket.objects() });
+        let notes = stored.into_iter().find(|path| fs::read(path).is_ok_and(|bytes| bytes == b"notes"));
+        fs::remove_file(notes.expect("the notes")).expect("our own folder");
+        // A bucket's server may have cached the listing.
+        let is_missing = |page: &Value| page["items"][0]["name"] == "notes" && page["items"][1].is_null();
+        ada.until("/v1/admin/files?missing=true", is_missing).await;
+        for _ in 0..2 {
+            assert!(refused(node.folder(), &["backup", "create"]).1.contains("1 uploaded files are missing"));
+        }
+        assert!(fs::exists(complete["file"].as_str().expect("a path")).expect("our own folder"));
+        assert_eq!(files_below(backups.path()).len(), 2, "the complete one, and the newest incomplete one");
+        let said = doctor();
+        assert!(said.contains("1 of 2 sampled files are missing") && said.contains("is incomplete"), "{said}");
+
+        let lost = json(node.folder(), &["file", "list", "--missing", "--json"]);
+        json(node.folder(), &["file", "remove", lost[0]["id"].as_str().expect("an id"), "--json"]);
+        json(node.folder(), &["backup", "create", "--json"]);
+        assert_eq!(files_below(backups.path()).len(), 1);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_archive_carries_files_to_another_node_once() {
     let (old, new) = (Node::fresh(&[]), Node::fresh(&[]));
     let ada = Sender::at(&old).await;

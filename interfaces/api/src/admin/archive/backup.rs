@@ -15,6 +15,7 @@ use hubbub_base::disk::Disk;
 use hubbub_operations::backup::{
     folder,
     folder::Entry,
+    incomplete,
     status::{BackupStatus, Kind, LastBackup},
     writing::CHUNKS_AHEAD,
 };
@@ -88,6 +89,10 @@ async fn note(
     let NewBackup { cut, file, bytes } = made;
     let last = LastBackup { cut, file, bytes, node: app.placement.this_node() };
     app.backups.store_last(app.store(), Kind::Manual, last).await?;
+    // Otherwise the failure may be that of the configured folder or command, which this backup has not tried.
+    if !app.backups.status(app.now()).configured {
+        app.backups.set_failure(None);
+    }
     Ok(Json(app.backups.status(app.now())))
 }
 
@@ -168,7 +173,13 @@ async fn backup(State(app): State<App>, operator: Operator) -> ApiResult<Respons
     let snapshot = app.store().snapshot().await?.ok_or_else(none)?;
     let (to, chunks) = mpsc::channel(CHUNKS_AHEAD);
     let about = app.backup_info();
-    let writing = tokio::spawn(async move { snapshot.write(about, &to).await });
+    let writing = tokio::spawn(async move {
+        let missing = snapshot.write(about, &to).await;
+        if let Ok(missing @ 1..) = &missing {
+            app.backups.set_failure(Some(incomplete::reason(*missing)));
+        }
+        missing
+    });
     // A failure ends the connection early, which the reader notices.
     let end = stream::once(async move {
         let why = match writing.await {

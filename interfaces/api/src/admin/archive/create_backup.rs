@@ -52,12 +52,26 @@ pub struct CreatedBackup {
     pub rows: u64,
     /// Messages and other events among them.
     pub events: u64,
+    /// Uploaded files whose bytes it has. Files with the same content count once.
+    #[serde(default)]
+    pub files_included: u64,
+    /// Uploaded files that it only lists; their bytes stay in the file storage.
+    #[serde(default)]
+    pub files_listed: u64,
 }
 
 impl From<&FinishedBackup> for CreatedBackup {
-    fn from(FinishedBackup { file, bytes, header }: &FinishedBackup) -> Self {
+    fn from(FinishedBackup { file, bytes, header, files }: &FinishedBackup) -> Self {
         let file = file.display().to_string();
-        Self { file, bytes: *bytes, cut: header.cut, rows: header.rows, events: header.events }
+        Self {
+            file,
+            bytes: *bytes,
+            cut: header.cut,
+            rows: header.rows,
+            events: header.events,
+            files_included: files.included,
+            files_listed: files.found,
+        }
     }
 }
 

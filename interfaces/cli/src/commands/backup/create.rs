@@ -53,8 +53,14 @@ impl Create {
         if self.json {
             return output::json(&made);
         }
-        let CreatedBackup { file, bytes, rows, events, .. } = made;
+        let CreatedBackup { file, bytes, rows, events, files_listed, .. } = made;
         output::line(&format!("{file}: {rows} rows, including {events} events, {}", HumanBytes(bytes)));
+        if files_listed > 0 {
+            output::to_stderr(&format!(
+                "note: {files_listed} uploaded files are only listed: back up the file storage too, or set \
+                 `backup.files = \"include\"`"
+            ));
+        }
         Ok(())
     }
 }

@@ -79,7 +79,8 @@ impl StoppedStore {
             let is_current = is_current(&PostgresStore::inspect(&url).await?, &url.to_string())?;
             (Snapshot::of_database(&url).await?, Place { location: Location::Database(Box::new(url)), is_current })
         };
-        let content = backup::files::source(&opening::storage(data_dir, &config.files)?, config.backup.files);
+        let content =
+            Some(backup::content::source(&opening::storage(data_dir, &config.files)?, config.backup.files, None));
         Ok(Self { snapshot, about: BackupInfo { content, ..backup::about(config, SystemClock.now()) }, place })
     }
 
