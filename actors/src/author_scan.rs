@@ -6,8 +6,10 @@ use std::sync::Arc;
 
 use hubbub_protocol::{
     error::Refusal,
+    event::{EventKind, Imported},
     ids::{ShardSeq, UserId},
     shard::ShardId,
+    time::Timestamp,
 };
 use hubbub_storage::{Store, StoredEvent, feed};
 
@@ -15,22 +17,62 @@ use crate::{answer::OrUnavailable as _, env::Env};
 
 /// Events that one statement passes over; few enough to stay far below any timeout.
 const STRETCH: u64 = 20_000;
+/// Events that are read to learn the time at a place in a feed.
+const PROBE: u8 = 16;
 
-/// A search for one user's messages and reactions, up to the time that it began.
+/// A search for one user's events, up to the time that it began.
 #[derive(Debug)]
 pub struct AuthorScan {
     store: Arc<dyn Store>,
     user: UserId,
+    with_references: bool,
     /// Each shard with the part of its feed that is still to be read.
     unread: Vec<(ShardId, ShardSeq, ShardSeq)>,
+    /// Where the search ends in each shard.
+    heads: Vec<(ShardId, ShardSeq)>,
 }
 
 impl AuthorScan {
-    pub(crate) async fn begin(env: &Env, user: UserId) -> Result<Self, Refusal> {
-        let shards: Vec<ShardId> = (0..env.ports.placement.shard_bits().count()).map(ShardId).collect();
-        let heads = feed::heads(&*env.store, &shards).await.or_unavailable()?;
-        let unread = heads.into_iter().map(|(shard, head)| (shard, ShardSeq(0), head)).collect();
-        Ok(Self { store: env.store.clone(), user, unread })
+    /// `with_references`, it also finds the events of others that name the user.
+    pub(crate) async fn begin(env: &Env, user: UserId, with_references: bool) -> Result<Self, Refusal> {
+        let heads =
+            (0..env.ports.placement.shard_bits().count()).map(|shard| (ShardId(shard), ShardSeq(0))).collect();
+        let mut scan = Self { store: env.store.clone(), user, with_references, unread: Vec::new(), heads };
+        scan.extend().await?;
+        Ok(scan)
+    }
+
+    /// Goes on to what has been stored since the search began, or was last extended.
+    pub(crate) async fn extend(&mut self) -> Result<(), Refusal> {
+        let shards: Vec<ShardId> = self.heads.iter().map(|(shard, _)| *shard).collect();
+        for (shard, head) in feed::heads(&*self.store, &shards).await.or_unavailable()? {
+            if let Some((_, before)) =
+                self.heads.iter_mut().find(|(known, before)| *known == shard && *before < head)
+            {
+                self.unread.push((shard, std::mem::replace(before, head), head));
+            }
+        }
+        Ok(())
+    }
+
+    /// Leaves out most of what is older than `since`.
+    pub(crate) async fn skip_to(&mut self, since: Timestamp) -> Result<(), Refusal> {
+        // Imported events have the times of their archive, so only other messages tell the time.
+        let is_older = |event: &&StoredEvent| {
+            event.ts < since && event.kind == EventKind::MessageCreated && !Imported::is_in(&event.push)
+        };
+        for (shard, after, head) in &mut self.unread {
+            let mut back = u64::from(PROBE);
+            while let Some(at) = head.0.checked_sub(back) {
+                let probe = self.store.feed(*shard, ShardSeq(at), PROBE.into()).await.or_unavailable()?;
+                if let Some(older) = probe.iter().rfind(is_older) {
+                    *after = older.shard_seq;
+                    break;
+                }
+                back *= 4;
+            }
+        }
+        Ok(())
     }
 
     /// The next events, in order within each room; `None` at the end.
@@ -44,7 +86,8 @@ impl AuthorScan {
             }
             let until = head.min(ShardSeq(after.0 + STRETCH));
             self.unread.push((shard, until, head));
-            let found = self.store.written_by(shard, self.user, after, until).await.or_unavailable()?;
+            let found = self.store.written_by(shard, self.user, after, until, self.with_references).await;
+            let found = found.or_unavailable()?;
             if !found.is_empty() {
                 return Ok(Some(found));
             }

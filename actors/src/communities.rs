@@ -25,6 +25,7 @@ mod integrations;
 mod members;
 mod moderation;
 mod owner;
+mod removal;
 mod roles;
 pub mod rooms;
 mod shared;
@@ -49,8 +50,15 @@ use serde_json::Map;
 pub(crate) use self::shared::{Shared, join_steps::JoinSteps};
 use self::shared::{new_room, rest_community_with};
 pub use self::{
-    claims::ImportedPeople, conversations::Conversations, erasing::PersonalData, integrations::Integrations,
-    members::Members, moderation::Moderation, roles::Roles, rooms::RoomManager, shared::Action,
+    claims::ImportedPeople,
+    conversations::Conversations,
+    erasing::PersonalData,
+    integrations::{Integrations, SignOutBot},
+    members::Members,
+    moderation::Moderation,
+    roles::Roles,
+    rooms::RoomManager,
+    shared::Action,
 };
 use crate::{
     answer::OrUnavailable as _,

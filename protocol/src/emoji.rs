@@ -61,6 +61,12 @@ impl Emoji {
         &self.0
     }
 
+    /// Whether it is a `:name:`, which may be any word.
+    #[must_use]
+    pub fn is_custom(&self) -> bool {
+        self.0.starts_with(':')
+    }
+
     /// An emoji out of an archive: kept whatever it is, a shortcode wrapped in colons.
     #[must_use]
     pub fn from_archive(text: &str) -> Self {

@@ -13,6 +13,7 @@ mod class;
 mod content;
 mod error;
 mod head;
+mod own_words;
 pub mod redaction;
 
 use bytes::Bytes;

@@ -33,3 +33,4 @@ pub mod sync;
 pub mod text;
 pub mod thread_title;
 pub mod time;
+pub mod words;

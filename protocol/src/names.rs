@@ -5,7 +5,7 @@
 //! * A name that was checked is one line and shows something, so it can be read, clicked, exported and imported.
 //! * Two names that look the same to a reader have the same [`folded`] form.
 
-use icu_normalizer::ComposingNormalizerBorrowed;
+use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use icu_properties::{CodePointSetData, CodePointSetDataBorrowed, props::DefaultIgnorableCodePoint};
 
 use crate::{error::Refusal, limits::NAME_CHARS_MAX};
@@ -60,6 +60,18 @@ pub fn folded(name: &str) -> String {
     // Upper case first: it is what `ß` and `ss`, or the two small sigmas, have in common.
     let one_case: String = seen.flat_map(char::to_uppercase).flat_map(char::to_lowercase).collect();
     COMPATIBLE.normalize(&one_case).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// What a typed name is compared by when no name is the same: [`folded`], also without accents, and with one apostrophe.
+#[must_use]
+pub fn loosely_folded(name: &str) -> String {
+    let folded = folded(name).replace(['’', '‘', 'ʼ', '`'], "'");
+    let parts = DecomposingNormalizerBorrowed::new_nfd().normalize(&folded);
+    parts.chars().filter(|char| !matches!(char, '\u{300}'..='\u{36f}')).collect()
+}
+
+pub(crate) fn without_invisible(text: &str) -> String {
+    text.chars().filter(|char| !IGNORABLE.contains(*char)).collect()
 }
 
 /// Whether a character ends a line or is there for machines.

@@ -100,6 +100,11 @@ impl PollState {
         self.votes.get(&user).map_or(&[], Vec::as_slice)
     }
 
+    /// Who has voted, with their answers.
+    pub fn votes(&self) -> impl Iterator<Item = (UserId, &[u32])> {
+        self.votes.iter().map(|(user, answers)| (*user, answers.as_slice()))
+    }
+
     /// The votes for each answer and the number of voters, if `user` chose `answers`.
     #[must_use]
     pub fn totals_with(&self, user: UserId, answers: &[u32]) -> (Vec<u64>, u64) {

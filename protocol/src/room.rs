@@ -81,6 +81,9 @@ pub struct Room {
     pub topic: String,
     /// Whether only its own members see it.
     pub private: bool,
+    /// Whether an overwrite hides it from members without a role.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub restricted: bool,
     /// For a thread, the message it was started from.
     pub parent: Option<Parent>,
     /// The category it is listed under.

@@ -175,6 +175,9 @@ pub struct ListedRoom {
     pub topic: String,
     /// Whether only its own members see it.
     pub private: bool,
+    /// Whether an overwrite hides it from members without a role.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub restricted: bool,
     /// The category it is listed under.
     #[schema(required)]
     pub category: Option<String>,

@@ -10,6 +10,8 @@ use crate::{
     room::THREAD_NAME,
 };
 
+/// The field of a `room.updated` that announces a new title without quoting it, since it comes from a message.
+pub const RETITLED: &str = "retitled";
 /// Stands for any name in a pattern: people and rooms may have been renamed since the title was made.
 const ANY_NAME: &str = "\u{fffc}";
 /// A title of this many words that occurs in the message is a quotation; a shorter one is a subject that somebody chose.

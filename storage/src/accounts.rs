@@ -7,6 +7,7 @@ use std::fmt::Debug;
 
 use async_trait::async_trait;
 use hubbub_protocol::{
+    event::Event,
     ids::{ShardSeq, UserId},
     shard::ShardId,
 };
@@ -45,12 +46,21 @@ pub trait AccountStore: Send + Sync + Debug {
     /// Replaces `before` with `after`, except for the name, if the stored account still equals `before`. Returns whether it did.
     async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError>;
 
-    /// The messages and reactions of `user` in a stretch of a shard's feed, in order.
+    /// The events of `user` in a stretch of a shard's feed, in order; `with_references`, also those of others that have
+    /// the user's id in them, such as mentions and forwards.
     async fn written_by(
         &self,
         shard: ShardId,
         user: UserId,
         after: ShardSeq,
         until: ShardSeq,
+        with_references: bool,
     ) -> Result<Vec<StoredEvent>, StoreError>;
+
+    /// Replaces stored events with these, which differ from them only in their words.
+    async fn rewrite_events(&self, events: &[Event]) -> Result<(), StoreError>;
+
+    /// Removes the reasons that `user` gave in reports, sanctions and audit logs, and what reports quote of the user.
+    /// It reads those tables whole.
+    async fn erase_reasons(&self, user: UserId) -> Result<(), StoreError>;
 }

@@ -21,6 +21,7 @@ pub trait BlockStore: Send + Sync + Debug {
     ) -> Result<Vec<UserId>, StoreError>;
     /// Those among `users` who have blocked `blocked`, by id.
     async fn blockers(&self, users: &[UserId], blocked: UserId) -> Result<Vec<UserId>, StoreError>;
-    /// Whether one member of a conversation has blocked another.
+    /// Whether one member of a conversation has blocked another, or is banned for good from a community of the other
+    /// and shares none with them.
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError>;
 }

@@ -27,8 +27,11 @@ pub struct Integration {
     pub community: CommunityId,
     /// Its name.
     pub name: String,
-    /// Who created it.
+    /// Who created it, or has taken it over.
     pub by: UserId,
+    /// Whether that member was banned or erased. It then does nothing until somebody takes it over.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub orphaned: bool,
     /// When.
     pub created_at: Timestamp,
     /// What it does.

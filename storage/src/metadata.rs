@@ -53,6 +53,18 @@ pub struct User {
 }
 
 impl User {
+    /// The name of the account `id` once it is erased.
+    #[must_use]
+    pub fn erased_name(id: UserId) -> String {
+        format!("former-{}", id.to_string().to_ascii_lowercase())
+    }
+
+    /// Whether it has been erased, which cannot be undone.
+    #[must_use]
+    pub fn is_erased(&self) -> bool {
+        self.disabled && self.name == Self::erased_name(self.id)
+    }
+
     /// An ordinary account whose display name is its name.
     #[must_use]
     pub fn new(id: UserId, name: impl Into<String>, created_at: Timestamp) -> Self {
@@ -267,6 +279,13 @@ pub struct Room {
 }
 
 impl Room {
+    /// Whether an overwrite hides it from members without a role.
+    #[must_use]
+    pub fn is_restricted(&self) -> bool {
+        let of_everyone = self.community.and_then(|id| Overwrite::find(&self.overwrites, id.everyone()));
+        of_everyone.is_some_and(|overwrite| overwrite.deny.has(Permissions::VIEW))
+    }
+
     /// A room with default settings, which all members of its community can see.
     #[must_use]
     pub fn new(

@@ -17,6 +17,9 @@ use crate::{
     metadata::{Policy, Report, Sanction, SanctionKind},
 };
 
+/// How much of a report's earlier reasons is kept when another is appended.
+pub(crate) const EARLIER_REASONS_CHARS_MAX: usize = 1_500;
+
 /// One change to the roles or the moderation of a community.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ModerationEffect {
@@ -40,7 +43,7 @@ pub enum ModerationEffect {
     DeleteInvitesBy(UserId),
     /// Adds an entry to the audit log.
     AddAuditEntry(AuditEntry),
-    /// Adds a report, unless its reporter has already reported the same user and message.
+    /// Adds a report. If a member has already reported the same user and message, a new reason is appended to that.
     AddReport(Report),
     /// Removes a report.
     DeleteReport(EntryId),

@@ -14,6 +14,8 @@ pub mod backup;
 mod cell;
 pub(crate) mod connection;
 pub(crate) mod digest;
+#[cfg(test)]
+mod erasure_tests;
 mod outcome;
 pub(crate) mod packed;
 pub(crate) mod shape;

@@ -7,9 +7,9 @@ use hubbub_protocol::{
     error::Refusal,
     limits::{MENTIONS_MAX, TIMEOUT_S_MAX},
     markdown::{Block, Inline, parse, visit},
-    names::folded,
     rest::AutomodCondition,
     text::Mentions,
+    words::{folded, folded_as_turkish},
 };
 use regex::RegexSet;
 
@@ -121,7 +121,22 @@ impl CompiledRule {
         if self.words.is_none() && self.patterns.is_none() {
             return None;
         }
-        candidate.folded().iter().find_map(|text| self.check_text(text))
+        let is_turkish = self.words.as_ref().is_some_and(|words| words.is_turkish);
+        let turkish = is_turkish.then(|| folded_as_turkish(candidate.text)).flatten();
+        let found = candidate.folded().iter().chain(&turkish).find_map(|text| self.check_text(text));
+        found.or_else(|| self.matches_as_typed(candidate.text).then_some(AutomodCondition::Patterns))
+    }
+
+    /// Folding removes what a pattern may spell out: line breaks, capitals, an `ß`.
+    fn matches_as_typed(&self, text: &str) -> bool {
+        let Some(patterns) = &self.patterns else { return false };
+        let Some(allowed) = self.allowed_words.as_ref().filter(|allowed| allowed.is_in(&folded(text))) else {
+            return patterns.is_match(text);
+        };
+        // An allowed word that is spelt in a way that only folding finds cannot be taken out here.
+        let lower = text.to_lowercase();
+        let rest = allowed.removed_from(&lower);
+        !allowed.is_in(&folded(&rest)) && patterns.is_match(&rest)
     }
 
     fn check_text(&self, text: &str) -> Option<AutomodCondition> {

@@ -3,7 +3,10 @@
 use std::{borrow::Cow, ops::Range};
 
 use aho_corasick::AhoCorasick;
-use hubbub_protocol::{error::Refusal, names::folded};
+use hubbub_protocol::{
+    error::Refusal,
+    words::{DOTLESS_I, folded, splits_word},
+};
 
 /// Entries of one list, as in Discord.
 const WORDS_MAX: usize = 1_000;
@@ -16,6 +19,8 @@ pub(super) struct Words {
     finder: AhoCorasick,
     /// For each entry, whether it has a wildcard at its start and at its end.
     wildcards: Vec<(bool, bool)>,
+    /// Whether an entry has an `ı`, which a text in capitals writes as `I`.
+    pub(super) is_turkish: bool,
 }
 
 impl Words {
@@ -42,8 +47,9 @@ impl Words {
         if stems.is_empty() {
             return Ok(None);
         }
+        let is_turkish = stems.iter().any(|stem| stem.contains(DOTLESS_I));
         let finder = AhoCorasick::new(stems).map_err(|error| Refusal::field(field, error.to_string()))?;
-        Ok(Some(Self { finder, wildcards }))
+        Ok(Some(Self { finder, wildcards, is_turkish }))
     }
 
     /// The places of the entries in `text`, without what their wildcards stand for.
@@ -51,7 +57,7 @@ impl Words {
         self.finder.find_overlapping_iter(text).filter_map(|found| {
             let (open_start, open_end) = self.wildcards[found.pattern().as_usize()];
             let is_whole =
-                (open_start || is_boundary(text, found.start())) && (open_end || is_boundary(text, found.end()));
+                (open_start || !splits_word(text, found.start())) && (open_end || !splits_word(text, found.end()));
             is_whole.then(|| found.range())
         })
     }
@@ -69,18 +75,4 @@ impl Words {
         self.places(text).for_each(|place| bytes[place].fill(b' '));
         Cow::Owned(String::from_utf8_lossy(&bytes).into_owned())
     }
-}
-
-fn is_boundary(text: &str, at: usize) -> bool {
-    let (before, after) = text.split_at(at);
-    !(before.chars().next_back().is_some_and(continues_word) && after.chars().next().is_some_and(continues_word))
-}
-
-/// Scripts that are written without spaces have a possible word boundary at every character.
-fn continues_word(character: char) -> bool {
-    let thai_lao_myanmar_khmer =
-        matches!(character, '\u{e00}'..='\u{eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}');
-    let kana_han =
-        matches!(character, '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{323af}');
-    character.is_alphanumeric() && !thai_lao_myanmar_khmer && !kana_han
 }

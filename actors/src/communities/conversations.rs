@@ -62,6 +62,9 @@ impl Conversations {
             if !self.shared.env.store.acquainted(caller.user, *user).await.or_unavailable()? {
                 return Err(Refusal::not_found("user"));
             }
+            if self.shared.metadata_cache.user(*user).await?.is_some_and(|account| account.imported) {
+                return Err(Refusal::field("users", "an imported person cannot answer: write to a member instead"));
+            }
         }
         self.shared.check_not_blocked(caller.user, &others).await?;
         // Both users of a pair take the same lock, so concurrent requests yield one conversation.

@@ -2,13 +2,13 @@
 //!
 //! Every step can be repeated, so a job finishes an interrupted removal.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use hubbub_jobs::{JobError, Payload, Queue};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    event::{EventBody, EventKind},
-    ids::{CommunityId, RoomId, Seq, UserId},
+    event::EventBody,
+    ids::{CommunityId, EntryId, Seq, UserId},
     rest,
 };
 use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, metadata};
@@ -17,8 +17,9 @@ use serde_json::{Map, json};
 
 use super::{
     claims::ImportedPeople,
+    integrations::Integrations,
     members::Members,
-    moderation::Moderation,
+    removal::{Reach, Removal},
     shared::{
         Action, Shared,
         audited_change::{Audience, Decision, State},
@@ -31,7 +32,7 @@ const FORMER: &str = "Former member";
 
 /// The account without anything that identifies its person.
 fn nameless(user: metadata::User) -> metadata::User {
-    let name = format!("former-{}", user.id.to_string().to_ascii_lowercase());
+    let name = metadata::User::erased_name(user.id);
     let (display, email, avatar) = (FORMER.to_owned(), None, None);
     metadata::User { name, display, email, avatar, owner: false, disabled: true, unnamed_on_web: true, ..user }
 }
@@ -80,7 +81,7 @@ impl PersonalData {
     }
 
     pub(crate) async fn remove_messages(self, job: RemoveMessages) -> Result<u64, JobError> {
-        Ok(self.delete_messages_of(job.by, job.person).await?)
+        Ok(Removal::new(&self.shared, job.by, job.person, Reach::Everything).run().await?.messages)
     }
 
     /// Begins a search for everything that `user` has written.
@@ -88,21 +89,7 @@ impl PersonalData {
     /// # Errors
     /// `unavailable`.
     pub async fn written_by(&self, user: UserId) -> Result<AuthorScan, Refusal> {
-        AuthorScan::begin(&self.shared.env, user).await
-    }
-
-    async fn delete_messages_of(&self, by: UserId, user: UserId) -> Result<u64, Refusal> {
-        let (mut written, mut count) = (self.written_by(user).await?, 0);
-        while let Some(events) = written.next().await? {
-            let mut rooms: BTreeMap<RoomId, Vec<Seq>> = BTreeMap::new();
-            for event in events.iter().rev().filter(|event| event.kind == EventKind::MessageCreated) {
-                rooms.entry(event.room).or_default().push(event.seq);
-            }
-            for (room, seqs) in rooms {
-                count += Moderation::new(&self.shared).purge_room(by, user, room, seqs).await?;
-            }
-        }
-        Ok(count)
+        AuthorScan::begin(&self.shared.env, user, false).await
     }
 
     /// Removes the name or the messages of an imported person whom nobody has claimed.
@@ -143,9 +130,9 @@ impl PersonalData {
             }))
         };
         self.shared.audited_change(action, person, &decide).await?;
-        let Some(job) = job else { return Ok(rest::Erased { messages: 0 }) };
+        let Some(job) = job else { return Ok(rest::Erased::default()) };
         let messages = jobs.run_now::<RemoveMessages, _>(job, self.clone().remove_messages(removal)).await?;
-        Ok(rest::Erased { messages })
+        Ok(rest::Erased { messages, remains: Vec::new() })
     }
 
     /// Checks that an account owns no community, as its erasure requires.
@@ -160,47 +147,47 @@ impl PersonalData {
         Err(Refusal::new(ErrorCode::Conflict, message))
     }
 
-    /// The first part of erasing an account: deletes its `messages` if asked to, removes the names of the people that
-    /// it has claimed, and leaves its communities.
+    /// Erases an account whose sessions have ended, and the people that it has claimed; with `messages`, all their words
+    /// too. Returns how many messages were deleted, and the bots that were paused.
     ///
     /// # Errors
     /// `conflict` while it owns a community, `unavailable`.
-    pub async fn erase_activity(&self, user: UserId, messages: bool) -> Result<rest::Erased, Refusal> {
-        let store = &self.shared.env.store;
+    pub async fn erase_account(
+        &self,
+        account: metadata::User,
+        messages: bool,
+    ) -> Result<(u64, Vec<EntryId>), Refusal> {
+        let (store, user) = (&self.shared.env.store, account.id);
         self.check_owns_none(user).await?;
-        let mut people = vec![user];
+        let (mut people, mut effects) = (vec![user], vec![Effect::PutUser(Box::new(nameless(account)))]);
         for Claim { person, .. } in store.claims_of(user).await.or_unavailable()? {
             let (name, account) =
                 ImportedPeople::new(&self.shared).imported_person(person.community, person.user).await?;
-            let mut effects = without_name(person.community, name, account);
+            effects.extend(without_name(person.community, name, account));
             effects.extend(messages.then(|| without_messages(person.community, person.user)));
-            if !effects.is_empty() {
-                store.apply(&effects).await.or_unavailable()?;
-            }
-            self.shared.invalidator.metadata_changed(vec![MetadataChange::User(person.user)]).await;
             people.push(person.user);
         }
-        let mut erased = rest::Erased { messages: 0 };
-        for person in people.into_iter().filter(|_| messages) {
-            erased.messages += self.delete_messages_of(user, person).await?;
-        }
+        store.apply(&effects).await.or_unavailable()?;
+        self.shared.invalidator.metadata_changed(people.iter().copied().map(MetadataChange::User).collect()).await;
+        // Leaving comes before the search, since no room takes another message afterwards.
         for community in store.communities_of(user).await.or_unavailable()? {
             Members::new(&self.shared)
                 .remove_member(Caller::without_device(user), community.id, user, None)
                 .await?;
         }
-        Ok(erased)
-    }
-
-    /// The last part of erasing an account, once its sessions have ended.
-    ///
-    /// # Errors
-    /// `unavailable`.
-    pub async fn erase_account(&self, user: metadata::User) -> Result<(), Refusal> {
-        let id = user.id;
-        let effects = [Effect::PutUser(Box::new(nameless(user))), Effect::EraseUser(id)];
-        self.shared.env.store.apply(&effects).await.or_unavailable()?;
-        self.shared.invalidator.metadata_changed(vec![MetadataChange::User(id)]).await;
-        Ok(())
+        if messages {
+            store.erase_reasons(user).await.or_unavailable()?;
+        }
+        let (mut count, mut bots) = (0, Vec::new());
+        for person in people {
+            let reach = if messages { Reach::Everything } else { Reach::Name };
+            let removed = Removal::new(&self.shared, user, person, reach).run().await?;
+            count += removed.messages;
+            for community in removed.with_integrations {
+                bots.extend(Integrations::new(&self.shared).pause_made_by(user, community, user).await?);
+            }
+        }
+        store.apply(&[Effect::EraseUser(user)]).await.or_unavailable()?;
+        Ok((count, bots))
     }
 }

@@ -1,6 +1,7 @@
 //! What webhooks and bots share: they are created, changed and deleted in the community's log, with an audit entry.
 
 mod bots;
+mod orphans;
 mod webhooks;
 
 use std::sync::Arc;
@@ -20,6 +21,7 @@ use hubbub_storage::{
 };
 use serde_json::{Map, json};
 
+pub use self::orphans::SignOutBot;
 use super::shared::{
     Action, Shared,
     audited_change::{Audience, Decision, State},
@@ -30,6 +32,8 @@ use crate::{
     room::request::Record,
 };
 
+/// Why a webhook or bot is paused whose creator was banned or erased.
+const ORPHANED: &str = "its creator was banned or erased";
 const MANAGE: &str = "manage webhooks and bots";
 
 /// Adds the effects that a new webhook or bot needs besides its own row.
@@ -90,7 +94,8 @@ impl Integrations {
         }
         let (id, created_at) = (EntryId::from_raw(self.shared.env.next_id()), self.shared.env.now());
         let name = names::checked("name", name.trim().to_owned())?;
-        let one = Integration { id, community: action.community, name, by: action.by, created_at, kind };
+        let one =
+            Integration { id, community: action.community, name, by: action.by, orphaned: false, created_at, kind };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_WEBHOOKS, MANAGE)?;
             let mut effects = equip(state, &one)?;
@@ -125,7 +130,8 @@ impl Integrations {
                 body: event(&one),
                 as_of,
                 audit: Some(Box::new(audit.about(&id, &one.name))),
-                job: None,
+                job: (is_bot(&one) && one.orphaned)
+                    .then(|| Box::new(self.shared.env.jobs.job(&SignOutBot { bot: one.id }))),
             };
             if self
                 .shared

@@ -78,7 +78,7 @@ impl Communities {
     async fn check_can_own(&self, user: UserId) -> Result<(), Refusal> {
         let read = self.shared.env.store.user(user).await;
         let user = read.or_unavailable()?.ok_or_else(|| Refusal::not_found("user"))?;
-        if user.disabled || user.imported {
+        if user.disabled || user.imported || user.bot {
             let message = format!("nobody signs in to the account {}: it can own nothing", user.name);
             return Err(Refusal { field: Some("user".to_owned()), ..Refusal::new(ErrorCode::Conflict, message) });
         }

@@ -7,6 +7,7 @@
 //! * A room that becomes private has one member, the user who made it private; earlier members are removed.
 
 mod categories;
+mod deleting;
 mod publishing;
 mod settings;
 pub mod threads;
@@ -22,26 +23,22 @@ use hubbub_protocol::{
     names,
     permissions::Permissions,
     rest,
-    room::{Room, RoomKind, THREAD_NAME},
+    room::{Room, RoomKind},
     text::optional_line,
 };
 use hubbub_storage::{Effect, metadata};
 use serde_json::{Map, Value, json};
 
 use super::shared::{
-    Shared, about_room,
+    Shared,
     changing::{CommunityChange, check_name_is_free},
     new_room,
 };
 use crate::{
     answer::OrUnavailable as _,
     caller::Caller,
-    peers::{
-        MetadataChange,
-        wire::{GetAudience, Scope, Who},
-    },
+    peers::{MetadataChange, wire::Scope},
     permissions::{MemberContext, with_lock},
-    room::request::Record,
 };
 
 /// Members read at once when a room turns private.
@@ -62,6 +59,7 @@ pub(crate) fn rest_room_with(
         name: room.name.clone(),
         topic: room.topic.clone(),
         private: room.private,
+        restricted: room.is_restricted(),
         parent: room.parent,
         category: room.category.clone(),
         position: room.position,
@@ -166,9 +164,10 @@ impl RoomManager {
             .change_rooms(caller.user, id, |rooms, policy| {
                 check_name_is_free(rooms, room.id, &room.name)?;
                 let position = rooms.iter().map(|room| room.position + 1).max().unwrap_or(0);
-                let category = room.category.as_ref().and_then(|name| policy.category(name));
-                let overwrites = category.map(|category| category.overwrites.clone()).unwrap_or_default();
-                let room = metadata::Room { position, overwrites, ..room.clone() };
+                let category = room.category.as_ref().map(|name| categories::existing(name, rooms, policy));
+                let stored = category.as_ref().and_then(|name| policy.category(name));
+                let overwrites = stored.map(|stored| stored.overwrites.clone()).unwrap_or_default();
+                let room = metadata::Room { position, category, overwrites, ..room.clone() };
                 let audit = self
                     .shared
                     .env
@@ -255,17 +254,19 @@ impl RoomManager {
         community: CommunityId,
         room: RoomId,
         change: &rest::UpdateRoom,
-        changed: Map<String, Value>,
+        mut changed: Map<String, Value>,
     ) -> Result<metadata::Room, Refusal> {
         let old_members = if change.private == Some(true) { self.own_members(room).await? } else { Vec::new() };
         let known = if change.archived.is_some() { self.all_threads(room).await? } else { Vec::new() };
         let (before, after) = self
             .shared
-            .change_rooms(caller.user, community, |rooms, _| {
+            .change_rooms(caller.user, community, |rooms, policy| {
+                let category = change.category.as_ref().map(|name| categories::existing(name, rooms, policy));
+                let change = rest::UpdateRoom { category, ..change.clone() };
                 let before =
                     rooms.iter().find(|other| other.id == room).ok_or_else(|| Refusal::not_found("room"))?;
                 let mut after = before.clone();
-                let mut told = settings::apply(change.clone(), &mut after)?;
+                let mut told = settings::apply(change, &mut after)?;
                 if names::folded(&after.name) != names::folded(&before.name) {
                     check_name_is_free(rooms, room, &after.name)?;
                 }
@@ -300,6 +301,7 @@ impl RoomManager {
         if after.archived != before.archived {
             self.archive_threads(&after, known).await;
         }
+        changed.entry("category").and_modify(|typed| *typed = after.category.clone().into());
         let told = EventBody::RoomUpdated { changed: changed.clone() };
         if let Err(refusal) = self.shared.rooms.record(room, caller.user, told, Vec::new()).await {
             tracing::warn!(room.id = %room, %refusal, "a room's log does not tell that its settings changed");
@@ -337,43 +339,5 @@ impl RoomManager {
 
     async fn all_threads(&self, room: RoomId) -> Result<Vec<metadata::Room>, Refusal> {
         self.shared.env.store.threads_of(room, None, usize::MAX).await.or_unavailable()
-    }
-
-    /// Deletes a room. Its log stays in the store but becomes inaccessible.
-    ///
-    /// # Errors
-    /// `forbidden`, `not_found`, `unavailable`.
-    pub async fn delete_room(&self, caller: Caller, room: RoomId) -> Result<(), Refusal> {
-        let (metadata, permissions) = self.shared.room_metadata(caller, room).await?;
-        let Some(community) = metadata.community else {
-            return Err(Refusal::new(ErrorCode::Forbidden, "conversations are left, not deleted"));
-        };
-        if !permissions.has(Permissions::MANAGE_ROOM) {
-            return Err(Refusal::forbidden("delete rooms"));
-        }
-        let threads = self.all_threads(room).await?;
-        let rooms: Vec<RoomId> = threads.iter().map(|thread| thread.id).chain([room]).collect();
-        // `sync` lists no threads, so everybody needs the push about one.
-        let viewers = GetAudience { community, who: Who::Viewers(room), without_sync: metadata.parent.is_none() };
-        let saw_it = self.shared.notifier.audience(viewers).await;
-        // The community's log must not retain a message's text after the message is edited or deleted.
-        let message = match metadata.parent {
-            Some(parent) => self.shared.env.store.message(parent.room, parent.seq).await.or_unavailable()?,
-            None => None,
-        };
-        let is_quotation = message.is_some_and(|message| {
-            message.has_named_thread() && message.thread.is_some_and(|(_, title)| title == metadata.name)
-        });
-        let name = if is_quotation { THREAD_NAME.to_owned() } else { metadata.name.clone() };
-        let audit = self.shared.env.audit_entry(Some(caller.user), "room.deleted", None).about(&room, &name);
-        let body = EventBody::RoomDeleted { room, name };
-        let record = Record { by: caller.user, body, as_of: Seq(0), audit: Some(Box::new(audit)), job: None };
-        let effects = rooms.iter().map(|room| Effect::DeleteRoom(*room)).collect();
-        self.shared.rooms.record_as_of(community.log(), record, effects).await?;
-        let gone = rooms.iter().map(|room| MetadataChange::Room { room: *room, community: Some(community) });
-        self.shared.invalidator.metadata_changed(gone.collect()).await;
-        self.shared.invalidator.room_deleted(room, threads.iter().map(|thread| thread.id).collect()).await;
-        self.shared.push_changed(&saw_it, community, about_room(room, Some("deleted")));
-        Ok(())
     }
 }

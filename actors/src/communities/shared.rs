@@ -4,6 +4,7 @@ pub(super) mod audited_change;
 pub(super) mod changing;
 pub(super) mod join_steps;
 pub(super) mod notifying;
+mod purging;
 
 use std::{collections::HashSet, sync::Arc};
 

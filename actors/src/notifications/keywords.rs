@@ -6,7 +6,7 @@ use std::{
 };
 
 use aho_corasick::AhoCorasick;
-use hubbub_protocol::{error::Refusal, ids::UserId, names, rest::NotificationSettings, time::Timestamp};
+use hubbub_protocol::{error::Refusal, ids::UserId, rest::NotificationSettings, time::Timestamp, words};
 
 use crate::{answer::OrUnavailable as _, env::Env};
 
@@ -57,38 +57,37 @@ pub(super) struct Keywords {
     matcher: Option<AhoCorasick>,
     /// The users of each of the matcher's patterns.
     users: Vec<Vec<UserId>>,
+    /// Whether a keyword has an `ı`, which a text in capitals writes as `I`.
+    is_turkish: bool,
 }
 
-/// Whether a character continues a word. Scripts that are written without spaces (Thai, Chinese, Japanese) or that
-/// attach particles (Korean) do not, so their keywords match anywhere.
-fn is_in_word(char: char) -> bool {
-    char.is_alphanumeric() && !matches!(char, '\u{E00}'..='\u{EFF}' | '\u{2E80}'..='\u{D7FF}')
-}
-
-/// Whether `at` lies between two characters of one word.
-fn splits_word(text: &str, at: usize) -> bool {
-    text[..at].chars().next_back().is_some_and(is_in_word) && text[at..].chars().next().is_some_and(is_in_word)
+/// Korean attaches particles to its words, so a keyword may end before any of its syllables.
+fn ends_word(text: &str, at: usize) -> bool {
+    !words::splits_word(text, at) || text[at..].starts_with(|char| matches!(char, '\u{AC00}'..='\u{D7A3}'))
 }
 
 impl Keywords {
     pub(super) fn new(of_users: &HashMap<UserId, Vec<String>>) -> Self {
         let mut users: BTreeMap<String, Vec<UserId>> = BTreeMap::new();
         for (user, keywords) in of_users {
-            keywords.iter().for_each(|keyword| users.entry(names::folded(keyword)).or_default().push(*user));
+            keywords.iter().for_each(|keyword| users.entry(words::folded(keyword)).or_default().push(*user));
         }
         users.remove("");
         let matcher = AhoCorasick::new(users.keys()).ok().filter(|_| !users.is_empty());
-        Self { matcher, users: users.into_values().collect() }
+        let is_turkish = users.keys().any(|keyword| keyword.contains(words::DOTLESS_I));
+        Self { matcher, users: users.into_values().collect(), is_turkish }
     }
 
     /// The users who have a keyword that stands in `text` as whole words, in any case.
     pub(super) fn users_of(&self, text: &str) -> BTreeSet<UserId> {
         let Some(matcher) = &self.matcher else { return BTreeSet::new() };
-        let text = names::folded(text);
-        let whole = matcher
-            .find_overlapping_iter(&text)
-            .filter(|found| !splits_word(&text, found.start()) && !splits_word(&text, found.end()));
-        let patterns: BTreeSet<usize> = whole.map(|found| found.pattern().as_usize()).collect();
+        let turkish = self.is_turkish.then(|| words::folded_as_turkish(text)).flatten();
+        let mut patterns = BTreeSet::new();
+        for text in turkish.into_iter().chain([words::folded(text)]) {
+            let found = matcher.find_overlapping_iter(&text);
+            let whole = found.filter(|found| ends_word(&text, found.start()) && ends_word(&text, found.end()));
+            patterns.extend(whole.map(|found| found.pattern().as_usize()));
+        }
         patterns.into_iter().flat_map(|pattern| self.users[pattern].iter().copied()).collect()
     }
 }
@@ -108,6 +107,10 @@ mod tests {
             ("café", "cafe\u{301}", true),
             ("c++", "about c++20", true),
             ("潮汐", "今天的潮汐很大", true),
+            ("sik", "sık sık", false),
+            ("sık", "SIK SIK", true),
+            ("कम", "कम्पनी", false),
+            ("바다", "바다가 좋다", true),
             ("\u{200B}", "anything", false),
         ] {
             let keywords = Keywords::new(&HashMap::from([(UserId::from_raw(1), vec![keyword.to_owned()])]));

@@ -9,9 +9,11 @@ use hubbub_protocol::{
     error::Refusal,
     event::{Event, EventBody, EventKind, Imported, MessageContent},
     ids::{RoomId, Seq, UserId},
+    message::MessageState,
     notification::Cause,
     push::Push,
     text::Mentions,
+    thread_title::is_beginning_of,
 };
 use hubbub_storage::{StoredEvent, inbox::Notification, metadata::Room, threads::Follow};
 
@@ -47,6 +49,12 @@ fn calls_a_crowd(about: &About, mentions: &Mentions) -> bool {
     about.room.community.is_some() && (mentions.everyone || !mentions.roles.is_empty())
 }
 
+/// The title of a message's thread, unless it only repeats the message's beginning.
+fn chosen_title(message: &MessageState) -> Option<&str> {
+    let title = message.thread.as_ref().map(|(_, title)| title.as_str());
+    title.filter(|title| !message.deleted && !is_beginning_of(title, &message.text))
+}
+
 impl Batch<'_> {
     /// Decides events, which are in order within each room.
     pub(super) async fn decide(&mut self, events: &[StoredEvent]) -> Result<(), Refusal> {
@@ -79,6 +87,7 @@ impl Batch<'_> {
                     let first = self.deps.env.store.message(event.room, seq).await.or_unavailable()?;
                     if let Some(first) = first.filter(|first| first.imported.is_none()) {
                         run.follow(*thread, [first.by, event.by], Seq(0));
+                        Box::pin(self.titled(about, &first)).await?;
                     }
                 }
                 _ => {}
@@ -89,12 +98,12 @@ impl Batch<'_> {
     }
 
     async fn created(&mut self, run: &mut Run, mut about: About, content: &MessageContent) -> Result<(), Refusal> {
-        let MessageContent { text, mentions, reply_to, .. } = content;
+        let (MessageContent { mentions, reply_to, .. }, words) = (content, content.words());
         let named = mentions.users.iter().filter(|user| **user != about.by).map(|user| Some(*user));
         about.mentioned =
             named.chain(mentions.has_all_members().then_some(None)).map(|whom| (whom, about.seq)).collect();
         // The reply that a copy repeats has matched the keywords already.
-        let text = if content.forwarded.is_some_and(|from| from.from_thread) { "" } else { text };
+        let text = if content.forwarded.is_some_and(|from| from.from_thread) { "" } else { &*words };
         if !self.is_deferred {
             if about.room.parent.is_some() {
                 run.follow(about.room.id, [about.by], about.seq);
@@ -139,6 +148,20 @@ impl Batch<'_> {
         Ok(shown.into_iter().map(|(user, _)| user).collect())
     }
 
+    /// The title of a thread notifies those whose keywords it has, unless its message already concerned them.
+    async fn titled(&mut self, mut about: About, first: &MessageState) -> Result<(), Refusal> {
+        let Some(title) = chosen_title(first) else { return Ok(()) };
+        let known = self.keywords.users_of(&first.words());
+        let is_new = |user: &UserId| !known.contains(user) && !first.mentions.users.contains(user);
+        let found: Vec<_> =
+            self.keywords.users_of(title).into_iter().filter(is_new).map(|user| (user, Cause::Keyword)).collect();
+        about.mentioned.clone_from(&first.mentioned);
+        if found.is_empty() || self.defer(&about, (about.seq, about.seq), found.len() > CHUNK) {
+            return Ok(());
+        }
+        self.notify(&about, found).await.map(drop)
+    }
+
     /// An edit notifies only those whom the text before did not concern.
     async fn edited(
         &mut self,
@@ -170,8 +193,11 @@ impl Batch<'_> {
         if self.defer(&about, (about.seq, about.seq), is_large) {
             return Ok(());
         }
-        let before = self.of_text(&about, &text_before, &mentions_before).await?;
-        let mut found = self.of_text(&about, text, mentions).await?;
+        let title = chosen_title(&message).unwrap_or_default();
+        let [words_before, words] =
+            [&*text_before, text].map(|text| format!("{}\n{title}", message.words_with(text)));
+        let before = self.of_text(&about, &words_before, &mentions_before).await?;
+        let mut found = self.of_text(&about, &words, mentions).await?;
         if self.defer(&about, (about.seq, about.seq), found.len() > CHUNK) {
             return Ok(());
         }

@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::{MessageKey, UserId},
     limits::SCHEDULED_MAX,
     permissions::Permissions,
-    rest::{ScheduleMessage, ScheduledMessage},
+    rest::{ScheduleMessage, ScheduledMessage, Sent},
     text::Text,
 };
 use hubbub_storage::{jobs::SCHEDULED_MESSAGE, scheduled::Scheduled};
@@ -17,6 +17,17 @@ use crate::{answer::OrUnavailable, caller::Caller, room::NewPost};
 
 /// The pause before a message whose room did not answer is tried again.
 const RETRY_MS: u64 = 5_000;
+/// How far back the log is searched for a message that went out while its author was editing it.
+const EDITED_WITHIN_MS: i64 = 3_600_000;
+/// How much earlier than its time another node may have dated a message.
+const CLOCKS_DIFFER_MS: i64 = 120_000;
+
+fn already_sent() -> Refusal {
+    Refusal::new(
+        ErrorCode::Conflict,
+        "this message has already been sent: edit it in its room, or schedule a new one",
+    )
+}
 
 impl Personal {
     /// The scheduled messages of `user`, earliest first.
@@ -62,6 +73,10 @@ impl Personal {
         }
         let text = Text::parse(text)?.into_string();
         self.check_is_ahead("send_at", send_at)?;
+        let since = self.env.now().plus_ms(-EDITED_WITHIN_MS);
+        if self.env.store.find_key(room, user, key, since).await.or_unavailable()?.is_some() {
+            return Err(already_sent());
+        }
         let _lock = self.user_locks.lock(user).await;
         if self.count_others(user, key).await? >= SCHEDULED_MAX {
             return Err(Refusal::new(
@@ -108,7 +123,10 @@ impl Personal {
             let Scheduled { user, message, .. } = scheduled;
             let sent = if self.metadata_cache.user(*user).await?.is_some_and(|account| !account.disabled) {
                 let post = NewPost { retry: true, ..NewPost::of(message.key, message.text.clone()) };
-                self.rooms.post(Caller::without_device(*user), message.room, post).await
+                let sent = self.rooms.post(Caller::without_device(*user), message.room, post).await;
+                // A repeat from before its time is not this attempt's predecessor, but an earlier version.
+                let is_earlier = |sent: &Sent| sent.repeat && sent.ts < message.send_at.plus_ms(-CLOCKS_DIFFER_MS);
+                sent.and_then(|sent| if is_earlier(&sent) { Err(already_sent()) } else { Ok(sent) })
             } else {
                 Err(Refusal::new(ErrorCode::Forbidden, "the account was disabled"))
             };

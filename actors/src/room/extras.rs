@@ -26,6 +26,9 @@ const COPY_SKEW_MS: i64 = 120_000;
 impl Rooms {
     /// Checks a post's extras and looks its files up.
     pub(super) async fn prepared(&self, user: UserId, access: &Access, post: NewPost) -> Result<NewPost, Refusal> {
+        if access.room.require_tag && !access.room.tags.is_empty() {
+            return Err(Refusal::field("room", "posts in this forum need a title and a tag: start a post instead"));
+        }
         self.check_extras(user, access, &post).await?;
         self.with_files(user, access, post).await
     }
@@ -126,9 +129,10 @@ impl Rooms {
         if let Some(screening) = &access.screening {
             self.shared().deps.check_title(screening, forum, &title).await?;
         }
-        let seq = self.post(caller, forum, post).await?.seq;
+        let post = self.with_files(caller.user, &access, post).await?;
+        let seq = self.ask(forum, RoomRequest::Post { caller, post }, Some(access.clone())).await?.sent()?.seq;
         let room = metadata::Room { tags, ..self.new_thread(&access.room, seq, title) };
-        let thread = Json::Value(Box::new(NewThread { room, is_untitled: false }));
+        let thread = Json::Value(Box::new(NewThread { room, is_untitled: false, replaces: None }));
         self.ask(forum, RoomRequest::Thread { by: caller.user, seq, thread }, Some(access)).await?.thread()
     }
 

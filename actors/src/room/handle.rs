@@ -129,7 +129,7 @@ impl Rooms {
     pub async fn post_in_order(&self, caller: Caller, room: RoomId, post: NewPost, answer: Answer<RoomReply>) {
         match self.access(caller, room).await {
             Ok(access) => {
-                let is_plain = post.extras.is_none() && post.files.is_empty();
+                let is_plain = post.extras.is_none() && post.files.is_empty() && !access.room.require_tag;
                 let prepared =
                     if is_plain { Ok(post) } else { Box::pin(self.prepared(caller.user, &access, post)).await };
                 let post = match prepared {
@@ -261,7 +261,10 @@ impl Rooms {
         let Some(message) = self.store().message(room, seq).await.or_unavailable()? else {
             return Err(Refusal::not_found("message"));
         };
-        if let Some((room, _)) = message.thread {
+        let earlier = message.thread.as_ref().map(|(room, _)| *room);
+        if let Some(room) = earlier
+            && self.store().room(room).await.or_unavailable()?.is_some()
+        {
             return Ok(Thread { room, created: false });
         }
         if matches!(access.room.kind, RoomKind::Thread | RoomKind::Dm | RoomKind::Group | RoomKind::Community) {
@@ -281,7 +284,7 @@ impl Rooms {
         let beginning =
             || thread_title::title_of(&message.text, |named| self.metadata_cache().cached_name(room, named));
         let thread = self.new_thread(&access.room, seq, title.unwrap_or_else(beginning));
-        let thread = NewThread { room: thread, is_untitled };
+        let thread = NewThread { room: thread, is_untitled, replaces: earlier };
         let request = RoomRequest::Thread { by: caller.user, seq, thread: Json::Value(Box::new(thread)) };
         self.ask(room, request, Some(access)).await?.thread()
     }

@@ -205,9 +205,10 @@ impl Rooms {
         for mut state in states {
             claims.apply(&mut state);
             let mut thread = None;
-            if let Some((room, title)) = state.thread.clone() {
-                let metadata = self.metadata_cache().room(room).await?;
-                let title = metadata.map_or(title, |metadata| metadata.name.clone());
+            if let Some(room) = state.thread.as_ref().map(|(room, _)| *room)
+                && let Some(metadata) = self.metadata_cache().room(room).await?
+            {
+                let title = metadata.name.clone();
                 let (replies, last_ts) = counts.get(&room).copied().unwrap_or_default();
                 thread = Some(ThreadSummary { room, title, replies, last_ts });
             }

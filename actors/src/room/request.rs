@@ -128,6 +128,9 @@ pub struct NewThread {
     /// Whether its name was taken from the message, which may be edited before the thread arrives.
     #[serde(default)]
     pub is_untitled: bool,
+    /// The message's earlier thread, which has been deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaces: Option<hubbub_protocol::ids::RoomId>,
 }
 
 impl AsJson for Box<NewThread> {

@@ -166,6 +166,7 @@ fn listed(room: &Room, permissions: Permissions, people: &[UserId]) -> Json {
         name: room.name.clone(),
         topic: room.topic.clone(),
         private: room.private,
+        restricted: room.is_restricted(),
         category: room.category.clone(),
         position: room.position,
         slow_mode_s: room.slow_mode_s,

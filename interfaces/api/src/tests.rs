@@ -38,6 +38,7 @@ mod provider_sign_in;
 mod provider_tokens;
 mod push;
 mod refused;
+mod removal;
 mod roles;
 mod rooms;
 mod rotation;
@@ -51,6 +52,7 @@ mod typescript;
 mod webhook_bodies;
 mod webhooks;
 mod welcome;
+mod words;
 
 use std::{collections::BTreeSet, fs, path::Path};
 

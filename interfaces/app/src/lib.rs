@@ -3,6 +3,7 @@
 pub mod avatars;
 pub mod backup_runs;
 pub mod doctor;
+pub mod erasure;
 pub mod meters;
 pub mod node_status;
 pub mod state;

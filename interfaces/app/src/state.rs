@@ -16,7 +16,7 @@ use hubbub_base::{
     logs::Levels,
     net::{Proxies, proxies::OverHttps},
 };
-use hubbub_identity::{auth::Auth, erasure::Erasure, mail::Mailer, oidc::Oidc};
+use hubbub_identity::{auth::Auth, mail::Mailer, oidc::Oidc};
 use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
 use hubbub_jobs::Runner;
 use hubbub_media::{files::Files, link_previews::LinkPreviews};
@@ -31,7 +31,7 @@ use hubbub_storage::{Store, transfer::backup::BackupInfo};
 use serde::Serialize;
 use tokio::sync::{Mutex, Semaphore};
 
-use crate::meters::Routes;
+use crate::{erasure::Erasure, meters::Routes};
 
 /// The settings that an operator may see: `GET /v1/admin/settings`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
@@ -145,7 +145,7 @@ impl AppState {
     /// Erases accounts.
     #[must_use]
     pub fn erasure(&self) -> Erasure {
-        Erasure::new(self.auth.clone(), self.hub.clone())
+        Erasure::new(self.auth.clone(), self.hub.clone(), self.files.clone())
     }
 
     /// A runner with the background work of the services.

@@ -1,10 +1,8 @@
 //! A message as it is searched: its tokens, and what filters ask for.
 
-use std::borrow::Cow;
 use std::collections::HashSet;
 
 use hubbub_protocol::{
-    attachment::Attachment,
     ids::{RoomId, Seq, UserId},
     message::MessageState,
     time::Timestamp,
@@ -96,7 +94,7 @@ impl Document {
     /// The message as it is searched; `None` when there is nothing to find: it is deleted, or says nothing.
     pub(crate) fn of(message: &MessageState, place: &Place) -> Option<Self> {
         let kind = message.imported.as_ref().and_then(|from| from.kind.as_deref());
-        let text = searched_text(message);
+        let text = message.words();
         if message.deleted || text.is_empty() || kind.is_some_and(|kind| UNSEARCHED.contains(&kind)) {
             return None;
         }
@@ -123,12 +121,6 @@ impl Document {
         let words = self.tokens.iter().filter(|token| !token.stem.is_empty()).count();
         u32::try_from(words).unwrap_or(u32::MAX)
     }
-}
-
-/// A message's text, followed by the names and descriptions of its files.
-pub(crate) fn searched_text(message: &MessageState) -> Cow<'_, str> {
-    let words = message.files.iter().flat_map(Attachment::words);
-    words.fold(Cow::Borrowed(&message.text), |text, words| format!("{text}\n{words}").into())
 }
 
 /// The tokens of a text and of a title that says more than the text.

@@ -2,13 +2,7 @@
 
 use hubbub_protocol::message::MessageState;
 
-use crate::{
-    analysis::tokens,
-    document::{searched_text, tokens_of},
-    matching::Plan,
-    query::Query,
-    request::Correction,
-};
+use crate::{analysis::tokens, document::tokens_of, matching::Plan, query::Query, request::Correction};
 
 /// Finds a search in texts.
 #[derive(Debug, Clone)]
@@ -32,7 +26,7 @@ impl Highlighter {
     /// found by the thread's title, which the log does not know.
     #[must_use]
     pub fn matches(&self, message: &MessageState) -> bool {
-        message.thread.is_some() || self.matches_text(&searched_text(message), None)
+        message.thread.is_some() || self.matches_text(&message.words(), None)
     }
 
     /// Whether a message with this text matches, and with the title of the thread that it began.

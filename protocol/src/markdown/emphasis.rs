@@ -1,4 +1,5 @@
-//! Which marks belong together: the rules of `CommonMark` for `*` and `_`, and the same for `~~` and `||`.
+//! Which marks belong together: the rules of `CommonMark` for `*` and `_`, and the same for `~~`.
+//! `||` pairs up whatever stands beside it, since a spoiler that fails to close gives its secret away.
 //!
 //! Marks form a chain from the last to the first. Looking back for a partner stops where an earlier search of the same kind
 //! ended in vain, so that all of it takes a time that grows with the text and no faster.
@@ -73,8 +74,8 @@ impl Run {
         let opens = after != Neighbour::Blank && (after != Neighbour::Sign || before != Neighbour::Letter);
         let closes = before != Neighbour::Blank && (before != Neighbour::Sign || after != Neighbour::Letter);
         let is_word = char == '_';
-        let can_open = opens && (!is_word || !closes || before.is_sign());
-        let can_close = closes && (!is_word || !opens || after.is_sign());
+        let can_open = char == '|' || opens && (!is_word || !closes || before.is_sign());
+        let can_close = char == '|' || closes && (!is_word || !opens || after.is_sign());
         let run = Self {
             char,
             length,

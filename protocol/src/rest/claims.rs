@@ -154,10 +154,13 @@ impl fmt::Debug for EraseAccount {
 }
 
 /// The result of a removal or an erasure.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Erased {
     /// How many messages were deleted.
     pub messages: u64,
+    /// What stays of an account, a phrase each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub remains: Vec<String>,
 }
 
 /// Where an imported message is now.

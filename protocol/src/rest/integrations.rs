@@ -26,7 +26,7 @@ pub struct Webhook {
     pub url: Option<String>,
     /// Which events it sends.
     pub filter: Option<WebhookFilter>,
-    /// Why it sends nothing at present.
+    /// Why it is paused.
     pub paused: Option<String>,
 }
 
@@ -74,7 +74,20 @@ pub struct MadeWebhook {
     pub path: Option<String>,
 }
 
-/// `PATCH /v1/communities/{c}/webhooks/{id}`, for an outgoing webhook.
+/// A webhook after a change.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct UpdatedWebhook {
+    /// The webhook.
+    #[serde(flatten)]
+    pub webhook: Webhook,
+    /// The new address of an incoming webhook that was taken over, which is shown once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub path: Option<String>,
+}
+
+/// `PATCH /v1/communities/{c}/webhooks/{id}`: pauses or resumes an outgoing webhook, or takes any over whose creator is
+/// gone.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UpdateWebhook {
@@ -128,6 +141,10 @@ pub struct Bot {
     pub by: UserId,
     /// Its slash commands.
     pub commands: Vec<Command>,
+    /// Why it has no token. A new token takes it over.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub paused: Option<String>,
 }
 
 /// `POST /v1/communities/{c}/bots`.

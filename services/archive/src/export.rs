@@ -34,6 +34,7 @@ use hubbub_protocol::{
     ids::{CommunityId, RoomId, Seq},
     message::MessageState,
     permissions::Permissions,
+    poll::{Poll, PollState},
     room::RoomKind,
 };
 use hubbub_storage::{Store, effect::ImportKind, log::Window, metadata::Room};
@@ -47,7 +48,7 @@ use self::{
 };
 use super::{
     export_names,
-    line::{Entry, Line, REACTIONS_MAX, Reaction},
+    line::{Entry, Line, LineForward, LinePoll, LineVote, REACTIONS_MAX, Reaction},
 };
 use crate::{
     bundle::Bundle,
@@ -243,6 +244,7 @@ impl Exporter {
             (None, Some(target)) => Some(self.id_of(message.room, target).await?),
             (known, _) => known,
         };
+        let forwarded = message.forwarded.filter(|from| !from.from_thread);
         Ok(Line {
             id: if here { export_names::message(message.room, message.seq) } else { imported.id },
             room: self.label(home),
@@ -258,7 +260,18 @@ impl Exporter {
             pinned: message.pinned,
             files: Vec::new(),
             mentions: Vec::new(),
+            poll: message.poll.as_deref().map(|state| Box::new(self.poll(state))),
+            forwarded: forwarded
+                .map(|from| Box::new(LineForward { user: self.user(from.by), ts: from.ts.to_string() })),
         })
+    }
+
+    fn poll(&self, state: &PollState) -> LinePoll {
+        let vote = |(user, answers): (_, &[u32])| LineVote { user: self.user(user), answers: answers.to_vec() };
+        let mut votes: Vec<LineVote> = state.votes().take(REACTIONS_MAX).map(vote).collect();
+        votes.sort();
+        let Poll { answers, multiple, closes_at } = state.poll.clone();
+        LinePoll { answers, multiple, closes_at, votes }
     }
 
     async fn id_of(&self, room: RoomId, seq: Seq) -> Result<String, Refusal> {

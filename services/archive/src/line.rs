@@ -6,6 +6,7 @@
 //!   with no whitespace between them and no unnecessary escapes.
 //! * Equivalent forms written by other programs are accepted too ([`lenient`], [`timestamps`]).
 
+mod extras;
 mod files;
 mod lenient;
 mod settings;
@@ -18,6 +19,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::files::PIECE_BYTES;
 pub use self::{
+    extras::{LineForward, LinePoll, LineVote},
     files::{ContentLine, LineFile},
     settings::{CommunityLine, EmojiLine, PersonLine, RoomLine},
 };
@@ -75,6 +77,12 @@ pub struct Line {
     /// The people (`@ana`) and rooms (`#general`) that the text mentions, as `<@ana>` and `<#general>`.
     #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
     pub mentions: Vec<String>,
+    /// Its poll.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub poll: Option<Box<LinePoll>>,
+    /// Whose text it forwards.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forwarded: Option<Box<LineForward>>,
 }
 
 /// A reaction by one user, or by a number of anonymous users.
@@ -149,6 +157,12 @@ pub enum LineError {
     /// Too many reactions.
     #[error("more than {REACTIONS_MAX} reactions on one message")]
     Reactions,
+    /// A poll that could not have been held.
+    #[error(
+        "a `poll` has 2 to 10 `answers` and at most {REACTIONS_MAX} `votes`, each with the places of its answers in \
+         ascending order, from 0"
+    )]
+    Poll,
     /// A room kind that is not valid in a community.
     #[error("`kind` of a room is `announcement`, `forum`, `dm` or `group`, or left out")]
     RoomKind,
@@ -187,10 +201,11 @@ struct Fields {
 }
 
 impl Line {
-    /// Names of its author and the users who reacted; may contain duplicates.
+    /// Names of its author, of those who reacted or voted, and of a forwarded text's author; may contain duplicates.
     pub fn people(&self) -> impl Iterator<Item = &str> {
         let reacted = self.reactions.iter().filter_map(|reaction| reaction.user.as_deref());
-        std::iter::once(self.user.as_str()).chain(reacted)
+        let others = self.votes().iter().map(|vote| &vote.user).chain(self.forwarded.iter().map(|from| &from.user));
+        std::iter::once(self.user.as_str()).chain(reacted).chain(others.map(String::as_str))
     }
 
     /// The people whom the text mentions, once an import has replaced their names. History calls nobody, so `@everyone`
@@ -291,6 +306,7 @@ impl Entry {
         if line.reactions.len() > REACTIONS_MAX {
             return Err(LineError::Reactions);
         }
+        line.normalize_extras()?;
         line.thread.as_deref().map_or(Ok(()), |thread| require_text("thread", thread))
     }
 

@@ -192,6 +192,31 @@ async fn an_archive_comes_out_as_it_went_in_and_a_second_time_too() {
     assert_eq!(digests(&first).await, digests(&second).await);
 }
 
+#[tokio::test]
+async fn polls_and_forwards_come_out_as_they_went_in() {
+    let head = |id: u8| format!(r#"{{"id":"{id}","room":"general","user":"ada","ts":"2015-06-06T10:00:0{id}Z""#);
+    let votes = r#"[{"user":"ada","answers":[1]},{"user":"bob","answers":[0,1]}]"#;
+    let poll = format!(
+        r#"{{"answers":["Pier","Cliff"],"multiple":true,"closes_at":"2015-06-07T10:00:00.000Z","votes":{votes}}}"#
+    );
+    let forward = r#"{"user":"eve","ts":"2015-06-05T10:00:00.000Z"}"#;
+    let archive = format!(
+        "{},\"text\":\"Where?\",\"pinned\":true,\"poll\":{poll}}}\n{},\"text\":\"fools\",\"forwarded\":{forward}}}\n",
+        head(1),
+        head(2)
+    );
+    let world = World::new().await;
+    import(&world, archive.as_bytes(), 300).await.expect("an import");
+    assert_same(&export(&world).await, archive.as_bytes(), "the archive");
+    let spelled = |line: &str| match Entry::read(line.as_bytes()) {
+        Ok(Entry::Message(line)) => line.spelled_out().into_owned(),
+        other => format!("{other:?}"),
+    };
+    let expected = ["Where?\n- `Pier`: 1\n- `Cliff`: 2", "Forwarded from `eve`:\n> fools"];
+    assert_eq!(archive.lines().map(spelled).collect::<Vec<_>>(), expected);
+    assert!(import(&world, archive.replace("[0,1]", "[0,2]").as_bytes(), 300).await.is_err());
+}
+
 /// The available real archives, by name; a synthetic one if there are none.
 fn archives() -> Vec<(&'static str, Vec<u8>)> {
     let Some(folder) = corpora() else {

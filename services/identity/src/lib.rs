@@ -2,7 +2,6 @@
 
 pub mod auth;
 pub mod credentials;
-pub mod erasure;
 pub mod locks;
 pub mod mail;
 pub mod oidc;

@@ -12,7 +12,7 @@ use hubbub_actors::{Caller, Hub};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{RoomId, UserId},
-    names::folded,
+    names::{folded, loosely_folded},
     permissions::Permissions,
 };
 use hubbub_search::{
@@ -30,6 +30,8 @@ use super::{
 const COMMUNITIES_MAX: usize = 50;
 /// The most people that one name resolves to.
 const NAMESAKES_MAX: usize = 10;
+/// Members who are compared with a name that nobody has exactly, for each of its beginnings.
+const CANDIDATES_MAX: usize = 100;
 
 /// The user who searches.
 #[derive(Debug)]
@@ -108,12 +110,18 @@ impl<'a> Reader<'a> {
         let wanted = folded(name);
         let mut found: Vec<RoomId> =
             self.rooms.iter().filter(|room| folded(&room.name) == wanted).map(|room| room.id).collect();
+        if found.is_empty() {
+            let wanted = loosely_folded(name);
+            found.extend(self.rooms.iter().filter(|room| loosely_folded(&room.name) == wanted).map(|room| room.id));
+        }
         if let Some((community, name)) = name.split_once('/').filter(|_| found.is_empty()) {
-            let (community, name) = (folded(community), folded(name));
-            for room in self.rooms.iter().filter(|room| folded(&room.name) == name) {
+            let (community, name) = (loosely_folded(community), loosely_folded(name));
+            for room in self.rooms.iter().filter(|room| loosely_folded(&room.name) == name) {
                 let Some(id) = room.community else { continue };
                 let metadata = self.hub.metadata_cache().community(id).await?;
-                found.extend(metadata.filter(|metadata| folded(&metadata.name) == community).map(|_| room.id));
+                found.extend(
+                    metadata.filter(|metadata| loosely_folded(&metadata.name) == community).map(|_| room.id),
+                );
             }
         }
         Ok(found)
@@ -121,10 +129,31 @@ impl<'a> Reader<'a> {
 
     /// Room names with this prefix.
     pub(super) fn rooms_like(&self, beginning: &str, limit: usize) -> Vec<String> {
-        let beginning = folded(beginning);
+        let beginning = loosely_folded(beginning);
         let names = self.rooms.iter().map(|room| &room.name);
-        let fitting = names.filter(|name| !name.is_empty() && folded(name).starts_with(&beginning));
+        let fitting = names.filter(|name| !name.is_empty() && loosely_folded(name).starts_with(&beginning));
         fitting.collect::<BTreeSet<_>>().into_iter().take(limit).cloned().collect()
+    }
+
+    /// The members whose display name or first name is `name` apart from accents and apostrophes. The store compares
+    /// beginnings literally, so ever shorter ones are tried.
+    async fn people_loosely_called(&self, name: &str) -> Result<Vec<UserId>, Refusal> {
+        let wanted = loosely_folded(name);
+        let is_called = |seen: &str| {
+            let seen = loosely_folded(seen);
+            seen == wanted || seen.split_whitespace().next() == Some(wanted.as_str())
+        };
+        let first = |count: usize| wanted.chars().take(count).collect::<String>();
+        let capital: String = name.chars().take(1).flat_map(char::to_uppercase).collect();
+        for beginning in [name.replace('’', "'"), name.replace('\'', "’"), first(3), first(1), capital] {
+            let people = self.people_like(&beginning, CANDIDATES_MAX).await?;
+            let called = people.iter().filter(|(_, _, seen)| is_called(seen)).map(|(id, ..)| *id);
+            let called: Vec<UserId> = called.take(NAMESAKES_MAX).collect();
+            if !called.is_empty() {
+                return Ok(called);
+            }
+        }
+        Ok(Vec::new())
     }
 
     /// The account names and display names of members of the reader's communities whose name has this prefix.
@@ -182,7 +211,10 @@ impl SearchService {
         let first_name = |seen: &str| seen.split_whitespace().next().is_some_and(|first| folded(first) == wanted);
         // In archives, `ana` and `Ana` can be different people.
         let found = [called(&|seen| seen == name), called(&|seen| folded(seen) == wanted), called(&first_name)];
-        Ok(found.into_iter().find(|found| !found.is_empty()).unwrap_or_default())
+        match found.into_iter().find(|found| !found.is_empty()) {
+            Some(found) => Ok(found),
+            None => reader.people_loosely_called(name).await,
+        }
     }
 
     /// Whether the reader could have encountered `user`.

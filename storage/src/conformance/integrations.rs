@@ -29,7 +29,15 @@ pub async fn a_delivery_is_added_once_leased_once_and_forgotten_when_finished(st
         paused: None,
     };
     let (id, kind) = (EntryId::from_raw(5), IntegrationKind::Outgoing(outgoing));
-    let webhook = Integration { id, community: OWLS, name: "é".into(), by: ADA, created_at: Timestamp(1), kind };
+    let webhook = Integration {
+        id,
+        community: OWLS,
+        name: "é".into(),
+        by: ADA,
+        orphaned: false,
+        created_at: Timestamp(1),
+        kind,
+    };
     apply(&store, &[Effect::PutIntegration(Box::new(webhook.clone()))]).await;
     assert_eq!(store.integrations(OWLS).await.expect("a read"), [webhook]);
     assert_eq!(store.sending_communities().await.expect("a read"), [OWLS].into());

@@ -154,8 +154,16 @@ pub async fn a_reporter_reports_the_same_thing_once(store: Arc<dyn Store>) {
     assert_eq!(store.report_count(OWLS, None).await.expect("a read"), 1);
     assert_eq!(store.report(CATS, all[0].id).await.expect("a read"), None);
     assert_eq!(store.report(OWLS, all[0].id).await.expect("a read").as_ref(), all.first());
+    let worse = |id| AddReport(Report { reason: "threats".into(), ..report(id, Some(ADA), EVE) });
+    moderate(&store, vec![worse(6), worse(7)]).await;
+    let reason = async || store.report(OWLS, all[0].id).await.expect("a read").expect("the report").reason;
+    assert_eq!(reason().await, format!("{} / threats", all[0].reason));
     moderate(&store, vec![DeleteReport(all[0].id)]).await;
     assert_eq!(store.reports(OWLS, None, None, 9).await.expect("a read"), all[1..]);
+    store.erase_reasons(ADA).await.expect("a write");
+    store.erase_reasons(BOB).await.expect("a write");
+    let left = store.reports(OWLS, None, None, 9).await.expect("a read");
+    assert_eq!((left[0].reason.as_str(), &left[1].reason, &left[1].excerpt), ("", &all[2].reason, &None));
 }
 
 pub async fn a_deleted_community_leaves_no_moderation_behind(store: Arc<dyn Store>) {

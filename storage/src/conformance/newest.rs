@@ -35,6 +35,12 @@ pub async fn the_newest_messages_are_the_last_two_of_different_people(store: Arc
     assert_eq!(told().await[0], newest(2, BOB, 1));
     owner.put(ROOM, ADA, deletes(Seq(1))).await;
     assert_eq!(told().await[0], newest(2, BOB, 0));
+    for text in ["spam", "more spam"] {
+        owner.put(ROOM, EVE, says(text)).await;
+    }
+    assert_eq!(told().await[0], newest(10, EVE, 2));
+    owner.put(ROOM, ADA, EventBody::MessagesPurged { user: Some(EVE), from: Seq(1), to: Seq(10) }).await;
+    assert_eq!(told().await[0], newest(2, BOB, 0), "purged messages are no news");
     assert_eq!(store.newest(&[]).await.expect("a read"), []);
 }
 

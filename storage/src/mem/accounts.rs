@@ -4,7 +4,7 @@ use std::ops::Bound::{Excluded, Unbounded};
 
 use async_trait::async_trait;
 use hubbub_protocol::{
-    event::EventKind,
+    event::Event,
     ids::{ShardSeq, UserId},
     shard::ShardId,
 };
@@ -90,12 +90,31 @@ impl AccountStore for MemStore {
         user: UserId,
         after: ShardSeq,
         until: ShardSeq,
+        with_references: bool,
     ) -> Result<Vec<StoredEvent>, StoreError> {
         let count = usize::try_from(until.0.saturating_sub(after.0)).unwrap_or(usize::MAX);
-        let mut events = self.feed(shard, after, count).await?;
+        let (mut events, id) = (self.feed(shard, after, count).await?, user.to_string());
         events.retain(|event| {
-            event.by == user && matches!(event.kind, EventKind::MessageCreated | EventKind::ReactionAdded)
+            event.by == user || with_references && String::from_utf8_lossy(&event.push).contains(&id)
         });
         Ok(events)
+    }
+
+    async fn rewrite_events(&self, events: &[Event]) -> Result<(), StoreError> {
+        let rooms = &mut self.write("erased events").await?.log.rooms;
+        for event in events {
+            rooms.get_mut(&event.room).into_iter().for_each(|log| log.rewrite(event));
+        }
+        Ok(())
+    }
+
+    async fn erase_reasons(&self, user: UserId) -> Result<(), StoreError> {
+        self.write("erased reasons")
+            .await?
+            .metadata
+            .moderation
+            .values_mut()
+            .for_each(|one| one.erase_reasons(user));
+        Ok(())
     }
 }

@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 use hubbub_protocol::ids::{RoomId, UserId};
 
-use super::{MemStore, metadata::distinct};
-use crate::{blocks::BlockStore, error::StoreError};
+use super::{MemStore, metadata::distinct, moderation_metadata::ModerationMetadata};
+use crate::{blocks::BlockStore, error::StoreError, metadata::SanctionKind};
 
 #[async_trait]
 impl BlockStore for MemStore {
@@ -37,6 +37,16 @@ impl BlockStore for MemStore {
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError> {
         let metadata = &self.read("blocks").await?.metadata;
         let is_here = |user: &UserId| metadata.is_room_member(room, *user);
-        Ok(metadata.blocks.iter().any(|(user, other)| is_here(user) && is_here(other)))
+        let people: Vec<UserId> = metadata.users.keys().copied().filter(is_here).collect();
+        let is_member = |community, user: &UserId| metadata.members.contains_key(&(community, *user));
+        let is_banned_near = |(community, moderation): (&_, &ModerationMetadata)| {
+            let is_banned = |user: &UserId| {
+                moderation.sanctions.get(&(SanctionKind::Ban, *user)).is_some_and(|ban| ban.until.is_none())
+            };
+            people.iter().any(is_banned) && people.iter().any(|user| is_member(*community, user))
+        };
+        let share_one = || metadata.communities.keys().any(|id| people.iter().all(|user| is_member(*id, user)));
+        Ok(metadata.blocks.iter().any(|(user, other)| is_here(user) && is_here(other))
+            || metadata.moderation.iter().any(is_banned_near) && !share_one())
     }
 }

@@ -9,7 +9,7 @@ use hubbub_protocol::{
 
 use crate::{
     metadata::{Policy, Report, Sanction, SanctionKind},
-    moderation::ModerationEffect,
+    moderation::{EARLIER_REASONS_CHARS_MAX, ModerationEffect},
 };
 
 /// See the module.
@@ -22,6 +22,17 @@ pub(super) struct ModerationMetadata {
 }
 
 impl ModerationMetadata {
+    pub(super) fn erase_reasons(&mut self, user: UserId) {
+        for report in self.reports.values_mut() {
+            report.excerpt.take_if(|_| report.user == user);
+            if report.reporter == Some(user) {
+                report.reason.clear();
+            }
+        }
+        self.sanctions.values_mut().filter(|one| one.by == Some(user)).for_each(|one| one.reason = None);
+        self.audit_log.values_mut().filter(|one| one.by == Some(user)).for_each(|one| one.reason = None);
+    }
+
     /// Applies the part of an effect that does not concern members, rooms or invites.
     pub(super) fn apply(&mut self, effect: &ModerationEffect) {
         match effect {
@@ -35,8 +46,13 @@ impl ModerationMetadata {
             }
             ModerationEffect::AddReport(report) => {
                 let subject = |report: &Report| (report.reporter, report.user, report.room, report.seq);
-                if self.reports.values().all(|known| subject(known) != subject(report)) {
-                    self.reports.entry(report.id).or_insert_with(|| report.clone());
+                match self.reports.values_mut().find(|known| subject(known) == subject(report)) {
+                    Some(known) if report.reporter.is_none() || known.reason.contains(&report.reason) => {}
+                    Some(known) => {
+                        let earlier: String = known.reason.chars().take(EARLIER_REASONS_CHARS_MAX).collect();
+                        known.reason = format!("{earlier} / {}", report.reason);
+                    }
+                    None => drop(self.reports.entry(report.id).or_insert_with(|| report.clone())),
                 }
             }
             ModerationEffect::DeleteReport(id) => drop(self.reports.remove(id)),

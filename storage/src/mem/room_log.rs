@@ -69,6 +69,12 @@ impl RoomLog {
         }
     }
 
+    pub(super) fn rewrite(&mut self, event: &Event) {
+        if let Some(stored) = self.events.get_mut(&event.seq) {
+            stored.push = event.encode();
+        }
+    }
+
     /// An event as it was appended.
     pub(super) fn get(&self, seq: Seq) -> Option<&StoredEvent> {
         self.events.get(&seq)

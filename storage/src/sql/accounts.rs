@@ -2,16 +2,17 @@
 
 use async_trait::async_trait;
 use hubbub_protocol::{
-    event::EventKind,
-    ids::{RoomId, Seq, ShardSeq, UserId},
+    event::Event,
+    ids::{ShardSeq, UserId},
     shard::ShardId,
-    time::Timestamp,
 };
 
 use super::{
     Database,
     columns::Columns as _,
-    effects, limit_of, rows,
+    effects,
+    events::{body_of, stored_event},
+    limit_of, rows,
     select::{after_of, among, count, from, users},
     statement::Statement,
 };
@@ -98,21 +99,35 @@ impl<D: Database> AccountStore for D {
         user: UserId,
         after: ShardSeq,
         until: ShardSeq,
+        with_references: bool,
     ) -> Result<Vec<StoredEvent>, StoreError> {
-        let sql = "SELECT room_id, seq, shard_seq, CAST(kind AS bigint), ts, body FROM message \
-                   WHERE shard_id = $1 AND shard_seq > $2 AND shard_seq <= $3 AND kind IN (1, 5) AND sender = $4 \
-                   ORDER BY shard_seq";
-        let theirs =
-            from(sql).bind(i64::from(shard.0)).bind(after.to_sql()).bind(until.to_sql()).bind(user.to_sql());
-        let event = |row: &D::Row| StoredEvent {
-            room: RoomId::from_sql(row.number(0)),
-            seq: Seq::from_sql(row.number(1)),
-            shard_seq: ShardSeq::from_sql(row.number(2)),
-            kind: if row.number(3) == 1 { EventKind::MessageCreated } else { EventKind::ReactionAdded },
-            by: user,
-            ts: Timestamp(row.number(4)),
-            push: row.bytes(5).get(1..).unwrap_or_default().to_vec().into(),
+        let reference = with_references.then(|| format!(" OR {}", D::body_contains("message", &user.to_string())));
+        let sql = format!(
+            "SELECT room_id, seq, shard_seq, CAST(kind AS bigint), sender, ts, body FROM message \
+             WHERE shard_id = $1 AND shard_seq > $2 AND shard_seq <= $3 AND (sender = $4{}) ORDER BY shard_seq",
+            reference.unwrap_or_default()
+        );
+        let theirs = Statement::of(sql).bind(i64::from(shard.0)).bind(after.to_sql()).bind(until.to_sql());
+        self.read("messages", theirs.bind(user.to_sql())).await?.iter().map(stored_event).collect()
+    }
+
+    async fn rewrite_events(&self, events: &[Event]) -> Result<(), StoreError> {
+        let overwrite = |event: &Event| {
+            let update = Statement::of("UPDATE message SET body = $1 WHERE room_id = $2 AND seq = $3");
+            update.bind(body_of(&event.encode()).as_slice()).bind(event.room.to_sql()).bind(event.seq.to_sql())
         };
-        Ok(self.read("messages", theirs).await?.iter().map(event).collect())
+        self.write("erased events", events.iter().map(overwrite).collect()).await.map(drop)
+    }
+
+    async fn erase_reasons(&self, user: UserId) -> Result<(), StoreError> {
+        let texts = [
+            "UPDATE report SET reason = '' WHERE reporter = $1",
+            "UPDATE report SET excerpt = NULL WHERE user_id = $1",
+            "UPDATE sanction SET reason = NULL WHERE made_by = $1",
+            "UPDATE audit_entry SET reason = NULL WHERE made_by = $1 AND reason IS NOT NULL",
+        ];
+        self.write("erased reasons", texts.map(|sql| Statement::of(sql).bind(user.to_sql())).to_vec())
+            .await
+            .map(drop)
     }
 }

@@ -42,7 +42,12 @@ impl<D: Database> BlockStore for D {
 
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError> {
         let sql = "SELECT count(*) FROM room_member a JOIN room_member b ON b.room_id = a.room_id \
-                   JOIN user_block k ON k.user_id = a.user_id AND k.blocked_id = b.user_id WHERE a.room_id = $1";
+                   WHERE a.room_id = $1 AND a.user_id <> b.user_id AND ((SELECT 1 FROM user_block k \
+                   WHERE k.user_id = a.user_id AND k.blocked_id = b.user_id) IS NOT NULL \
+                   OR (SELECT 1 FROM member m JOIN sanction s ON s.community_id = m.community_id AND s.kind = 1 \
+                   AND s.user_id = b.user_id AND s.ends_at IS NULL WHERE m.user_id = a.user_id LIMIT 1) IS NOT NULL \
+                   AND (SELECT 1 FROM member m JOIN member n ON n.community_id = m.community_id \
+                   AND n.user_id = b.user_id WHERE m.user_id = a.user_id LIMIT 1) IS NULL)";
         Ok(count(self, from(sql).bind(room.to_sql())).await? > 0)
     }
 }

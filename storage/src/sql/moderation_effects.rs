@@ -10,7 +10,7 @@ use serde_json::json;
 use super::{rows, statement::Statement};
 use crate::{
     metadata::{Report, Sanction, SanctionKind},
-    moderation::ModerationEffect,
+    moderation::{EARLIER_REASONS_CHARS_MAX, ModerationEffect},
 };
 
 /// The statements for one effect, to be executed in order in one transaction.
@@ -97,8 +97,18 @@ fn add_audit_entry(community: CommunityId, entry: &AuditEntry) -> Statement {
 }
 
 fn add_report(report: &Report) -> Statement {
-    let sql = "INSERT INTO report (community_id, id, reporter, user_id, room_id, seq, reason, excerpt, created_at) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT DO NOTHING";
+    let repeated = match report.reporter {
+        None => "DO NOTHING".to_owned(),
+        Some(_) => format!(
+            "(community_id, reporter, user_id, room_id, seq) DO UPDATE \
+             SET reason = substr(report.reason, 1, {EARLIER_REASONS_CHARS_MAX}) || ' / ' || excluded.reason \
+             WHERE excluded.reason <> '' AND replace(report.reason, excluded.reason, '') = report.reason"
+        ),
+    };
+    let sql = format!(
+        "INSERT INTO report (community_id, id, reporter, user_id, room_id, seq, reason, excerpt, created_at) \
+         VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT {repeated}"
+    );
     let statement = Statement::of(sql).bind(report.community.to_sql()).bind(report.id.to_sql());
     let statement = statement.bind(report.reporter.map_or(0, UserId::to_sql)).bind(report.user.to_sql());
     let statement = statement.bind(report.room.map_or(0, RoomId::to_sql)).bind(report.seq.map_or(0, Seq::to_sql));

@@ -22,6 +22,19 @@ pub(crate) fn not_deleted<D: Database>(m: &str, room: &str) -> String {
     )
 }
 
+/// The same, and not purged either. A purge does not name its messages, but it leaves them without text and files, which
+/// no other message is that was written here.
+fn is_shown<D: Database>(m: &str, room: &str) -> String {
+    format!(
+        "{} AND CASE WHEN {} AND {} THEN (SELECT p.seq FROM message AS p{} WHERE p.room_id = {room} \
+         AND p.kind IN (4, 7, 8) AND p.kind = 4 AND p.seq > {m}.seq LIMIT 1) IS NULL ELSE TRUE END",
+        not_deleted::<D>(m, room),
+        D::body_contains(m, r#""text":"""#),
+        D::body_contains(m, r#""files":[]"#),
+        D::by_index("message_mark")
+    )
+}
+
 /// The newest messages of each room, in the order asked.
 pub(crate) async fn read<D: Database>(database: &D, rooms: &[RoomId]) -> Result<Vec<NewestMessage>, StoreError> {
     let ends: Vec<(RoomId, Seq)> = rooms.iter().map(|room| (*room, Seq::from_sql(i64::MAX))).collect();
@@ -29,7 +42,7 @@ pub(crate) async fn read<D: Database>(database: &D, rooms: &[RoomId]) -> Result<
     let imported = found.extract_if(|_, (_, is_imported)| *is_imported);
     let imported: Vec<(RoomId, Seq)> = imported.map(|(room, (newest, _))| (room, newest.seq)).collect();
     if !imported.is_empty() {
-        let ends = newest_not_imported(database, &imported, &not_deleted::<D>("m", "wanted.value")).await?;
+        let ends = newest_not_imported(database, &imported, &is_shown::<D>("m", "wanted.value")).await?;
         if !ends.is_empty() {
             // One that was deleted meanwhile may uncover an imported one.
             found.extend(up_to(database, &ends).await?.into_iter().filter(|(_, (_, is_imported))| !is_imported));
@@ -51,12 +64,12 @@ async fn up_to<D: Database>(
          WHERE o.room_id = newest.room_id AND o.kind = 1 AND o.seq < newest.seq AND o.seq > newest.seq - {} \
          AND o.sender <> n.sender AND NOT ({}) AND {} ORDER BY o.seq DESC LIMIT 1) END \
          FROM newest JOIN message n ON n.room_id = newest.room_id AND n.seq = newest.seq",
-        not_deleted::<D>("m", "wanted.value"),
+        is_shown::<D>("m", "wanted.value"),
         D::pairs(1),
         is_imported::<D>("n"),
         NewestMessage::REACH,
         is_imported::<D>("o"),
-        not_deleted::<D>("o", "newest.room_id"),
+        is_shown::<D>("o", "newest.room_id"),
     );
     let asked = D::bind_pairs(Statement::of(sql), ends.iter().map(|(room, seq)| (room.to_sql(), seq.to_sql())));
     let found = database.read("the newest messages", asked).await?;

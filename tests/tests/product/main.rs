@@ -13,6 +13,7 @@ mod edge_frames;
 mod edge_handshake;
 mod edge_session;
 mod edge_slow;
+mod erasure;
 mod files;
 mod full_disk;
 mod imports;

@@ -18,7 +18,7 @@ use hubbub_storage::{
     integrations::{Integration, IntegrationKind},
 };
 
-use super::{Integrations, account, is_bot, membership};
+use super::{Integrations, ORPHANED, account, is_bot, membership};
 use crate::{
     answer::OrUnavailable as _,
     briefs::user_brief,
@@ -29,7 +29,7 @@ use crate::{
 };
 
 fn commands_of(one: &Integration) -> Vec<rest::Command> {
-    let IntegrationKind::Bot { commands, .. } = &one.kind else { return Vec::new() };
+    let (IntegrationKind::Bot { commands, .. }, false) = (&one.kind, one.orphaned) else { return Vec::new() };
     let command = |(name, command): (&String, &rest::PutCommand)| rest::Command {
         name: name.clone(),
         description: command.description.clone(),
@@ -49,7 +49,8 @@ fn check_command_name(name: &str) -> Result<(), Refusal> {
 impl Integrations {
     async fn rest_bot(&self, one: &Integration) -> Result<rest::Bot, Refusal> {
         let user = self.shared.metadata_cache.user(one.user()).await?.ok_or_else(|| Refusal::not_found("bot"))?;
-        Ok(rest::Bot { user: user_brief(&user), by: one.by, commands: commands_of(one) })
+        let paused = one.orphaned.then(|| ORPHANED.to_owned());
+        Ok(rest::Bot { user: user_brief(&user), by: one.by, commands: commands_of(one), paused })
     }
 
     /// The bots, oldest first.
@@ -106,7 +107,7 @@ impl Integrations {
         Ok(one)
     }
 
-    /// Replaces the key of a bot's signatures, and returns the bot with the new one.
+    /// Replaces the key of a bot's signatures, and returns the bot with the new one. This takes a paused bot over.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
@@ -115,6 +116,13 @@ impl Integrations {
         let edit = |one: &mut Integration, _: &[Integration]| {
             if let IntegrationKind::Bot { secret, .. } = &mut one.kind {
                 secret.clone_from(&fresh);
+            }
+            if std::mem::take(&mut one.orphaned) {
+                // The addresses of its commands are the former creator's.
+                if let IntegrationKind::Bot { commands, .. } = &mut one.kind {
+                    commands.clear();
+                }
+                one.by = action.by;
             }
             Ok(())
         };

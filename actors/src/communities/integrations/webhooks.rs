@@ -21,7 +21,7 @@ use hubbub_storage::{
     integrations::{Integration, IntegrationKind, Outgoing},
 };
 
-use super::{Integrations, account, is_bot, membership};
+use super::{Integrations, ORPHANED, account, is_bot, membership};
 use crate::{
     answer::OrUnavailable as _,
     communities::shared::{Action, audited_change::State},
@@ -33,8 +33,9 @@ use crate::{
 const FILTER_MAX: usize = 100;
 
 fn rest_webhook(one: Integration) -> Option<rest::Webhook> {
-    let Integration { id, name, by, created_at, kind, .. } = one;
-    let webhook = rest::Webhook { id, name, by, created_at, room: None, url: None, filter: None, paused: None };
+    let Integration { id, name, by, orphaned, created_at, kind, .. } = one;
+    let paused = orphaned.then(|| ORPHANED.to_owned());
+    let webhook = rest::Webhook { id, name, by, created_at, room: None, url: None, filter: None, paused };
     match kind {
         IntegrationKind::Incoming { room, .. } => Some(rest::Webhook { room: Some(room), ..webhook }),
         IntegrationKind::Outgoing(Outgoing { url, filter, paused, .. }) => {
@@ -55,6 +56,10 @@ fn check_filter(filter: &rest::WebhookFilter) -> Result<(), Refusal> {
         ));
     }
     filter.words.iter().try_for_each(|word| names::checked("filter.words", word.clone()).map(drop))
+}
+
+fn path_of(webhook: EntryId, secret: &str) -> String {
+    format!("/v1/hooks/{webhook}/{secret}")
 }
 
 fn wrong_kind() -> Refusal {
@@ -166,7 +171,7 @@ impl Integrations {
                 ));
             }
         };
-        let path = room.map(|_| format!("/v1/hooks/{}/{secret}", one.id));
+        let path = room.map(|_| path_of(one.id, &secret));
         Ok(rest::MadeWebhook {
             webhook: rest_webhook(one).ok_or_else(|| Refusal::not_found("webhook"))?,
             secret,
@@ -207,6 +212,43 @@ impl Integrations {
             Ok(())
         };
         rest_webhook(self.edit_integration(action, id, &edit).await?).ok_or_else(|| Refusal::not_found("webhook"))
+    }
+
+    /// Pauses or resumes a webhook for a member. Resuming one whose creator is gone takes it over; an incoming one then
+    /// gets a new address.
+    ///
+    /// # Errors
+    /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
+    pub async fn update_webhook(
+        &self,
+        action: &Action,
+        id: EntryId,
+        paused: bool,
+    ) -> Result<rest::UpdatedWebhook, Refusal> {
+        let before = self.webhook(action, id).await?;
+        if paused || !before.orphaned {
+            let webhook = self.pause_webhook(action, id, paused.then_some("a member has paused it")).await?;
+            return Ok(rest::UpdatedWebhook { webhook, path: None });
+        }
+        if let IntegrationKind::Incoming { room, .. } = before.kind
+            && !self.shared.metadata_cache.access(action.by, room).await?.permissions.has(Permissions::SEND)
+        {
+            return Err(Refusal::forbidden("send in this webhook's room"));
+        }
+        self.skip_to_present().await?;
+        let (secret, now) = (secrets::token(), self.shared.env.now());
+        let take_over = |one: &mut Integration, _: &[Integration]| {
+            (one.by, one.orphaned) = (action.by, false);
+            match &mut one.kind {
+                IntegrationKind::Incoming { secret_hash, .. } => *secret_hash = secrets::hash(&secret),
+                IntegrationKind::Outgoing(outgoing) => (outgoing.paused, outgoing.since) = (None, now),
+                IntegrationKind::Bot { .. } => {}
+            }
+            Ok(())
+        };
+        let webhook = rest_webhook(self.edit_integration(action, id, &take_over).await?);
+        let webhook = webhook.ok_or_else(|| Refusal::not_found("webhook"))?;
+        Ok(rest::UpdatedWebhook { path: webhook.room.map(|_| path_of(id, &secret)), webhook })
     }
 
     /// Deletes a webhook.

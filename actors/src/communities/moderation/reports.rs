@@ -28,7 +28,7 @@ const OF_AUTOMOD_MAX: u64 = 10_000;
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
 
 impl Moderation {
-    /// Reports a message or a member. Reporting the same thing again changes nothing.
+    /// Reports a message or a member. Reporting the same thing again adds the new reason to the first report.
     ///
     /// # Errors
     /// `bad_request`, `conflict` past the limit, `forbidden`, `not_found`, `unavailable`.

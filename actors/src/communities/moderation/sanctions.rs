@@ -4,10 +4,11 @@ use hubbub_protocol::{
     audit::AuditEntry,
     error::{ErrorCode, Refusal},
     event::EventBody,
-    ids::{CommunityId, UserId},
+    ids::{CommunityId, EntryId, UserId},
     limits::TIMEOUT_S_MAX,
     permissions::Permissions,
     rest,
+    room::RoomKind,
 };
 use hubbub_storage::{
     Effect, ModerationEffect,
@@ -20,10 +21,14 @@ use crate::{
     answer::OrUnavailable as _,
     briefs::user_brief,
     caller::Caller,
-    communities::shared::{
-        Action,
-        audited_change::{Audience, Decision, State},
+    communities::{
+        integrations::Integrations,
+        shared::{
+            Action,
+            audited_change::{Audience, Decision, State},
+        },
     },
+    peers::MetadataChange,
 };
 
 /// The longest ban that is not permanent: ten years, in seconds.
@@ -74,17 +79,26 @@ pub(crate) fn timeout(state: &State, ms: i64, audit: AuditEntry) -> Decision {
 }
 
 impl Moderation {
-    /// Bans a user, who need not be a member, and revokes their invites. Their messages are deleted by a job.
+    /// Bans a user, who need not be a member, and revokes their invites. A job deletes their messages, and pauses
+    /// their webhooks and bots. Returns those bots, whose tokens the caller may end without waiting for [`SignOutBot`].
+    ///
+    /// [`SignOutBot`]: crate::communities::SignOutBot
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn ban(&self, action: &Action, user: UserId, wanted: &rest::CreateBan) -> Result<(), Refusal> {
+    pub async fn ban(
+        &self,
+        action: &Action,
+        user: UserId,
+        wanted: &rest::CreateBan,
+    ) -> Result<Vec<EntryId>, Refusal> {
         let length = wanted.for_s.map(|seconds| milliseconds("for_s", seconds, 1, BAN_S_MAX)).transpose()?;
         let purge = milliseconds("purge_s", wanted.purge_s.unwrap_or(0), 0, PURGE_S_MAX)?;
         let exists = self.shared.metadata_cache.user(user).await?.is_some();
         let (by, community, banned_at) = (action.by, action.community, self.shared.env.now());
         let wanted_purge = Purge { community, by, user, since: banned_at.plus_ms(-purge), banned_at };
-        let job = (purge > 0).then(|| self.shared.env.jobs.leased_job(&wanted_purge));
+        let has_work = purge > 0 || !Integrations::new(&self.shared).made_by(community, user).await?.is_empty();
+        let job = has_work.then(|| self.shared.env.jobs.leased_job(&wanted_purge));
         let decide = |state: &State| {
             check_may(state, SanctionKind::Ban)?;
             if !exists {
@@ -121,7 +135,8 @@ impl Moderation {
             }))
         };
         self.shared.audited_change(action, user, &decide).await?;
-        let Some(job) = job else { return Ok(()) };
+        self.recheck_conversations(user).await;
+        let Some(job) = job else { return Ok(Vec::new()) };
         let purged = self.shared.env.jobs.run_now::<Purge, _>(job, self.clone().purge(wanted_purge)).await;
         purged.map_err(|error| Refusal {
             message: "the user is banned, but some messages are left: the server keeps deleting them".to_owned(),
@@ -171,7 +186,24 @@ impl Moderation {
                 audience: if state.subject.is_member() { Audience::Member(user) } else { Audience::Nobody },
             }))
         };
-        self.shared.audited_change(action, user, &decide).await.map(drop)
+        self.shared.audited_change(action, user, &decide).await?;
+        if kind == SanctionKind::Ban {
+            self.recheck_conversations(user).await;
+        }
+        Ok(())
+    }
+
+    /// A permanent ban closes the user's direct conversations with members whom they know from nowhere else.
+    async fn recheck_conversations(&self, user: UserId) {
+        let own = self.shared.metadata_cache.own_rooms(user).await.unwrap_or_else(|refusal| {
+            tracing::warn!(user.id = %user, %refusal, "a ban does not yet apply to the user's conversations");
+            Vec::new()
+        });
+        let direct = own.iter().filter(|room| room.kind == RoomKind::Dm);
+        let changes: Vec<_> = direct.map(|room| MetadataChange::Room { room: room.id, community: None }).collect();
+        if !changes.is_empty() {
+            self.shared.invalidator.metadata_changed(changes).await;
+        }
     }
 
     /// Up to `limit` current bans or timeouts, by user id after `after`.

@@ -13,14 +13,15 @@ use hubbub_protocol::{
     roles::{Overwrite, SubjectKind},
     room::RoomKind,
 };
-use hubbub_storage::{ModerationEffect, metadata::Room};
+use hubbub_storage::{ModerationEffect, integrations::IntegrationKind, metadata::Room};
 use serde_json::{Value, json};
 
 use super::Roles;
 use crate::{
+    answer::OrUnavailable as _,
     caller::Caller,
     communities::shared::{
-        Action,
+        Action, Shared,
         audited_change::{Audience, Decision, State},
     },
     permissions::MemberContext,
@@ -85,6 +86,7 @@ impl Roles {
     ) -> Result<(), Refusal> {
         let action = Action { by: caller.user, community: self.managed_room(caller, room).await?.1, reason };
         let is_listed = self.shared.metadata_cache.room_member(room, caller.user).await?;
+        let webhooks = WebhookOverwrites::of(&self.shared, action.community).await?;
         let decide = |state: &State| {
             let (before, own) = room_and_permissions(state, room, is_listed)?;
             let Some(name) = &before.category else {
@@ -95,6 +97,7 @@ impl Roles {
             };
             let after =
                 state.policy().category(name).map(|category| category.overwrites.clone()).unwrap_or_default();
+            let after = webhooks.kept(&before.overwrites, &after);
             for id in before.overwrites.iter().chain(&after).map(|overwrite| overwrite.id) {
                 check_may_change(
                     &state.actor,
@@ -114,6 +117,29 @@ impl Roles {
             }))
         };
         self.shared.audited_change(&action, action.by, &decide).await.map(drop)
+    }
+}
+
+/// Tells the overwrites that admit a community's incoming webhooks from those that people have set.
+pub(crate) struct WebhookOverwrites(Vec<SubjectId>);
+
+impl WebhookOverwrites {
+    pub(crate) async fn of(shared: &Shared, community: CommunityId) -> Result<Self, Refusal> {
+        let all = shared.env.store.integrations(community).await.or_unavailable()?;
+        let incoming = all.iter().filter(|one| matches!(one.kind, IntegrationKind::Incoming { .. }));
+        Ok(Self(incoming.map(|one| one.user().into()).collect()))
+    }
+
+    pub(crate) fn without(&self, list: &[Overwrite]) -> Vec<Overwrite> {
+        list.iter().copied().filter(|one| !self.0.contains(&one.id)).collect()
+    }
+
+    /// `new`, with the overwrites of webhooks that only `old` has.
+    pub(crate) fn kept(&self, old: &[Overwrite], new: &[Overwrite]) -> Vec<Overwrite> {
+        let kept = old.iter().filter(|one| self.0.contains(&one.id) && Overwrite::find(new, one.id).is_none());
+        let mut all: Vec<Overwrite> = new.iter().chain(kept).copied().collect();
+        all.sort_by_key(|overwrite| overwrite.id);
+        all
     }
 }
 

@@ -1,7 +1,8 @@
 //! Categories and their overwrites.
 //!
 //! As in Discord, a room does not inherit from its category but holds a copy. A room whose overwrites equal those of
-//! its category is *synced*: it follows every change of the category.
+//! its category is *synced*: it follows every change of the category. The overwrites that admit incoming webhooks were
+//! set by no person, and do not count.
 
 use std::collections::BTreeMap;
 
@@ -15,13 +16,16 @@ use hubbub_protocol::{
     roles::Category,
     room::RoomKind,
 };
-use hubbub_storage::{ModerationEffect, metadata::Policy};
+use hubbub_storage::{
+    ModerationEffect,
+    metadata::{Policy, Room},
+};
 
 use super::RoomManager;
 use crate::{
     caller::Caller,
     communities::{
-        roles::overwrites::OverwriteChange,
+        roles::overwrites::{OverwriteChange, WebhookOverwrites},
         shared::{
             Action,
             audited_change::{Audience, Decision, State},
@@ -102,11 +106,14 @@ impl RoomManager {
         wanted: SetOverwrite,
     ) -> Result<(), Refusal> {
         let listed = self.shared.metadata_cache.own_rooms(action.by).await?;
+        let webhooks = WebhookOverwrites::of(&self.shared, action.community).await?;
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROLES, "manage roles")?;
             let before = find(state, name)?;
             let in_category = state.rooms.iter().filter(|room| room.category.as_deref() == Some(name));
-            let synced: Vec<_> = in_category.filter(|room| room.overwrites == before.overwrites).collect();
+            let synced: Vec<_> = in_category
+                .filter(|room| webhooks.without(&room.overwrites) == webhooks.without(&before.overwrites))
+                .collect();
             // Otherwise a category would open rooms to a manager who may not even see them.
             let own = synced.iter().fold(state.actor.in_community(), |own, room| {
                 own.within(state.actor.in_room(
@@ -123,17 +130,36 @@ impl RoomManager {
             };
             let policy =
                 with_category(state, name, Some(Category { overwrites: change.overwrites.clone(), ..before }));
-            let rooms =
-                ModerationEffect::PutOverwrites(synced.iter().map(|room| room.id).collect(), change.overwrites);
+            let (plain, with_webhooks): (Vec<_>, Vec<_>) =
+                synced.into_iter().partition(|room| room.overwrites == webhooks.without(&room.overwrites));
+            let own = with_webhooks.into_iter().map(|room| {
+                ModerationEffect::PutOverwrites(vec![room.id], webhooks.kept(&room.overwrites, &change.overwrites))
+            });
+            let plain = ModerationEffect::PutOverwrites(
+                plain.iter().map(|room| room.id).collect(),
+                change.overwrites.clone(),
+            );
+            let rooms = own.chain([plain]).map(|effect| effect.of(state.id()));
             Ok(Some(Decision {
                 body: EventBody::OverwritesUpdated { room: None, category: Some(name.to_owned()) },
                 audit: Some(change.audit.about(&state.id(), name)),
-                effects: vec![state.put_policy(policy)?, rooms.of(state.id())],
+                effects: std::iter::once(state.put_policy(policy)?).chain(rooms).collect(),
                 audience: change.audience,
             }))
         };
         self.shared.audited_change(action, UserId::from_raw(subject.raw()), &decide).await.map(drop)
     }
+}
+
+/// The existing category that reads like `name`, so that `staff` does not become an open twin of `Staff`; else `name`.
+pub(super) fn existing(name: &str, rooms: &[Room], policy: &Policy) -> String {
+    let stored = policy.categories.iter().map(|category| &category.name);
+    let all: Vec<&String> = stored.chain(rooms.iter().filter_map(|room| room.category.as_ref())).collect();
+    let same = all.iter().find(|known| **known == name);
+    let wanted = names::folded(name);
+    same.or_else(|| all.iter().find(|known| names::folded(known) == wanted))
+        .map_or(name, |known| known.as_str())
+        .to_owned()
 }
 
 const fn plain(name: String) -> Category {

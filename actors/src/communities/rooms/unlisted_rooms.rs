@@ -10,7 +10,7 @@ use hubbub_protocol::{
     room::RoomKind,
 };
 use hubbub_storage::{Effect, metadata::Room};
-use serde_json::json;
+use serde_json::{Map, Value, json};
 
 use super::{RoomManager, settings};
 use crate::{
@@ -18,6 +18,8 @@ use crate::{
     communities::shared::changing::TRIES_MAX,
     room::request::Record,
 };
+
+type Edit<'a> = dyn Fn(&mut Room) -> Result<Map<String, Value>, Refusal> + Sync + 'a;
 
 /// Whether `change` sets no other fields than these.
 fn sets_only(change: &UpdateRoom, fields: [&str; 2]) -> bool {
@@ -70,11 +72,21 @@ impl RoomManager {
         id: RoomId,
         change: &UpdateRoom,
     ) -> Result<Room, Refusal> {
+        self.edit_unlisted_room(by, id, &|room| settings::apply(change.clone(), room)).await
+    }
+
+    /// The same for any `edit`, which returns the fields that it has changed.
+    pub(crate) async fn edit_unlisted_room(
+        &self,
+        by: UserId,
+        id: RoomId,
+        edit: &Edit<'_>,
+    ) -> Result<Room, Refusal> {
         let store = &self.shared.env.store;
         for _ in 0..TRIES_MAX {
             let as_of = self.shared.as_of(id.as_community()).await?;
             let mut room = store.room(id).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("room"))?;
-            let changed = settings::apply(change.clone(), &mut room)?;
+            let changed = edit(&mut room)?;
             if changed.is_empty() {
                 return Ok(room);
             }

@@ -21,7 +21,7 @@ use serde_json::{Map, json};
 
 use super::{Action, Shared, changing::TRIES_MAX};
 use crate::{
-    answer::{OrUnavailable as _, busy},
+    answer::{OrUnavailable as _, busy, unless_refused},
     peers::{
         MetadataChange,
         wire::{Scope, Who},
@@ -169,14 +169,33 @@ impl Shared {
                 Some(Effect::AddJob(job)) => Some(job),
                 _ => None,
             };
+            let may_open = matches!(audience, Audience::Member(_))
+                && matches!(body, EventBody::MemberUpdated { .. } | EventBody::OverwritesUpdated { .. });
             let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new), job };
             if self.record_as_of(action.community, record, effects).await? {
                 self.invalidator.metadata_changed(metadata).await;
+                if may_open && let Err(refusal) = self.start_markers(&state).await {
+                    tracing::warn!(user.id = %subject, %refusal, "rooms that a member has gained look unread");
+                }
                 self.enforce(action.community, scope, audience).await;
                 return Ok(state);
             }
         }
         Err(busy())
+    }
+
+    /// The subject begins to read at the end of the rooms that were hidden `before`: what was said there is no news.
+    async fn start_markers(&self, before: &State) -> Result<(), Refusal> {
+        let user = before.subject.user;
+        let was_hidden = |room: &&Arc<Room>| {
+            !room.own_membership() && !before.subject.in_room(room.kind, room, false).has(Permissions::VIEW)
+        };
+        for room in before.rooms.iter().filter(was_hidden) {
+            if unless_refused(self.metadata_cache.access(user, room.id).await)?.is_some() {
+                self.notifier.first_markers.joined(user, room.id, self.rooms.head(room.id).await?).await;
+            }
+        }
+        Ok(())
     }
 
     async fn state(&self, action: &Action, subject: UserId) -> Result<State, Refusal> {

@@ -119,8 +119,14 @@ impl RoomState {
                 match change::decide(change, acting, access.permissions, message, core.pins(), now) {
                     Ok(Verdict::Store(body)) => {
                         let mut effects = Vec::from_iter(self.audit_deletion(&access, acting, change, message));
-                        if let (Some(screening), Change::Edit(text)) = (&access.screening, change) {
-                            let screened = self.screen(screening, seq, text, 1);
+                        let screened = access.screening.as_ref().and_then(|screening| match change {
+                            Change::Edit(text) => Some(self.screen(screening, seq, text, 1)),
+                            Change::React(emoji) if emoji.is_custom() => {
+                                Some(self.deps.screen_title(screening, self.room, emoji.as_str()))
+                            }
+                            _ => None,
+                        });
+                        if let Some(screened) = screened {
                             if screened.is_refused() {
                                 return self.refuse_screened(screened, (permit, pending));
                             }
@@ -136,33 +142,33 @@ impl RoomState {
                     Err(refusal) => pending.refuse(refusal),
                 }
             }
-            RoomRequest::Thread { by, thread, .. } => match &message.thread {
-                Some((room, _)) => pending.answer.give(Ok(RoomReply::Thread { room: *room, created: false })),
-                None if message.deleted => pending.refuse(Refusal::not_found("message")),
-                None => match thread.clone().open() {
-                    Ok(thread) => {
-                        let NewThread { room: mut thread, is_untitled } = *thread;
-                        let screening = pending.access.as_ref().and_then(|access| access.screening.as_ref());
-                        let screened = screening
-                            .filter(|_| !is_untitled)
-                            .map(|screening| self.deps.screen_title(screening, self.room, &thread.name))
-                            .unwrap_or_default();
-                        if screened.is_refused() {
-                            return self.refuse_screened(screened, (permit, pending));
-                        }
-                        if is_untitled && !thread_title::is_beginning_of(&thread.name, &message.text) {
-                            let name = |named| self.deps.metadata_cache.cached_name(self.room, named);
-                            thread.name = thread_title::title_of(&message.text, name);
-                        }
-                        let (room, title) = (thread.id, thread.name.clone());
-                        let body = EventBody::ThreadCreated { target: seq, room, title };
-                        let event = core.event(*by, None, body, now);
-                        let reply = Some((pending.answer, RoomReply::Thread { room, created: true }));
-                        let effects = [vec![Effect::PutRoom(Box::new(thread))], screened.effects()].concat();
-                        self.append(permit.since(), vec![Accepted { event, reply }], effects);
+            RoomRequest::Thread { by, thread, .. } => match (thread.clone().open(), &message.thread) {
+                (Err(refusal), _) => pending.refuse(refusal),
+                (Ok(thread), Some((room, _))) if thread.replaces != Some(*room) => {
+                    pending.answer.give(Ok(RoomReply::Thread { room: *room, created: false }));
+                }
+                (Ok(_), _) if message.deleted => pending.refuse(Refusal::not_found("message")),
+                (Ok(thread), _) => {
+                    let NewThread { room: mut thread, is_untitled, .. } = *thread;
+                    let screening = pending.access.as_ref().and_then(|access| access.screening.as_ref());
+                    let screened = screening
+                        .filter(|_| !is_untitled)
+                        .map(|screening| self.deps.screen_title(screening, self.room, &thread.name))
+                        .unwrap_or_default();
+                    if screened.is_refused() {
+                        return self.refuse_screened(screened, (permit, pending));
                     }
-                    Err(refusal) => pending.refuse(refusal),
-                },
+                    if is_untitled && !thread_title::is_beginning_of(&thread.name, &message.text) {
+                        let name = |named| self.deps.metadata_cache.cached_name(self.room, named);
+                        thread.name = thread_title::title_of(&message.text, name);
+                    }
+                    let (room, title) = (thread.id, thread.name.clone());
+                    let body = EventBody::ThreadCreated { target: seq, room, title };
+                    let event = core.event(*by, None, body, now);
+                    let reply = Some((pending.answer, RoomReply::Thread { room, created: true }));
+                    let effects = [vec![Effect::PutRoom(Box::new(thread))], screened.effects()].concat();
+                    self.append(permit.since(), vec![Accepted { event, reply }], effects);
+                }
             },
             RoomRequest::Post { .. }
             | RoomRequest::PostWith { .. }

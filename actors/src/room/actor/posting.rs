@@ -12,11 +12,11 @@ use std::{
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use hubbub_protocol::{
-    attachment::Attachment,
     event::{Event, EventBody},
     frame::Frame,
     ids::Seq,
     time::Timestamp,
+    words,
 };
 use hubbub_storage::{Effect, NewestMessage};
 
@@ -238,9 +238,7 @@ fn refuse_all(replies: impl Iterator<Item = PendingReply>) {
 /// All that a post shows its readers.
 fn words_of(post: &NewPost) -> Cow<'_, str> {
     let Some(extras) = &post.extras else { return Cow::Borrowed(&post.text) };
-    let answers = extras.poll.iter().flat_map(|poll| &poll.answers).map(String::as_str);
-    let files = extras.files.iter().flat_map(Attachment::words);
-    std::iter::once(post.text.as_str()).chain(answers).chain(files).collect::<Vec<_>>().join("\n").into()
+    words::shown(&post.text, extras.poll.as_ref().map_or(&[][..], |poll| &poll.answers), &extras.files)
 }
 
 /// What repeats of a post have in common. Without the sizes, all pictures without a text would count as repeats.

@@ -60,7 +60,7 @@ impl RoomState {
 }
 
 impl Dependencies {
-    /// Checks the title that somebody has chosen for a thread.
+    /// Checks words that are no message: the title of a thread, or the name of a reaction.
     pub(super) fn screen_title(&self, screening: &Screening, room: RoomId, title: &str) -> Screened {
         let Some(violation) = screening.check(room, title, 1) else { return Screened::default() };
         self.screened(Violation { excerpt: Some(excerpt(title)), ..violation })

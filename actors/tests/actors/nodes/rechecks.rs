@@ -59,7 +59,7 @@ impl Stage {
         let private = UpdateRoom { private: Some(true), ..UpdateRoom::default() };
         let ban = CreateBan { purge_s: Some(3_600), ..CreateBan::default() };
         let done = match loss {
-            Loss::Ban => hub.moderation().ban(owner, bob.user, &ban).await,
+            Loss::Ban => hub.moderation().ban(owner, bob.user, &ban).await.map(drop),
             Loss::OwnOverwrite => hub.roles().set_overwrite(*ada, *room, bob.user.into(), denial, None).await,
             Loss::EveryonesOverwrite => hub.roles().set_overwrite(*ada, *room, everyone.into(), denial, None).await,
             Loss::EveryonesRole => hub.roles().update_role(owner, everyone, blind).await.map(drop),

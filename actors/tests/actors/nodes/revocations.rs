@@ -77,7 +77,7 @@ impl Stage {
             1 => hub.roles().update_role(owner, role, nothing).await.map(drop),
             2 => hub.roles().set_overwrite(self.moderator, self.room, user.user.into(), denial, None).await,
             3 => hub.members().remove_member(self.moderator, owner.community, user.user, None).await,
-            _ => hub.moderation().ban(owner, user.user, &CreateBan::default()).await,
+            _ => hub.moderation().ban(owner, user.user, &CreateBan::default()).await.map(drop),
         };
         revoked.expect("she owns it");
         self.revoked.fetch_add(1, Ordering::SeqCst);

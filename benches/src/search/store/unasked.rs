@@ -6,6 +6,7 @@ use async_trait::async_trait;
 use hubbub_protocol::{
     attachment::FileState,
     audit::AuditEntry,
+    event::Event,
     ids::{
         CommunityId, DeviceId, EntryId, Epoch, FileId, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId,
     },
@@ -90,7 +91,9 @@ part! {
 
 part! {
     AccountStore {}
-    written_by(ShardId, UserId, ShardSeq, ShardSeq) -> Vec<StoredEvent>;
+    written_by(ShardId, UserId, ShardSeq, ShardSeq, bool) -> Vec<StoredEvent>;
+    rewrite_events(&[Event]) -> ();
+    erase_reasons(UserId) -> ();
     create_user(&User, Option<&str>) -> ();
     password_hash(UserId) -> Option<String>;
     set_password_hash(UserId, &str) -> ();

@@ -14,6 +14,7 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::{Event, EventBody},
     ids::{CommunityId, UserId},
+    message::MessageState,
     rest,
 };
 use hubbub_storage::{
@@ -82,21 +83,52 @@ async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Valu
     }))
 }
 
-/// The line for one of a person's events, unless its message was deleted or the reaction taken back.
-async fn activity(app: &App, event: &StoredEvent) -> Result<Option<Value>, Refusal> {
-    let body = Event::decode(&event.push).ok().map(|event| event.body);
-    let seq = body.as_ref().and_then(EventBody::target).unwrap_or(event.seq);
+/// The line for one of a person's events, unless it has nothing that the person wrote or chose, or that is gone.
+async fn activity(app: &App, stored: &StoredEvent) -> Result<Option<Value>, Refusal> {
+    let Ok(event) = Event::decode(&stored.push) else { return Ok(None) };
+    let seq = event.target().unwrap_or(event.seq);
     let found = app.store().message(event.room, seq).await.map_err(|error| store_refusal(&error))?;
-    let Some(message) = found.filter(|message| !message.deleted) else { return Ok(None) };
-    let room = app.hub.metadata_cache().room(event.room).await?;
-    let mut line = match body {
-        Some(EventBody::ReactionAdded { emoji, .. }) if !message.has_reacted(&emoji, event.by) => return Ok(None),
-        Some(EventBody::ReactionAdded { emoji, .. }) => json!({"type": "reaction", "ts": event.ts, "emoji": emoji}),
-        _ => json!({"type": "message", "ts": message.written_at(), "text": message.text, "files": message.files}),
+    let mut line = match (event.body, found.filter(|message| !message.deleted)) {
+        (EventBody::MessageCreated(_), Some(message)) => message_line(app, message).await?,
+        (EventBody::ReactionAdded { emoji, .. }, Some(message)) if message.has_reacted(&emoji, event.by) => {
+            json!({"type": "reaction", "ts": event.ts, "emoji": emoji})
+        }
+        (EventBody::PollVoted { answers, .. }, Some(MessageState { poll: Some(poll), .. }))
+            if !answers.is_empty() && poll.vote_of(event.by) == answers =>
+        {
+            let chosen = (0..).zip(&poll.poll.answers).filter(|(at, _)| answers.contains(at));
+            json!({"type": "vote", "ts": event.ts, "answers": chosen.map(|(_, answer)| answer).collect::<Vec<_>>()})
+        }
+        (EventBody::ThreadCreated { title, .. }, Some(message)) if message.by != event.by => {
+            json!({"type": "thread", "ts": event.ts, "title": title})
+        }
+        // The community's log repeats a room's change, and names the room.
+        (EventBody::RoomUpdated { changed }, _) if !changed.contains_key("room") => {
+            json!({"type": "settings", "ts": event.ts, "changed": changed})
+        }
+        _ => return Ok(None),
     };
+    let room = app.hub.metadata_cache().room(event.room).await?;
     (line["room"], line["seq"], line["room_name"]) =
         (json!(event.room), json!(seq), json!(room.map(|room| room.name.clone())));
     Ok(Some(line))
+}
+
+async fn message_line(app: &App, message: MessageState) -> Result<Value, Refusal> {
+    let mut line =
+        json!({"type": "message", "ts": message.written_at(), "text": message.text, "files": message.files});
+    if let Some(poll) = message.poll {
+        line["poll"] = json!(poll.poll);
+    }
+    if let Some(from) = message.forwarded {
+        line["forwarded"] = json!(from);
+    }
+    if let Some((thread, _)) = message.thread
+        && let Some(thread) = app.hub.metadata_cache().room(thread).await?
+    {
+        (line["title"], line["tags"]) = (json!(thread.name), json!(thread.tags));
+    }
+    Ok(line)
 }
 
 async fn write_data(app: &App, user: &User, bundle: Bundle) -> Result<(), Refusal> {

@@ -74,13 +74,13 @@ async fn create_webhook(
     Ok((StatusCode::CREATED, Json(integrations.create_webhook(&action, wanted).await?)))
 }
 
-/// Pauses or resumes an outgoing webhook.
+/// Pauses or resumes an outgoing webhook. Resuming any webhook whose creator was banned or erased takes it over.
 #[utoipa::path(
     patch, path = "/v1/communities/{c}/webhooks/{id}", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
     request_body = rest::UpdateWebhook,
     responses(
-        (status = 200, description = "The webhook", body = rest::Webhook),
+        (status = 200, description = "The webhook", body = rest::UpdatedWebhook),
         (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
@@ -92,10 +92,8 @@ async fn update_webhook(
     ApiPath((id, webhook)): ApiPath<(CommunityId, EntryId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(change): ApiJson<rest::UpdateWebhook>,
-) -> ApiResult<Json<rest::Webhook>> {
-    let (integrations, action) = (app.hub.integrations(), query.action(caller, id)?);
-    integrations.webhook(&action, webhook).await?;
-    Ok(Json(integrations.pause_webhook(&action, webhook, change.paused.then_some("a member has paused it")).await?))
+) -> ApiResult<Json<rest::UpdatedWebhook>> {
+    Ok(Json(app.hub.integrations().update_webhook(&query.action(caller, id)?, webhook, change.paused).await?))
 }
 
 /// Deletes a webhook. The messages of an incoming one stay.

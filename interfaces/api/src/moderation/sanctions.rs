@@ -48,7 +48,9 @@ async fn ban(
     MaybeJson(wanted): MaybeJson<rest::CreateBan>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-    app.hub.moderation().ban(&action, user_of(&user, caller.user)?, &wanted).await?;
+    for bot in app.hub.moderation().ban(&action, user_of(&user, caller.user)?, &wanted).await? {
+        app.erasure().sign_out_bot(bot).await?;
+    }
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -104,6 +104,20 @@ async fn who_has_sent_a_message_finds_it_at_once_and_strangers_do_not() {
 }
 
 #[tokio::test]
+async fn answers_are_found_and_names_need_neither_their_accents_nor_their_apostrophe() {
+    let scene = Scene::new().await;
+    let ada = scene.world.register("ada").await;
+    let (lab, _) = scene.community(&ada, "Lab").await;
+    scene.ask(&ada, "PATCH", "/v1/users/@me", json!({"display": "Zoé O'Neil"})).await;
+    let cafe = scene.ask(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), json!({"name": "café"})).await;
+    let poll = json!({"text": "Where?", "poll": {"answers": ["Lighthouse", "Pier"]}});
+    scene.ask(&ada, "POST", &format!("/v1/rooms/{}/messages", cafe.text("id")), poll).await;
+    for q in ["lighthouse", "in:cafe", "from:zoe", "from:\"Zoé O’Neil\""] {
+        assert_eq!(texts(&scene.search(&ada, &typed(q)).await), ["Where?"], "{q}");
+    }
+}
+
+#[tokio::test]
 async fn what_is_edited_or_deleted_is_found_as_it_stands() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;

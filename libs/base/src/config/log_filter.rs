@@ -16,11 +16,11 @@ const LIBRARIES: &str = "warn";
 /// `(crate, its modules)`: filters written for earlier releases name these modules below `hubbub::`.
 const MOVED: [(&str, &str); 7] = [
     ("hubbub_base", "config datadir disk limits logs net outgoing scratch store"),
-    ("hubbub_identity", "auth credentials erasure locks mail oidc security_log"),
+    ("hubbub_identity", "auth credentials locks mail oidc security_log"),
     ("hubbub_media", "files link_previews"),
     ("hubbub_integrations", "push webhooks"),
     ("hubbub_operations", "backup cache imports member membership startup store_cluster store_upgrade"),
-    ("hubbub_app", "backup_runs doctor meters node_status state"),
+    ("hubbub_app", "backup_runs doctor erasure meters node_status state"),
     ("hubbub_pages", "web"),
 ];
 

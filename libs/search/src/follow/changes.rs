@@ -10,6 +10,7 @@ use hubbub_protocol::{
     event::{Event, EventBody},
     ids::{RoomId, Seq},
     message::MessageState,
+    thread_title::RETITLED,
 };
 use hubbub_storage::{Store, StoreError, StoredEvent, Window};
 
@@ -72,7 +73,11 @@ impl Effects {
                     .for_each(|message| message.apply(event));
                 self.purged.push((room, *from, *to));
             }
-            EventBody::RoomUpdated { changed } if changed.contains_key("name") => self.renamed.push(room),
+            EventBody::RoomUpdated { changed }
+                if ["name", RETITLED].into_iter().any(|key| changed.contains_key(key)) =>
+            {
+                self.renamed.push(room)
+            }
             body => {
                 let Some(target) = body.target() else { return };
                 match self.created.get_mut(&(room, target)) {

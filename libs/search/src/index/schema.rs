@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// Counts the forms that the index has had. An index of another form is made anew.
-pub(super) const FORMAT: u32 = 3;
+pub(super) const FORMAT: u32 = 4;
 /// The name under which [`Prepared`] is known to the index.
 pub(super) const TOKENIZER: &str = "prepared";
 

@@ -41,7 +41,10 @@ impl Exporter {
             .flat_map(|message| named_in(&message.text));
         let mentioned: Vec<UserId> =
             named.filter_map(|named| if let Named::User(user) = named { Some(user) } else { None }).collect();
-        self.load_user_names(messages.iter().map(|message| &message.by).chain(reacted).chain(&mentioned).copied())
+        let polls = messages.iter().filter_map(|message| message.poll.as_deref());
+        let mut others: Vec<UserId> = polls.flat_map(|poll| poll.votes()).map(|(user, _)| user).collect();
+        others.extend(messages.iter().filter_map(|message| Some(message.forwarded?.by)).chain(mentioned));
+        self.load_user_names(messages.iter().map(|message| &message.by).chain(reacted).chain(&others).copied())
             .await
     }
 

@@ -144,11 +144,11 @@ impl Importer {
         let mut archived = ArchivedState::from_line(line);
         if state.imported.is_none() && !existing.written_here && !archived.deleted {
             // A replayed message was sent by a client, which sets no marks and splits long texts.
-            let parts = parts::parts(&line.text);
+            let parts = parts::parts(&line.spelled_out());
             if parts.len() > 1 && parts.first() != Some(&existing.state.text) {
                 left_out.push(SkipReason::InParts);
             }
-            if parts.len() > 1 || line.text == existing.state.text {
+            if parts.len() > 1 || [&*line.text, &line.spelled_out()].contains(&&*existing.state.text) {
                 archived.text.clone_from(&existing.state.text);
                 archived.edited = existing.state.edited;
             }

@@ -2,14 +2,15 @@
 //!
 //! # Invariants
 //!
-//! * A message is followed by its deletion, its reactions in archive order, its pin and its thread, with nothing
+//! * A message is followed by its deletion, its reactions in archive order, its votes, its pin and its thread, with nothing
 //!   else before the next message. This lets an export distinguish them from later changes.
 //! * Each message comes with its import record, and each thread with its room.
 
 use hubbub_actors::room::ImportedEvent;
 use hubbub_protocol::{
-    event::{EventBody, Imported, MessageContent},
-    ids::Seq,
+    event::{EventBody, Forwarded, Imported, MessageContent},
+    ids::{RoomId, Seq},
+    poll::{Poll, PollState},
     room::Parent,
     time::Timestamp,
 };
@@ -27,6 +28,7 @@ pub fn seqs(items: &[Item], first: Seq) -> impl Iterator<Item = Seq> {
         let events = 1
             + usize::from(line.is_deleted() || line.pinned)
             + line.reactions.len()
+            + line.votes().len()
             + usize::from(thread.is_some());
         Some(std::mem::replace(next, Seq(next.0 + events as u64)))
     })
@@ -47,11 +49,13 @@ pub fn build_part(group: &Group, stored: &[Seq], count: usize, first: Seq) -> (V
         });
 
         let ts = Timestamp::parse(&item.line.ts).unwrap_or_default();
+        let content = created(item, (group.room, seq), reply_to);
+        let mut poll = content.poll.clone().map(PollState::new);
         events.push(ImportedEvent {
             by: item.by,
             ts,
             key: Some(item.key),
-            body: EventBody::MessageCreated(Box::new(created(item, reply_to))),
+            body: EventBody::MessageCreated(Box::new(content)),
         });
         effects.extend(item.external_ids.iter().map(|name| Effect::PutImported {
             community: group.community,
@@ -68,6 +72,13 @@ pub fn build_part(group: &Group, stored: &[Seq], count: usize, first: Seq) -> (V
         for (reaction, by) in item.line.reactions.iter().zip(&item.reactors) {
             let emoji = emoji::resolve(&reaction.emoji);
             let body = EventBody::ReactionAdded { target: seq, emoji, count: reaction.count };
+            events.push(ImportedEvent { by: *by, ts, key: None, body });
+        }
+        for (vote, by) in item.line.votes().iter().zip(&item.voters) {
+            let Some(poll) = &mut poll else { break };
+            let (counts, voters) = poll.totals_with(*by, &vote.answers);
+            poll.vote(*by, &vote.answers);
+            let body = EventBody::PollVoted { target: seq, answers: vote.answers.clone(), counts, voters };
             events.push(ImportedEvent { by: *by, ts, key: None, body });
         }
         if item.line.pinned && !item.line.is_deleted() {
@@ -97,7 +108,7 @@ pub fn build_part(group: &Group, stored: &[Seq], count: usize, first: Seq) -> (V
     (events, effects)
 }
 
-fn created(item: &Item, reply_to: Option<Seq>) -> MessageContent {
+fn created(item: &Item, (room, seq): (RoomId, Seq), reply_to: Option<Seq>) -> MessageContent {
     let line = &item.line;
     let called = line.reactions.iter().map(|reaction| &reaction.emoji);
     let as_they_are = called.clone().all(|name| emoji::resolve(name).to_archive() == name);
@@ -114,7 +125,22 @@ fn created(item: &Item, reply_to: Option<Seq>) -> MessageContent {
         emoji: if as_they_are { Vec::new() } else { called.cloned().collect() },
     };
     let files = line.files.iter().filter_map(|file| file.stored.clone()).collect();
+    let poll = line.poll.as_ref().map(|poll| Poll {
+        answers: poll.answers.clone(),
+        multiple: poll.multiple,
+        closes_at: poll.closes_at,
+    });
+    // The original may not be in the archive, so a forward points to itself.
+    let forwarded = line.forwarded.as_ref().zip(item.forwarded_from).map(|(from, by)| Forwarded {
+        room,
+        seq,
+        by,
+        ts: Timestamp::parse(&from.ts).unwrap_or_default(),
+        from_thread: false,
+    });
     MessageContent {
+        poll,
+        forwarded,
         text: line.text.clone(),
         reply_to,
         files,

@@ -48,6 +48,10 @@ pub struct Item {
     pub reply_to: Option<ReplyTarget>,
     /// Who reacted, one for each of the line's reactions.
     pub reactors: Vec<UserId>,
+    /// Who voted, one for each of the line's votes.
+    pub voters: Vec<UserId>,
+    /// The author of the text that it forwards.
+    pub forwarded_from: Option<UserId>,
     /// The thread that begins with it.
     pub thread: Option<Box<NewThread>>,
 }
@@ -125,6 +129,9 @@ pub fn plan(
             reaction.user.as_ref().and_then(|user| names.users.get(user)).copied().unwrap_or(unnamed_user)
         };
         let reactors = line.reactions.iter().map(who).collect();
+        let user = |name: &String| names.users.get(name).copied().unwrap_or(unnamed_user);
+        let voters = line.votes().iter().map(|vote| user(&vote.user)).collect();
+        let forwarded_from = line.forwarded.as_ref().map(|from| user(&from.user));
         let external_ids =
             if is_apart { matching::distinct_names(&line, Some(home)) } else { vec![line.id.clone()] };
         // An id belongs to the first message that has it.
@@ -133,7 +140,7 @@ pub fn plan(
         names.messages.extend(external_ids.iter().map(|name| (name.clone(), (RoomId::from_raw(0), Seq(0)))));
         let id = line.id.clone();
         let key = names::key(community, &matching::name(&line, is_apart));
-        let item = Item { line, external_ids, key, by, reply_to, reactors, thread };
+        let item = Item { line, external_ids, key, by, reply_to, reactors, voters, forwarded_from, thread };
         let place = groups.add(room, existing.is_some(), item);
         placed.entry((room, id)).or_insert(place);
     }

@@ -16,7 +16,9 @@ impl Importer {
     pub(super) async fn resolve_references(&mut self, lines: &mut [Incoming]) -> Result<(), Refusal> {
         for Incoming { line, .. } in lines.iter_mut() {
             let reacted = line.reactions.iter_mut().filter_map(|reaction| reaction.user.as_mut());
-            reacted.chain([&mut line.user]).for_each(|name| self.unalias(name));
+            let voters = line.poll.iter_mut().flat_map(|poll| &mut poll.votes).map(|vote| &mut vote.user);
+            let forwarded = line.forwarded.iter_mut().map(|from| &mut from.user);
+            reacted.chain(voters).chain(forwarded).chain([&mut line.user]).for_each(|name| self.unalias(name));
             // A conversation has no threads.
             line.thread.take_if(|_| self.conversations.contains(&line.room));
         }

@@ -27,7 +27,7 @@ impl Importer {
                 thread.name = title_of("");
             }
             line.kind = Some("deleted".to_owned());
-            (line.text, line.files, line.mentions, line.reactions) = Default::default();
+            (line.text, line.files, line.mentions, line.reactions, line.poll, line.forwarded) = Default::default();
             self.left_out.add(SkipReason::AuthorRemoved, *number);
         }
     }

@@ -131,7 +131,7 @@ impl LineSender {
     /// Sends a line's text; none when nothing was sent.
     async fn send(&self, part: &ReplayedLine, room: RoomId) -> Result<Option<Sent>, ReplayError> {
         let ReplayedLine { resolved, line } = part;
-        let (mut parts, mut files) = (parts(&line.text), Vec::new());
+        let (mut parts, mut files) = (parts(&line.spelled_out()), Vec::new());
         if !line.files.is_empty() && !line.is_deleted() {
             files = self.files.upload(&self.authors.lease(resolved.by).await?, &line.files).await?;
             self.tally.lock().files_left_out += (line.files.len() - files.len()) as u64;

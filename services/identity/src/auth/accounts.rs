@@ -129,6 +129,9 @@ impl Auth {
             let before = found.ok_or_else(|| Refusal::not_found("user"))?;
             let mut after = before.clone();
             change(&mut after)?;
+            if before.is_erased() && after != before {
+                return Err(Refusal::new(ErrorCode::Conflict, "this account was erased, which cannot be undone"));
+            }
             if after == before || self.store().replace_user(&before, &after).await.map_err(unavailable)? {
                 return Ok(after);
             }

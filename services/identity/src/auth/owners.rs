@@ -55,6 +55,9 @@ impl Auth {
     pub async fn promote(&self, id: UserId) -> Result<User, Refusal> {
         let promote = |user: &mut User| {
             can_sign_in(user)?;
+            if user.bot {
+                return Err(Refusal::new(ErrorCode::Conflict, "a bot or a webhook cannot own the installation"));
+            }
             user.owner = true;
             Ok(())
         };

@@ -74,10 +74,10 @@ impl Webhooks {
             self.hub.store().integrations(community).await.or_unavailable()?.into_iter().find_map(|one| match &one
                 .kind
             {
-                IntegrationKind::Bot { secret, commands } => {
+                IntegrationKind::Bot { secret, commands } if !one.orphaned => {
                     Some((one.user(), secret.clone(), commands.get(&name)?.url.clone()))
                 }
-                IntegrationKind::Incoming { .. } | IntegrationKind::Outgoing(_) => None,
+                _ => None,
             });
         let (bot, secret, url) = found.ok_or_else(|| Refusal::not_found("command"))?;
         if !self.may_see(bot, room).await? {

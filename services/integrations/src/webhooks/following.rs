@@ -27,7 +27,8 @@ fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room) -> bool {
     let WebhookFilter { events, rooms, words } = &outgoing.filter;
     let has_word = || {
         match Event::decode(&event.push).map(|event| event.body) {
-            Ok(EventBody::MessageCreated(created)) => Some(created.text),
+            Ok(EventBody::MessageCreated(created)) => Some(created.words().into_owned()),
+            Ok(EventBody::ThreadCreated { title, .. }) if !events.is_empty() => Some(title),
             Ok(EventBody::MessageEdited { text, .. }) => Some(text),
             _ => None,
         }

@@ -116,6 +116,9 @@ impl Webhooks {
             Some(webhook @ Integration { kind: IntegrationKind::Incoming { room, .. }, .. })
                 if webhook.kind == (IntegrationKind::Incoming { room, secret_hash: secrets::hash(secret) }) =>
             {
+                if webhook.orphaned {
+                    return Err(Refusal::forbidden("use this webhook: it is paused, since its creator is gone"));
+                }
                 Ok((webhook, room))
             }
             _ => Err(Refusal::not_found("webhook")),

@@ -5,7 +5,7 @@ use std::{fs, os::unix::fs::MetadataExt, time::Duration};
 use futures_util::TryStreamExt;
 use hubbub_base::clock::millis;
 use hubbub_files::{job::Variant, storage::key};
-use hubbub_protocol::{attachment::FileState, error::Refusal, time::Timestamp};
+use hubbub_protocol::{attachment::FileState, error::Refusal, ids::UserId, time::Timestamp};
 use hubbub_storage::{
     OrUnavailable as _,
     files::{File, FileFilter},
@@ -70,6 +70,27 @@ impl Files {
             removed.objects += self.remove_objects(prefix, before, wanted.dry_run).await?;
         }
         Ok(removed)
+    }
+
+    /// Removes at once those of a person's files that are in no message and are no community's picture.
+    ///
+    /// # Errors
+    /// `unavailable`, `file_storage_failed`.
+    pub async fn remove_unused_of(&self, owner: UserId) -> Result<(), Refusal> {
+        let (filter, mut after) =
+            (FileFilter { owner: Some(owner), in_no_message: true, ..FileFilter::default() }, None);
+        loop {
+            let page = self.store().list_files(&filter, after, PAGE).await.or_unavailable()?;
+            for file in &page {
+                if !self.is_held(file, None).await? {
+                    self.delete(file).await?;
+                }
+            }
+            after = page.last().map(File::id);
+            if page.len() < PAGE {
+                return Ok(());
+            }
+        }
     }
 
     /// Since when a file that is in no message has been unused. That counts from when a sweep first sees it.

@@ -17,3 +17,27 @@ async fn a_cluster_without_a_shared_storage_refuses_uploads_and_names_the_settin
     let refused = owner.post::<Value>("/v1/files", &json!({"name": "a", "size": 1})).await;
     assert!(refused.expect_err("no slot").to_string().contains("set `files.url` on all nodes"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn doctor_finds_out_whether_the_other_node_writes_to_the_same_folder() {
+    let (folder, files) =
+        (TempDir::new().expect("a temporary folder"), TempDir::new().expect("a temporary folder"));
+    let shared = vec![("HUBBUB__FILES__URL".to_owned(), files.path().display().to_string())];
+    let nodes = Members::found_with(Lab::open(2, true), Server::start(), &program(), folder.path(), shared).await;
+    let nodes = nodes.expect("a cluster of two");
+    let doctor_says = async |wanted: &str| {
+        let mut said = String::new();
+        for _ in 0..60 {
+            said = String::from_utf8_lossy(&nodes.run(0, &["doctor"]).await.expect("it ends").stdout).into_owned();
+            if said.contains(wanted) {
+                return;
+            }
+            tokio::time::sleep(std::time::Duration::from_millis(500)).await;
+        }
+        panic!("{said}");
+    };
+    doctor_says("1 other nodes use the same storage").await;
+    // This is what a folder of the same name on another machine looks like.
+    std::fs::remove_dir_all(files.path().join("nodes")).expect("our own folder");
+    doctor_says("uses a different file storage").await;
+}

@@ -61,8 +61,13 @@ async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so
         let notes = stored.into_iter().find(|path| fs::read(path).is_ok_and(|bytes| bytes == b"notes"));
         fs::remove_file(notes.expect("the notes")).expect("our own folder");
         // A bucket's server may have cached the listing.
-        let is_missing = |page: &Value| page["items"][0]["name"] == "notes" && page["items"][1].is_null();
-        ada.until("/v1/admin/files?missing=true", is_missing).await;
+        let missing = || json(node.folder(), &["file", "list", "--missing", "--json"]);
+        let lost = (0..600).find_map(|_| {
+            std::thread::sleep(std::time::Duration::from_millis(100));
+            Some(missing()).filter(|lost| !lost[0].is_null())
+        });
+        let lost = lost.expect("a missing file");
+        assert_eq!((&lost[0]["name"], &lost[1]), (&json!("notes"), &Value::Null));
         for _ in 0..2 {
             assert!(refused(node.folder(), &["backup", "create"]).1.contains("1 uploaded files are missing"));
         }
@@ -71,7 +76,6 @@ async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so
         let said = doctor();
         assert!(said.contains("1 of 2 sampled files are missing") && said.contains("is incomplete"), "{said}");
 
-        let lost = json(node.folder(), &["file", "list", "--missing", "--json"]);
         json(node.folder(), &["file", "remove", lost[0]["id"].as_str().expect("an id"), "--json"]);
         json(node.folder(), &["backup", "create", "--json"]);
         assert_eq!(files_below(backups.path()).len(), 1);

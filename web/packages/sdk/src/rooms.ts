@@ -12,6 +12,8 @@ export interface RoomEntry {
     readonly isNamed?: true | undefined;
     readonly topic: string;
     readonly private: boolean;
+    /** Whether an overwrite hides it from members without a role. */
+    readonly restricted?: boolean | undefined;
     readonly category: string | null;
     readonly position: number;
     readonly slowModeS: number;
@@ -54,6 +56,7 @@ export function entryOfRoom(room: Omit<Room, "head" | "created_at">, known?: Roo
         isNamed: (room.kind === "group" && !!room.name) || undefined,
         topic: room.topic,
         private: room.private,
+        restricted: room.restricted,
         category: room.category,
         position: room.position,
         slowModeS: room.slow_mode_s,

@@ -46,7 +46,7 @@ export function Bots({ id, permissions: { may } }: SectionProps) {
                         key={bot.user.id}
                         icon={<PersonAvatar id={bot.user.id} />}
                         title={bot.user.display}
-                        hint={bot.commands.map(({ name }) => `/${name}`).join(" ")}
+                        hint={bot.paused ? text("bots.paused") : bot.commands.map(({ name }) => `/${name}`).join(" ")}
                     >
                         <Button kind="quiet" onClick={() => ask({ kind: "reset", bot })}>
                             {text("bots.reset")}

@@ -106,11 +106,16 @@ export function Webhooks({ id }: SectionProps) {
         await reload();
     };
     const hintOf = ({ room, url, paused }: Webhook) =>
-        room
-            ? text("webhooks.writesIn", { room: rooms.find((one) => one.id === room)?.name ?? "?" })
-            : paused
-              ? text("webhooks.paused", { why: paused })
+        paused
+            ? text("webhooks.paused", { why: paused })
+            : room
+              ? text("webhooks.writesIn", { room: rooms.find((one) => one.id === room)?.name ?? "?" })
               : url;
+    const toggle = async (webhook: Webhook) => {
+        const { path, ...changed } = await pauseWebhook(client.api, id, webhook.id, !webhook.paused);
+        if (path) showMade(secretsOf({ ...changed, path, secret: "" }));
+        await reload();
+    };
     return (
         <>
             <div className={css.buttons}>
@@ -125,19 +130,14 @@ export function Webhooks({ id }: SectionProps) {
                 {value?.map((webhook) => (
                     <Row key={webhook.id} title={webhook.name} hint={hintOf(webhook)}>
                         {webhook.url && (
-                            <>
-                                <Button kind="quiet" onClick={() => showLog(webhook)}>
-                                    {text("webhooks.deliveries")}
-                                </Button>
-                                <Button
-                                    kind="quiet"
-                                    onClick={() =>
-                                        attempt(pauseWebhook(client.api, id, webhook.id, !webhook.paused).then(reload))
-                                    }
-                                >
-                                    {text(webhook.paused ? "webhooks.resume" : "webhooks.pause")}
-                                </Button>
-                            </>
+                            <Button kind="quiet" onClick={() => showLog(webhook)}>
+                                {text("webhooks.deliveries")}
+                            </Button>
+                        )}
+                        {(webhook.url || webhook.paused) && (
+                            <Button kind="quiet" onClick={() => attempt(toggle(webhook))}>
+                                {text(webhook.paused ? "webhooks.resume" : "webhooks.pause")}
+                            </Button>
                         )}
                         <Button
                             kind="quiet"

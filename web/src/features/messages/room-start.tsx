@@ -33,7 +33,7 @@ export function RoomStart({ room, isEmpty, isLoading, failure, onRetry }: RoomSt
     if (!entry) return <div className={css.start} />;
     const name = nameOfRoom(entry);
     const isDirect = isConversation(entry);
-    const Icon = entry.private ? Lock : entry.kind === "announcement" ? Megaphone : Hash;
+    const Icon = entry.private || entry.restricted ? Lock : entry.kind === "announcement" ? Megaphone : Hash;
     return (
         <div className={css.start}>
             {isDirect ? (

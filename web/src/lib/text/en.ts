@@ -191,6 +191,7 @@ export const english = {
     "bots.none": "There are no bots yet.",
     "bots.token": "Token",
     "bots.tokenHint": "The bot signs in with this token, which is valid for a year. It is not shown again.",
+    "bots.paused": "Paused, because its creator was banned or erased. Give it a new token to take it over.",
     "bots.reset": "New token",
     "bots.resetAsk": "The old token and signing key stop working at once.",
     "bots.onlyYou": "Only you can see this answer to /{name}",

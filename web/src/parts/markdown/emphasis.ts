@@ -1,5 +1,6 @@
 /**
- * Which marks belong together: CommonMark's rules for `*` and `_`, and the same for `~~` and `||`.
+ * Which marks belong together: CommonMark's rules for `*` and `_`, and the same for `~~`. `||` pairs up whatever
+ * stands beside it, since a spoiler that fails to close gives its secret away.
  *
  * Marks form a chain from the last to the first. Looking back for a partner stops where an earlier search of the same
  * kind ended in vain, so that all of it takes a time that grows with the text and no faster.
@@ -49,8 +50,9 @@ export const after = (text: string, end: number): string =>
 /** What stands beside a run decides what it may do. */
 export function runOf(mark: string, previous: string, next: string): Run {
     const [before, after] = [neighbour(previous), neighbour(next)];
-    const opens = after !== "blank" && (after !== "sign" || before !== "letter");
-    const closes = before !== "blank" && (before !== "sign" || after !== "letter");
+    const isBar = mark[0] === "|";
+    const opens = isBar || (after !== "blank" && (after !== "sign" || before !== "letter"));
+    const closes = isBar || (before !== "blank" && (before !== "sign" || after !== "letter"));
     const isWord = mark[0] === "_";
     const run = { at: 0, char: mark[0] as string, length: mark.length, left: mark.length, closes: 0, opens: [] };
     return {

@@ -10,7 +10,7 @@ export function RoomIcon({ room, size = 18 }: { room: RoomEntry; size?: 16 | 18 
 }
 
 function iconOf(room: RoomEntry) {
-    if (room.private) return Lock;
+    if (room.private || room.restricted) return Lock;
     if (room.kind === "thread" || room.kind === "forum") return MessagesSquare;
     return room.kind === "announcement" ? Megaphone : Hash;
 }

@@ -107,6 +107,7 @@ mod tests {
             created_at: Timestamp(0),
             tags: Vec::new(),
             require_tag: false,
+            restricted: false,
             link_previews: false,
             locked: false,
             solved: false,

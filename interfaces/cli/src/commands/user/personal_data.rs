@@ -48,6 +48,7 @@ impl Erase {
             return output::json(&erased);
         }
         output::line(&format!("{}: erased; {} messages deleted", self.name, erased.messages));
+        erased.remains.iter().for_each(|what| output::to_stderr(&format!("remains: {what}")));
         Ok(())
     }
 }

@@ -1,17 +1,29 @@
 //! Erases accounts. A job finishes an erasure that its request could not.
 
-use hubbub_actors::Hub;
+use std::sync::Arc;
+
+use hubbub_actors::{Hub, communities::SignOutBot};
+use hubbub_identity::auth::Auth;
 use hubbub_jobs::{JobError, Payload, Queue, Runner};
+use hubbub_media::files::Files;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::UserId,
+    ids::{EntryId, UserId},
     rest,
 };
-use hubbub_storage::metadata::User;
+use hubbub_storage::{OrUnavailable as _, metadata::User};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedSemaphorePermit;
 
-use crate::auth::Auth;
+/// What every erasure leaves, and what one without `messages` leaves besides. `docs/exporting.md` has the reasons.
+const REMAINS: [&str; 5] = [
+    "what others have written or quoted about the person, in messages and audit logs",
+    "what the person set up for a community: rooms, roles, rules, emoji and pictures, and webhooks and bots, now paused",
+    "votes and pins, without a name",
+    "the security log, with the account's id and IP addresses, until `auth.log_kept` has passed",
+    "earlier backups and exports, and copies of the store from before an upgrade",
+];
+const WORDS_REMAIN: &str = "the person's messages with their files, reactions, titles and reasons, without a name";
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct EraseAccount {
@@ -28,13 +40,14 @@ impl Payload for EraseAccount {
 pub struct Erasure {
     auth: Auth,
     hub: Hub,
+    files: Arc<Files>,
 }
 
 impl Erasure {
     /// Erases the accounts of `auth`.
     #[must_use]
-    pub const fn new(auth: Auth, hub: Hub) -> Self {
-        Self { auth, hub }
+    pub const fn new(auth: Auth, hub: Hub, files: Arc<Files>) -> Self {
+        Self { auth, hub, files }
     }
 
     /// Registers the finishing of erasures.
@@ -46,6 +59,18 @@ impl Erasure {
             log.record(log.event("account.erased", None, &job.user.to_string())).await;
             Ok(())
         });
+        runner.queue(self, |erasure, job: SignOutBot| async move { Ok(erasure.sign_out_bot(job.bot).await?) });
+    }
+
+    /// Ends the token of a bot whose creator was banned or erased, unless somebody has taken it over.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn sign_out_bot(&self, bot: EntryId) -> Result<(), Refusal> {
+        match self.hub.store().integration(bot).await.or_unavailable()? {
+            Some(bot) if bot.orphaned => self.auth.end_all(bot.user(), None, true).await,
+            _ => Ok(()),
+        }
     }
 
     /// Erases an account, and its `messages` if asked to. `turn` is held until the attempt ends.
@@ -75,9 +100,19 @@ impl Erasure {
 
     async fn carry_out(&self, EraseAccount { user, messages }: EraseAccount) -> Result<rest::Erased, JobError> {
         let personal_data = self.hub.personal_data();
-        let erased = Box::pin(personal_data.erase_activity(user, messages)).await?;
-        personal_data.erase_account(self.auth.disable(user, None).await?).await?;
+        personal_data.check_owns_none(user).await?;
+        // Signing out comes first, or what the account writes meanwhile would stay.
+        let account = self.auth.disable(user, None).await?;
+        let (deleted, bots) = Box::pin(personal_data.erase_account(account, messages)).await?;
+        for bot in bots {
+            self.sign_out_bot(bot).await?;
+        }
+        let claimed = self.hub.store().claims_of(user).await?;
+        for owner in claimed.iter().map(|claim| claim.person.user).chain([user]) {
+            self.files.remove_unused_of(owner).await?;
+        }
         tracing::info!(user.id = %user, "erased account {user}");
-        Ok(erased)
+        let remains = (!messages).then_some(WORDS_REMAIN).into_iter().chain(REMAINS);
+        Ok(rest::Erased { messages: deleted, remains: remains.map(str::to_owned).collect() })
     }
 }

@@ -1,0 +1,39 @@
+//! Makes whoever adds a column for text decide what becomes of it when its author is erased.
+//!
+//! `tests/tests/product/erasure.rs` plants a marker in each field that a person can write, and checks that it goes.
+
+use std::collections::BTreeSet;
+
+use super::tables::{Kind, TABLES};
+
+/// Erasure clears these, or deletes their rows.
+const ERASED: &str = "\
+    message.body user_account.name user_account.display user_account.email user_account.avatar user_password.hash \
+    session.device session.refresh_hash session.previous_hash session.address resume_state.state sanction.reason \
+    audit_entry.reason report.reason report.excerpt scheduled_message.message_key scheduled_message.body \
+    scheduled_message.failure notification_settings.body notification_level.level push_subscription.endpoint \
+    push_subscription.public_key push_subscription.secret push_subscription.origin file.name file.description \
+    file.placeholder claim_request.note credential.name credential.body job.payload mail_address.address \
+    mail_address.language imported.ext room.name room.topic room.category";
+
+/// These stay, and the result of an erasure says so. So do the names and topics of a community's own rooms.
+const LISTED: &str = "\
+    community.name community.description community.avatar room.tags policy.body integration.body audit_entry.name \
+    audit_entry.changes security_log.body claim.body";
+
+/// Nobody writes free text into these.
+const NOT_WRITTEN: &str = "\
+    to_empty.body secret.name secret.bytes member.invite room.kind room.overwrites invite.code invite.roles \
+    audit_entry.action audit_entry.target file.media_type file.state file.reason file.upload_sha256 file.sha256 \
+    file_use.state file_removal.sha256 claim_link.hash webhook_delivery.event webhook_delivery.error credential.kind \
+    security_log.hash job.kind job.job_key job.error named_lock.name rate_limit.name";
+
+#[test]
+fn every_column_with_text_is_erased_listed_or_not_written_by_people() {
+    let columns = TABLES.iter().flat_map(|table| table.columns.iter().map(move |column| (table.name, column)));
+    let with_text = columns.filter(|(_, (_, kind))| matches!(kind, Kind::Text | Kind::Bytes));
+    let with_text: BTreeSet<String> = with_text.map(|(table, (name, _))| format!("{table}.{name}")).collect();
+    let decided =
+        [ERASED, LISTED, NOT_WRITTEN].into_iter().flat_map(str::split_whitespace).map(str::to_owned).collect();
+    assert_eq!(with_text.symmetric_difference(&decided).collect::<Vec<_>>(), Vec::<&String>::new());
+}
