@@ -10,6 +10,7 @@
 
 mod order;
 pub mod plain_http;
+mod renewal_info;
 
 use std::{
     sync::{Arc, OnceLock},
@@ -32,7 +33,11 @@ use serde::{Deserialize, Serialize};
 const SOON: Duration = Duration::from_secs(2);
 /// How long an order may take.
 const ORDER_WITHIN: Duration = Duration::from_secs(120);
+/// How often the authority is asked whether to renew early.
+const ADVICE_EVERY: Duration = Duration::from_secs(6 * 3_600);
 const LOOK_EVERY: Duration = Duration::from_secs(60);
+/// With this pause and its doubling, the sixth attempt comes after an hour: Let's Encrypt allows five failures in one.
+const PAUSE_FIRST: Duration = Duration::from_secs(150);
 const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
 /// A certificate with its key, in PEM.
@@ -114,7 +119,7 @@ impl Acme {
     pub fn register_jobs(self: &Arc<Self>, credentials: &Credentials, clock: Arc<dyn Clock>, runner: &mut Runner) {
         let credentials = self.credentials.get_or_init(|| credentials.clone()).clone();
         let name = format!("{} {}", self.domain, self.settings.directory);
-        let backoff = Backoff { first: LOOK_EVERY, max: PAUSE_MAX };
+        let backoff = Backoff { first: PAUSE_FIRST, max: PAUSE_MAX };
         let schedule = Periodic {
             key: name.clone(),
             first: Duration::ZERO,
@@ -146,8 +151,10 @@ impl Renewal {
     }
 
     async fn order_if_due(self: Arc<Self>) -> Result<Option<Duration>, JobError> {
-        if let Some(left) = self.time_left().await? {
-            return Ok(Some(left));
+        if let Some(left) = self.time_left().await?
+            && !Box::pin(self.acme.is_asked_to_renew(&self.credentials, self.clock.now())).await
+        {
+            return Ok(Some(left.min(ADVICE_EVERY)));
         }
         let problem = Box::pin(self.order()).await.err();
         let problem = problem.map(|why| format!("there is no new certificate for {}: {why}", self.acme.domain));

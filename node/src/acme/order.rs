@@ -55,7 +55,7 @@ impl Acme {
         }
     }
 
-    async fn account(&self, credentials: &Credentials) -> Result<Account, String> {
+    pub(super) async fn account(&self, credentials: &Credentials) -> Result<Account, String> {
         let (AcmeSettings { directory, email, ca_file }, failed) = (&self.settings, |error| self.failed(&error));
         let builder = if ca_file.is_empty() { Account::builder() } else { Account::builder_with_root(ca_file) };
         let builder = builder.map_err(|error| {
