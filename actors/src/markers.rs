@@ -257,6 +257,11 @@ impl Markers {
                 reader.mention(room, *seq);
             }
         }
+        for (user, seq) in mention_change.exempted() {
+            if let Some(reader) = readers.get_mut(&user) {
+                reader.remove_mention(room, seq);
+            }
+        }
         drop(readers);
         let mut everyone = self.everyone.lock();
         let of_everyone = |mentions: &[(Option<UserId>, Seq)]| {
@@ -268,6 +273,7 @@ impl Markers {
         }
         if let Some(seq) = after {
             everyone.add(room, seq, mention_change.by);
+            everyone.exempt(room, seq, mention_change.exempted().map(|(user, _)| user));
         }
         drop(everyone);
         for (whom, seq) in mention_change.before.iter().chain(&mention_change.after) {

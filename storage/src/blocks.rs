@@ -21,6 +21,8 @@ pub trait BlockStore: Send + Sync + Debug {
     ) -> Result<Vec<UserId>, StoreError>;
     /// Those among `users` who have blocked `blocked`, by id.
     async fn blockers(&self, users: &[UserId], blocked: UserId) -> Result<Vec<UserId>, StoreError>;
+    /// All who have blocked `blocked`, by id, at most `limit`. It reads every block there is.
+    async fn all_blockers(&self, blocked: UserId, limit: usize) -> Result<Vec<UserId>, StoreError>;
     /// Whether one member of a conversation has blocked another, or is banned for good from a community of the other
     /// and shares none with them.
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError>;

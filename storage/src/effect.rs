@@ -201,7 +201,7 @@ pub enum ImportKind {
     RemovedMessages = 10,
 }
 
-/// A placeholder id that exempts `user` from their own mention of everyone. Ids sort by time, so no account will
+/// A placeholder id that exempts `user` from a mention of everyone: its author, or one who blocks them. Ids sort by time, so no account will
 /// have this one for decades.
 #[must_use]
 pub const fn but_for(user: UserId) -> UserId {

@@ -12,8 +12,8 @@ const ROOMS_MAX: usize = 50_000;
 /// See the module.
 #[derive(Debug, Default)]
 pub(super) struct EveryoneMentions {
-    /// Each with its author, and the moment at which it was added.
-    rooms: HashMap<RoomId, Vec<(Seq, UserId, u64)>>,
+    /// Each with those whom it does not count for, sorted, and the moment at which it was added.
+    rooms: HashMap<RoomId, Vec<(Seq, Vec<UserId>, u64)>>,
     added: u64,
 }
 
@@ -32,10 +32,21 @@ impl EveryoneMentions {
         let mentions = self.rooms.entry(room).or_default();
         if let Err(at) = mentions.binary_search_by_key(&seq, |(known, ..)| *known) {
             self.added += 1;
-            mentions.insert(at, (seq, by, self.added + 1));
+            mentions.insert(at, (seq, vec![by], self.added + 1));
         }
         if mentions.len() > OF_ROOM_MAX {
             mentions.remove(0);
+        }
+    }
+
+    /// It does not count for these users.
+    pub(super) fn exempt(&mut self, room: RoomId, seq: Seq, users: impl Iterator<Item = UserId>) {
+        if let Some((_, exempt, _)) =
+            self.rooms.get_mut(&room).into_iter().flatten().find(|(known, ..)| *known == seq)
+        {
+            exempt.extend(users);
+            exempt.sort_unstable();
+            exempt.dedup();
         }
     }
 
@@ -49,10 +60,13 @@ impl EveryoneMentions {
         }
     }
 
-    /// Those after `read` that were not written by `user`, and were added after the moment `since`.
+    /// Those after `read` that count for `user`, and were added after the moment `since`.
     pub(super) fn of(&self, room: RoomId, user: UserId, read: Seq, since: u64) -> impl Iterator<Item = Seq> {
         let mentions = self.rooms.get(&room).map_or(&[][..], Vec::as_slice);
-        mentions.iter().filter(move |(seq, by, at)| *seq > read && *by != user && *at > since).map(|(seq, ..)| *seq)
+        mentions
+            .iter()
+            .filter(move |(seq, exempt, at)| *seq > read && *at > since && exempt.binary_search(&user).is_err())
+            .map(|(seq, ..)| *seq)
     }
 }
 
@@ -70,6 +84,8 @@ mod tests {
         let count = |mentions: &EveryoneMentions, user, read| mentions.of(room, user, Seq(read), 1).count();
         assert_eq!(mentions.of(room, bob, Seq(0), mentions.now()).count(), 0);
         assert_eq!([count(&mentions, bob, 0), count(&mentions, bob, 4), count(&mentions, ada, 0)], [2, 1, 0]);
+        mentions.exempt(room, Seq(9), [bob].into_iter());
+        assert_eq!([count(&mentions, bob, 0), count(&mentions, UserId::from_raw(3), 0)], [1, 2]);
         mentions.remove(room, Seq(9));
         assert_eq!(count(&mentions, bob, 0), 1);
         mentions.remove(room, Seq(4));

@@ -15,7 +15,7 @@ use hubbub_protocol::{
     text::Mentions,
     thread_title::is_beginning_of,
 };
-use hubbub_storage::{StoredEvent, inbox::Notification, metadata::Room, threads::Follow};
+use hubbub_storage::{StoredEvent, effect::but_for, inbox::Notification, metadata::Room, threads::Follow};
 
 use super::{
     batch::{About, Batch, CHUNK},
@@ -25,6 +25,8 @@ use crate::answer::OrUnavailable;
 
 /// Versions of a message that are searched for the one before an edit.
 const VERSIONS_MAX: usize = 1_000;
+/// Of those who have blocked an author, how many are spared the badge of their `@everyone`.
+const BLOCKERS_MAX: usize = 10_000;
 /// How long a reply's copy is tried again while its room does not answer, which holds up notifications.
 const MIRROR_FOR_MS: u64 = 60_000;
 
@@ -139,6 +141,7 @@ impl Batch<'_> {
     ) -> Result<BTreeSet<UserId>, Refusal> {
         if is_for_all {
             self.decisions.added.push(about.notification(everyone_in(&about.room), Cause::Everyone));
+            self.exempt_blockers(about).await?;
         }
         let shown = self.notify(about, found.into_iter().collect()).await?;
         if about.room.parent.is_some() {
@@ -146,6 +149,17 @@ impl Batch<'_> {
             run.follow(about.room.id, named, about.event_seq);
         }
         Ok(shown.into_iter().map(|(user, _)| user).collect())
+    }
+
+    /// Takes a mention of everyone out of the badges of those who have blocked its author.
+    async fn exempt_blockers(&mut self, about: &About) -> Result<(), Refusal> {
+        let Some(&(_, seq)) = about.mentioned.iter().find(|(whom, _)| whom.is_none()) else { return Ok(()) };
+        let blockers = self.deps.env.store.all_blockers(about.by, BLOCKERS_MAX).await.or_unavailable()?;
+        for some in blockers.chunks(CHUNK) {
+            let after = some.iter().map(|user| (Some(but_for(*user)), seq)).chain([(None, seq)]);
+            self.change_badges(about, vec![(None, seq)], after.collect());
+        }
+        Ok(())
     }
 
     /// The title of a thread notifies those whose keywords it has, unless its message already concerned them.

@@ -8,7 +8,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, effect::but_for};
 use serde::{Deserialize, Serialize};
 
-/// Somebody, nobody for everyone, and the event that has mentioned them since.
+/// Somebody, nobody for everyone, and the event that has mentioned them since. A [`but_for`] id exempts somebody.
 pub type Mention = (Option<UserId>, Seq);
 
 /// How the mentions of one message change.
@@ -66,6 +66,14 @@ impl MentionChange {
     fn noted(&self, (whom, seq): Mention) -> impl Iterator<Item = Mention> {
         let author = whom.is_none().then_some((Some(but_for(self.by)), seq));
         std::iter::once((whom, seq)).chain(author)
+    }
+
+    /// Who is exempted from its mention of everyone.
+    pub fn exempted(&self) -> impl Iterator<Item = (UserId, Seq)> {
+        // Of an id and its placeholder, the id is the smaller.
+        self.after
+            .iter()
+            .filter_map(|(whom, seq)| whom.filter(|id| but_for(*id) < *id).map(|id| (but_for(id), *seq)))
     }
 
     /// Who is mentioned by name and was not before.

@@ -214,6 +214,7 @@ pub async fn a_block_has_a_direction_and_shows_in_a_conversation(store: Arc<dyn 
     assert_eq!(store.blocked_by(ADA, None, 9).await.expect("a read"), [BOB, EVE]);
     assert_eq!(store.blocked_by(ADA, Some(BOB), 9).await.expect("a read"), [EVE]);
     assert_eq!(store.blockers(&[ADA, EVE], BOB).await.expect("a read"), [ADA]);
+    assert_eq!(store.all_blockers(BOB, 1).await.expect("a read"), [ADA]);
     assert_eq!(store.blockers(&[BOB], ADA).await.expect("a read"), []);
     assert!(store.has_block(ROOM).await.expect("a read") && !store.has_block(OTHER_ROOM).await.expect("a read"));
     store.set_block(ADA, BOB, false).await.expect("a write");

@@ -34,6 +34,11 @@ impl BlockStore for MemStore {
         Ok(distinct(users).copied().filter(|user| blocks.contains(&(*user, blocked))).collect())
     }
 
+    async fn all_blockers(&self, blocked: UserId, limit: usize) -> Result<Vec<UserId>, StoreError> {
+        let blocks = &self.read("blocks").await?.metadata.blocks;
+        Ok(blocks.iter().filter(|(_, other)| *other == blocked).take(limit).map(|(user, _)| *user).collect())
+    }
+
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError> {
         let metadata = &self.read("blocks").await?.metadata;
         let is_here = |user: &UserId| metadata.is_room_member(room, *user);

@@ -40,6 +40,12 @@ impl<D: Database> BlockStore for D {
         Ok(self.read("blocks", theirs).await?.iter().map(|row| UserId::from_sql(row.number(0))).collect())
     }
 
+    async fn all_blockers(&self, blocked: UserId, limit: usize) -> Result<Vec<UserId>, StoreError> {
+        let sql = "SELECT user_id FROM user_block WHERE blocked_id = $1 ORDER BY user_id LIMIT $2";
+        let all = from(sql).bind(blocked.to_sql()).bind(limit_of(limit));
+        Ok(self.read("blocks", all).await?.iter().map(|row| UserId::from_sql(row.number(0))).collect())
+    }
+
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError> {
         let sql = "SELECT count(*) FROM room_member a JOIN room_member b ON b.room_id = a.room_id \
                    WHERE a.room_id = $1 AND a.user_id <> b.user_id AND ((SELECT 1 FROM user_block k \

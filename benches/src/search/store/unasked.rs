@@ -227,6 +227,7 @@ part! {
     BlockStore {}
     set_block(UserId, UserId, bool) -> ();
     blocked_by(UserId, Option<UserId>, usize) -> Vec<UserId>;
+    all_blockers(UserId, usize) -> Vec<UserId>;
     blockers(&[UserId], UserId) -> Vec<UserId>;
     has_block(RoomId) -> bool;
 }
@@ -316,6 +317,7 @@ part! {
 
 part! {
     ClaimStore {}
+    imported_member_count(CommunityId) -> u64;
     imported_people(CommunityId, &str, Option<UserId>, usize) -> Vec<(String, User)>;
     claim(UserId) -> Option<Claim>;
     claims(CommunityId, Option<UserId>, usize) -> Vec<Claim>;

@@ -108,6 +108,17 @@ async fn blocked_people_and_keywords_in_muted_rooms_raise_no_badge() {
 }
 
 #[tokio::test]
+async fn a_blocked_person_who_mentions_everyone_raises_no_badge() {
+    let lab = Lab::new().await;
+    let eve = lab.member("eve").await;
+    lab.done(&lab.bob, &format!("PUT /v1/users/@me/blocks/{}", id_of(&lab.ada)), Null).await;
+    lab.message(&lab.ada, &lab.general, json!("@everyone")).await;
+    let edited = lab.message(&lab.ada, &lab.general, json!("hello")).await;
+    lab.done(&lab.ada, &format!("PATCH {edited}"), json!({"text": "hello @everyone"})).await;
+    assert_eq!((seen(&lab, &lab.bob).await, seen(&lab, &eve).await.1), ((json!([]), 0), 2));
+}
+
+#[tokio::test]
 async fn deciding_goes_on_where_it_stopped_after_a_failure_and_a_restart() {
     let lab = Lab::new().await;
     lab.done(&lab.bob, SETTINGS, json!({"keywords": ["tide"]})).await;
