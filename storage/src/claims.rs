@@ -7,7 +7,8 @@ use std::{collections::BTreeSet, fmt::Debug};
 
 use async_trait::async_trait;
 use hubbub_protocol::{
-    ids::{CommunityId, EntryId, RoomId, UserId},
+    ids::{CommunityId, EntryId, RoleId, RoomId, UserId},
+    permissions::Permissions,
     time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
@@ -30,6 +31,22 @@ pub struct Claim {
     pub gained: BTreeSet<RoomId>,
     /// Whether the claimant joined the community through the claim.
     pub joined: bool,
+    /// The rights that the claimant got through the claim.
+    #[serde(default)]
+    pub rights: Rights,
+}
+
+/// Rights that a claim has handed over.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Rights {
+    /// Roles.
+    pub roles: BTreeSet<RoleId>,
+    /// Personal permissions.
+    pub permissions: Permissions,
+    /// The rooms in which the person's overwrite became the claimant's.
+    pub rooms: BTreeSet<RoomId>,
+    /// The categories in which it did.
+    pub categories: BTreeSet<String>,
 }
 
 /// The one valid link to an imported person.
@@ -74,6 +91,9 @@ pub trait ClaimStore: Send + Sync + Debug {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(String, User)>, StoreError>;
+
+    /// How many of a community's members are imported people.
+    async fn imported_member_count(&self, community: CommunityId) -> Result<u64, StoreError>;
 
     /// The claim of an imported person.
     async fn claim(&self, person: UserId) -> Result<Option<Claim>, StoreError>;

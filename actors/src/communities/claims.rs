@@ -1,13 +1,14 @@
 //! Makes and undoes claims of imported people.
 //!
 //! The claimant takes the imported person's place in private rooms and conversations, and the person stops being a
-//! member. Roles are not handed over. [`crate::claims`] does the rest when messages are read.
+//! member. Their [`rights`] are handed over too. [`crate::claims`] does the rest when messages are read.
 //!
 //! # Invariants
 //!
 //! * Only a member can be claimed, and the claim ends that membership, so two claims of one person cannot both succeed.
 
 mod offers;
+mod rights;
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -116,14 +117,16 @@ impl ImportedPeople {
         let ids = |rooms: Vec<metadata::Room>| rooms.iter().map(|room| room.id).collect::<BTreeSet<RoomId>>();
         let rooms = ids(store.own_rooms(person).await.or_unavailable()?);
         let gained = &rooms - &ids(store.own_rooms(user).await.or_unavailable()?);
+        let claimant = store.member(action.community, user).await.or_unavailable()?;
+        let claimant = claimant.ok_or_else(|| Refusal::not_found("member"))?;
         let decide = |state: &State| {
             let gone = || conflict("this person has been claimed already, or was removed from the community");
             let person = (**state.subject.member.as_ref().ok_or_else(gone)?).clone();
-            let mut effects: Vec<Effect> =
-                rooms.iter().map(|&room| Effect::RemoveRoomMember { room, user: person.user }).collect();
+            let (rights, mut effects) = rights::hand_over(state, &person, &claimant)?;
+            effects.extend(rooms.iter().map(|&room| Effect::RemoveRoomMember { room, user: person.user }));
             effects.extend(gained.iter().map(|&room| Effect::PutRoomMember { room, user }));
             effects.push(Effect::RemoveMember { community: state.id(), user: person.user });
-            let claim = Claim { person, user, rooms: rooms.clone(), gained: gained.clone(), joined };
+            let claim = Claim { person, user, rooms: rooms.clone(), gained: gained.clone(), joined, rights };
             effects.push(Effect::PutClaim(Box::new(claim.clone())));
             Ok(Some(decision(state, &claim, "claim.made", effects)))
         };
@@ -149,6 +152,8 @@ impl ImportedPeople {
             other.joined |= claim.joined;
             lost = &lost - &other.rooms;
         }
+        let lost_rights = rights::lost(&claim, &mut others);
+        let claimant = store.member(action.community, claim.user).await.or_unavailable()?;
         let rooms = store.rooms(&claim.rooms.iter().copied().collect::<Vec<_>>()).await.or_unavailable()?;
         let decide = |state: &State| {
             if state.subject.member.is_some() {
@@ -157,6 +162,7 @@ impl ImportedPeople {
             let mut effects = vec![Effect::DeleteClaim(person), Effect::PutMember(claim.person.clone())];
             effects.extend(rooms.iter().map(|room| Effect::PutRoomMember { room: room.id, user: person }));
             effects.extend(lost.iter().map(|&room| Effect::RemoveRoomMember { room, user: claim.user }));
+            effects.extend(rights::take_back(state, &claim, &lost_rights, claimant.as_ref())?);
             effects.extend(others.iter().cloned().map(Box::new).map(Effect::PutClaim));
             Ok(Some(decision(state, &claim, UNDONE, effects)))
         };

@@ -17,7 +17,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::metadata;
 
-use super::{Communities, shared::rest_community_with};
+use super::Communities;
 use crate::{answer::OrUnavailable as _, caller::Caller, permissions::is_open};
 
 /// Communities read and matched at a time: with descriptions of 1,024 characters, some hundred kilobytes.
@@ -42,11 +42,16 @@ impl Communities {
         let ids: Vec<CommunityId> = found.iter().map(|community| community.id).collect();
         let counts = self.shared.env.store.member_counts(&ids).await.or_unavailable()?;
         let own = self.shared.metadata_cache.communities_of(caller.user).await?;
-        let item = |community: &metadata::Community| rest::OpenCommunity {
-            community: rest_community_with(community, counts.get(&community.id).copied().unwrap_or_default()),
-            joined: own.iter().any(|joined| joined.id == community.id),
-        };
-        Ok(rest::Page { items: found.iter().map(item).collect(), next: next.map(|id| id.to_string()) })
+        let mut items = Vec::new();
+        for community in &found {
+            let members = counts.get(&community.id).copied().unwrap_or_default();
+            let joined = own.iter().any(|joined| joined.id == community.id);
+            items.push(rest::OpenCommunity {
+                community: self.shared.preview_with(community, members).await?,
+                joined,
+            });
+        }
+        Ok(rest::Page { items, next: next.map(|id| id.to_string()) })
     }
 
     /// At most `limit` matches, and the id after which the next page begins.
@@ -95,7 +100,7 @@ impl Communities {
         if id != community.id.log() && !is_open(&room, &community, Permissions::VIEW) {
             return Err(missing());
         }
-        self.shared.rest_community(&community).await
+        self.shared.preview(&community).await
     }
 }
 

@@ -4,6 +4,7 @@ pub(super) mod audited_change;
 pub(super) mod changing;
 pub(super) mod join_steps;
 pub(super) mod notifying;
+pub(super) mod previews;
 mod purging;
 
 use std::{collections::HashSet, sync::Arc};
@@ -53,6 +54,8 @@ pub(crate) struct Shared {
     pub(crate) rooms: Rooms,
     /// Communities whose moderators are about to be told of new reports.
     pub(crate) announcing_reports: Mutex<HashSet<CommunityId>>,
+    /// For previews.
+    pub(crate) imported_counts: previews::ImportedCounts,
     /// The batched steps of joining.
     pub(crate) joins: JoinSteps,
     /// Who belongs to communities.

@@ -15,6 +15,7 @@
 mod exporter;
 mod files;
 mod people;
+mod policy;
 pub mod reactions;
 mod rooms;
 pub mod sort;
@@ -75,7 +76,7 @@ impl Exporter {
     /// `unavailable`.
     pub async fn begin(store: Arc<dyn Store>, community: CommunityId, private: bool) -> Result<Self, Refusal> {
         let mut listed = or_unavailable(store.rooms_of(community, true).await)?;
-        // Archives have no roles, so a room that only some roles may read counts as private.
+        // An import may not take the roles, so a room that only some roles may read counts as private.
         if let Some(metadata) = or_unavailable(store.community(community).await)? {
             let rooms = listed.iter_mut().filter(|room| room.parent.is_none());
             rooms.for_each(|room| room.private = !is_open(room, &metadata, Permissions::HISTORY));
@@ -173,9 +174,11 @@ impl Exporter {
             }
         }
         let (rooms, titles) = (self.room_lines().await?, self.titles().await?);
+        let policy = if self.is_whole && self.private { self.policy_lines().await? } else { Vec::new() };
+        let tail: Vec<Entry> = policy.into_iter().map(|line| Entry::Policy(Box::new(line))).collect();
         let mut head = self.head_lines(&out).await?;
         head.extend(rooms.into_iter().map(|room| Entry::Room(Box::new(room))));
-        tokio::task::spawn_blocking(move || write(sorter, &head, &titles, &out))
+        tokio::task::spawn_blocking(move || write(sorter, &head, &titles, &tail, &out))
             .await
             .map_err(|_| Refusal::new(ErrorCode::Internal, "something broke here"))?
             .map_err(|error| disk_refusal(&error))
@@ -331,8 +334,14 @@ impl Exporter {
     }
 }
 
-/// Writes the details of people and rooms, titles and all lines in order; ends early when the reader is gone.
-fn write(sorter: Sorter, head: &[Entry], titles: &Titles, out: &mpsc::Sender<Bytes>) -> std::io::Result<()> {
+/// Writes the details of people and rooms, titles, all messages in order, and the settings; ends early when the reader is gone.
+fn write(
+    sorter: Sorter,
+    head: &[Entry],
+    titles: &Titles,
+    tail: &[Entry],
+    out: &mpsc::Sender<Bytes>,
+) -> std::io::Result<()> {
     let mut chunk = Vec::with_capacity(CHUNK_BYTES);
     head.iter().for_each(|entry| entry.write(&mut chunk));
     for title in &titles.before {
@@ -347,6 +356,7 @@ fn write(sorter: Sorter, head: &[Entry], titles: &Titles, out: &mpsc::Sender<Byt
     for title in &titles.after {
         Entry::Title(title.clone()).write(&mut chunk);
     }
+    tail.iter().for_each(|entry| entry.write(&mut chunk));
     if !chunk.is_empty() {
         // The reader is gone.
         let _ = out.blocking_send(chunk.into());

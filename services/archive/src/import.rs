@@ -8,6 +8,7 @@
 //! | apply changes to stored ones | [`message_state`] | [`changes`], [`import_notes`] |
 //! | apply room settings and thread titles | | [`rooms`], [`titles`] |
 //! | apply details of people, emoji and conversations | | [`people`], [`pictures`], [`conversations`] |
+//! | apply roles and rules | | [`policy`] |
 //! | replace names in texts with mentions | | [`references`] |
 //! | leave out what was removed here | | [`removed_authors`] |
 //!
@@ -30,6 +31,7 @@ mod pace;
 mod people;
 mod pictures;
 pub mod plan;
+mod policy;
 mod records;
 mod references;
 mod removed_authors;

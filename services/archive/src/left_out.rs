@@ -48,6 +48,10 @@ pub enum SkipReason {
     Emoji,
     /// Its picture is rejected.
     EmojiPicture,
+    /// A role or rule, for a community that has members.
+    SettingInUse,
+    /// A role or rule is invalid, or names something that is missing.
+    Setting,
 }
 
 impl SkipReason {
@@ -72,7 +76,10 @@ impl SkipReason {
             Self::EmojiPicture => {
                 "the picture of a custom emoji is damaged or too large: the emoji is here without it"
             }
-
+            Self::SettingInUse => {
+                "a role or rule, and the community has members already: set it by hand, or import into a new community"
+            }
+            Self::Setting => "a role or rule is invalid, or names something that is not here: set it by hand",
             Self::RoomName => "its room was given another name here, and keeps it",
             Self::RoomSettings => "the settings of the room are not ones that a room can have",
             Self::RoomLimits => {

@@ -9,6 +9,7 @@
 mod extras;
 mod files;
 mod lenient;
+mod policy;
 mod settings;
 mod timestamps;
 
@@ -21,6 +22,7 @@ pub(crate) use self::files::PIECE_BYTES;
 pub use self::{
     extras::{LineForward, LinePoll, LineVote},
     files::{ContentLine, LineFile},
+    policy::{EVERYONE, LineOverwrite, LineSubject, PolicyLine},
     settings::{CommunityLine, EmojiLine, PersonLine, RoomLine},
 };
 
@@ -131,6 +133,8 @@ pub enum Entry {
     Emoji(Box<EmojiLine>),
     /// The community's details.
     Community(Box<CommunityLine>),
+    /// A role or rule.
+    Policy(Box<PolicyLine>),
 }
 
 /// Why a line was refused.
@@ -198,6 +202,7 @@ struct Fields {
     person: Option<serde::de::IgnoredAny>,
     emoji: Option<serde::de::IgnoredAny>,
     description: Option<serde::de::IgnoredAny>,
+    setting: Option<serde::de::IgnoredAny>,
 }
 
 impl Line {
@@ -256,6 +261,9 @@ impl Entry {
         }
         // Report invalid JSON first, since it explains any other error.
         let fields: Fields = serde_json::from_slice(bytes)?;
+        if fields.setting.is_some() && fields.id.is_none() {
+            return Ok(Self::Policy(serde_json::from_slice(bytes)?));
+        }
         if fields.sha256.is_some() {
             return Ok(Self::Content(serde_json::from_slice(bytes)?));
         }
@@ -278,7 +286,7 @@ impl Entry {
     pub(crate) fn normalize(&mut self) -> Result<(), LineError> {
         let line = match self {
             Self::Message(line) => line,
-            Self::Content(_) | Self::Emoji(_) | Self::Community(_) => return Ok(()),
+            Self::Content(_) | Self::Emoji(_) | Self::Community(_) | Self::Policy(_) => return Ok(()),
             Self::Person(person) => return require_text("person", &person.person),
             Self::Title(title) => {
                 require_text("thread", &title.thread)?;
@@ -320,6 +328,7 @@ impl Entry {
             Self::Person(person) => serde_json::to_writer(&mut *out, person),
             Self::Emoji(emoji) => serde_json::to_writer(&mut *out, emoji),
             Self::Community(community) => serde_json::to_writer(&mut *out, community),
+            Self::Policy(setting) => serde_json::to_writer(&mut *out, setting),
         };
         written.expect("strings and numbers can always be written to memory");
         out.push(b'\n');

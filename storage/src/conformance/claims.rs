@@ -42,8 +42,14 @@ pub async fn a_claim_marks_its_person_and_ends_links_and_requests(store: Arc<dyn
     assert_eq!(store.claim_requests(OWLS, Some(ADA), None, 9).await.expect("a read"), [request(2)]);
     assert_eq!(store.claim_requests(OWLS, None, Some(request(2).id), 9).await.expect("a read"), []);
 
-    let claim =
-        Claim { person: member(OWLS, BOB), user: ADA, rooms: [ROOM].into(), gained: [ROOM].into(), joined: true };
+    let claim = Claim {
+        person: member(OWLS, BOB),
+        user: ADA,
+        rooms: [ROOM].into(),
+        gained: [ROOM].into(),
+        joined: true,
+        rights: crate::claims::Rights::default(),
+    };
     apply(&store, &[Effect::PutClaim(Box::new(claim.clone())), Effect::PutUser(Box::new(person.clone()))]).await;
     assert_eq!(store.user(BOB).await.expect("a read"), Some(User { claimed_by: Some(ADA), ..person.clone() }));
     assert_eq!(store.claims_of(ADA).await.expect("a read"), std::slice::from_ref(&claim));
@@ -62,6 +68,7 @@ pub async fn a_claim_marks_its_person_and_ends_links_and_requests(store: Arc<dyn
 
 /// A message is found in every community that exists, and a person by any part of either name.
 pub async fn imported_people_and_messages_are_found_by_name(store: Arc<dyn Store>) {
+    assert_eq!(store.imported_member_count(OWLS).await.expect("a read"), 0);
     let person = User { imported: true, display: "100% Bob".into(), ..user(BOB, "bob") };
     let record =
         |community, kind, ext: &str, id| Effect::PutImported { community, kind, ext: ext.into(), id, seq: Seq(3) };

@@ -1,5 +1,7 @@
 //! [`ClaimStore`] in memory.
 
+use std::collections::BTreeSet;
+
 use async_trait::async_trait;
 use hubbub_protocol::ids::{CommunityId, EntryId, UserId};
 
@@ -38,6 +40,16 @@ impl ClaimStore for MemStore {
         people.sort_by_key(|(_, user)| user.id);
         people.truncate(limit);
         Ok(people)
+    }
+
+    async fn imported_member_count(&self, community: CommunityId) -> Result<u64, StoreError> {
+        let metadata = &self.read("a count").await?.metadata;
+        let here = metadata
+            .imported
+            .iter()
+            .filter(|((of, kind, _), _)| *of == community && *kind == ImportKind::User as u8);
+        let people: BTreeSet<UserId> = here.map(|(_, (id, _))| UserId::from_raw(*id)).collect();
+        Ok(people.into_iter().filter(|user| metadata.is_member(community, *user)).count() as u64)
     }
 
     async fn claim(&self, person: UserId) -> Result<Option<Claim>, StoreError> {

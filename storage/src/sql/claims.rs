@@ -12,7 +12,7 @@ use super::{
     limit_of,
     members::beginning,
     rows,
-    select::{after_of, from, selecting},
+    select::{after_of, count, from, selecting},
     statement::Statement,
 };
 use crate::{
@@ -50,6 +50,13 @@ impl<D: Database> ClaimStore for D {
         let page = Statement::of(sql).bind(community.to_sql()).bind(after_of(after)).bind(limit_of(limit));
         let found = self.read("imported people", page.bind(format!("%{}", beginning(Some(part))).as_str())).await?;
         Ok(found.iter().map(|row| (row.text(0), rows::user(row, 1))).collect())
+    }
+
+    async fn imported_member_count(&self, community: CommunityId) -> Result<u64, StoreError> {
+        let sql = "SELECT count(DISTINCT i.id) FROM imported i CROSS JOIN member m \
+                   WHERE i.community_id = $1 AND i.kind = 2 AND i.kind <> 1 \
+                   AND m.community_id = $1 AND m.user_id = i.id";
+        count(self, from(sql).bind(community.to_sql())).await
     }
 
     async fn claim(&self, person: UserId) -> Result<Option<Claim>, StoreError> {

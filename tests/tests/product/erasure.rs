@@ -14,7 +14,7 @@ use crate::backup::{json, text};
 const MARKER: &str = "zqmarker";
 
 /// Sends a request such as `PUT /v1/…`, which must succeed.
-async fn call(by: &Person, request: &str, body: Value) -> Value {
+pub(crate) async fn call(by: &Person, request: &str, body: Value) -> Value {
     let (method, path) = request.split_once(' ').expect("a method and a path");
     let method = Method::from_bytes(method.as_bytes()).expect("a method");
     let asked = reqwest::Client::new().request(method, format!("{}{path}", by.rest.base()));
@@ -30,7 +30,7 @@ async fn call(by: &Person, request: &str, body: Value) -> Value {
     serde_json::from_str(&body).unwrap_or_default()
 }
 
-fn field(of: &Value, name: &str) -> String {
+pub(crate) fn field(of: &Value, name: &str) -> String {
     of[name].as_str().unwrap_or_else(|| panic!("no {name} in {of}")).to_owned()
 }
 

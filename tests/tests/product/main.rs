@@ -14,6 +14,7 @@ mod edge_handshake;
 mod edge_session;
 mod edge_slow;
 mod erasure;
+mod exported_settings;
 mod files;
 mod full_disk;
 mod imports;

@@ -152,7 +152,7 @@ impl Members {
     /// `not_found` if it is unknown, used up or expired; `unavailable`.
     pub async fn preview_invite(&self, code: &str) -> Result<InvitePreview, Refusal> {
         let invite = self.open_invite(code).await?;
-        let community = self.shared.rest_community(&*self.shared.metadata(invite.community).await?).await?;
+        let community = self.shared.preview(&*self.shared.metadata(invite.community).await?).await?;
         Ok(InvitePreview { code: invite.code, community })
     }
 

@@ -78,6 +78,17 @@ impl Moved {
 }
 
 #[tokio::test]
+async fn an_invite_does_not_count_imported_people_as_members() {
+    let moved = Moved::new().await;
+    let lab = &moved.lab;
+    let invite = lab.done(&lab.ada, "POST ~/invites", json!({})).await;
+    let preview = format!("GET /v1/invites/{}", invite["code"].as_str().expect("a code"));
+    assert_eq!(lab.done(&lab.bob, &preview, Null).await["community"]["member_count"], 2);
+    moved.give_to_bob().await;
+    assert_eq!(lab.done(&lab.bob, &preview, Null).await["community"]["member_count"], 2);
+}
+
+#[tokio::test]
 async fn a_link_makes_an_account_with_the_history_and_an_undone_claim_leaves_no_trace() {
     let moved = Moved::new().await;
     let (lab, token) = (&moved.lab, moved.token().await);

@@ -63,7 +63,7 @@ pub(super) fn verify(out: &mut Output<'_>, root: &str) -> Result<String, Convert
             // Opening it keeps it from being listed again as unknown.
             if out.files.open(&name).is_ok() {
                 out.preview.leave_out_file(
-                    "the export's pages, settings and audit log, which are only for reading",
+                    "the export's pages, `settings.json` and audit log, which are only for reading",
                     &name,
                 );
             }
@@ -102,7 +102,7 @@ pub(super) fn count(files: &dyn ExportFiles, names: &[String], preview: &mut Pre
                 Entry::Person(person) => _ = people.insert(person.person),
                 Entry::Emoji(_) => preview.emoji += 1,
                 Entry::Content(piece) => preview.file_bytes += piece.data.len() as u64,
-                Entry::Title(_) | Entry::Community(_) => {}
+                Entry::Title(_) | Entry::Community(_) | Entry::Policy(_) => {}
             }
         }
     }

@@ -81,6 +81,8 @@ pub struct Importer {
     pub(super) claims: Vec<Claim>,
     /// The archive's names of conversations.
     pub(super) conversations: HashSet<String>,
+    /// Whether anybody but the owner can sign in, once that is known.
+    pub(super) has_members: Option<bool>,
 }
 
 /// Rewords a failure of the store, whose usual message is meant for a client that sends.
@@ -118,6 +120,7 @@ impl Importer {
             bots: HashSet::new(),
             claims: Vec::new(),
             conversations: HashSet::new(),
+            has_members: None,
         };
         importer.load_people().await.map(|()| importer)
     }
@@ -244,7 +247,7 @@ impl Importer {
             _ => None,
         });
         self.describe_rooms(rooms.collect()).await?;
-        let (mut lines, mut titles) = (Vec::new(), Vec::new());
+        let (mut lines, mut titles, mut policy) = (Vec::new(), Vec::new(), Vec::new());
         for ArchiveLine { number, id_seen, content } in batch.entries {
             match content {
                 Entry::Message(line) => {
@@ -263,10 +266,12 @@ impl Importer {
                 Entry::Title(title) => titles.push(title),
                 Entry::Emoji(emoji) => self.add_emoji(number, &emoji).await?,
                 Entry::Community(line) => self.describe_community(*line).await?,
+                Entry::Policy(line) => policy.push((number, *line)),
                 Entry::Room(_) | Entry::Content(_) | Entry::Person(_) => {}
             }
         }
-        self.import_run(lines, titles).await
+        self.import_run(lines, titles).await?;
+        Box::pin(self.apply_policy(policy)).await
     }
 
     /// Imports messages, then the titles that follow them.

@@ -184,7 +184,7 @@ impl Replay {
                     asked.push(ReplayLine::Title(title));
                 }
                 // No client can set these for others.
-                Entry::Person(_) | Entry::Emoji(_) | Entry::Community(_) => {}
+                Entry::Person(_) | Entry::Emoji(_) | Entry::Community(_) | Entry::Policy(_) => {}
                 Entry::Content(piece) => self.sender.files.add_content(&piece).await?,
                 Entry::Room(room) => {
                     self.rooms.push((number, room.clone()));

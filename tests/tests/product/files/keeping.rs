@@ -62,11 +62,14 @@ async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so
         fs::remove_file(notes.expect("the notes")).expect("our own folder");
         // A bucket's server may have cached the listing.
         let missing = || json(node.folder(), &["file", "list", "--missing", "--json"]);
-        let lost = (0..600).find_map(|_| {
-            std::thread::sleep(std::time::Duration::from_millis(100));
-            Some(missing()).filter(|lost| !lost[0].is_null())
-        });
-        let lost = lost.expect("a missing file");
+        let mut lost = missing();
+        for _ in 0..600 {
+            if !lost[0].is_null() {
+                break;
+            }
+            tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+            lost = missing();
+        }
         assert_eq!((&lost[0]["name"], &lost[1]), (&json!("notes"), &Value::Null));
         for _ in 0..2 {
             assert!(refused(node.folder(), &["backup", "create"]).1.contains("1 uploaded files are missing"));

@@ -193,7 +193,8 @@ const german: Record<Key, string> = {
     "bots.none": "Es gibt noch keine Bots.",
     "bots.token": "Token",
     "bots.tokenHint": "Mit diesem Token meldet sich der Bot ein Jahr lang an. Es wird nur jetzt angezeigt.",
-    "bots.paused": "Pausiert, weil das Konto, das ihn erstellt hat, gesperrt oder gelöscht wurde. Mit einem neuen Token übernimmst du ihn.",
+    "bots.paused":
+        "Pausiert, weil das Konto, das ihn erstellt hat, gesperrt oder gelöscht wurde. Mit einem neuen Token übernimmst du ihn.",
     "bots.reset": "Neues Token",
     "bots.resetAsk": "Das alte Token und der alte Signaturschlüssel gelten sofort nicht mehr.",
     "bots.onlyYou": "Nur du siehst diese Antwort auf /{name}",

@@ -22,8 +22,12 @@ export const listWebhooks = (api: Api, id: CommunityId): Promise<Webhook[]> => a
 export const createWebhook = (api: Api, id: CommunityId, wanted: CreateWebhook): Promise<MadeWebhook> =>
     api.call("POST", `${of(id)}/webhooks`, wanted);
 
-export const pauseWebhook = (api: Api, id: CommunityId, webhook: string, paused: boolean): Promise<Webhook & { path?: string }> =>
-    api.call("PATCH", `${of(id)}/webhooks/${webhook}`, { paused });
+export const pauseWebhook = (
+    api: Api,
+    id: CommunityId,
+    webhook: string,
+    paused: boolean,
+): Promise<Webhook & { path?: string }> => api.call("PATCH", `${of(id)}/webhooks/${webhook}`, { paused });
 
 export const deleteWebhook = (api: Api, id: CommunityId, webhook: string): Promise<null> =>
     api.call("DELETE", `${of(id)}/webhooks/${webhook}`);

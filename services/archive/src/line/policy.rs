@@ -1,0 +1,70 @@
+//! The lines that carry a community's roles and rules. They name roles, people and rooms, and hold no ids.
+
+use hubbub_protocol::{automod::AutomodSettings, permissions::Permissions, rest::FileRules};
+use serde::{Deserialize, Serialize};
+
+/// The name of the role that all members have. No other role can have it.
+pub const EVERYONE: &str = "everyone";
+
+/// One setting that differs from those of a new community. Lines come in the order of these variants.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "setting", rename_all = "snake_case", deny_unknown_fields)]
+#[expect(missing_docs, reason = "the fields are those of the API")]
+pub enum PolicyLine {
+    /// What all members may do.
+    Everyone { permissions: Permissions },
+    /// A role.
+    Role {
+        name: String,
+        permissions: Permissions,
+        colour: Option<String>,
+        position: u32,
+        listed_separately: bool,
+        mentionable: bool,
+        needs_second_factor: bool,
+    },
+    /// A member's roles and personal permissions.
+    Member { name: String, roles: Vec<String>, permissions: Permissions },
+    /// A category that was created or given overwrites.
+    Category { name: String, overwrites: Vec<LineOverwrite> },
+    /// What a room's own line does not say. That line makes every restricted room private; `private` is the truth.
+    Room {
+        name: String,
+        private: bool,
+        overwrites: Vec<LineOverwrite>,
+        tags: Vec<String>,
+        require_tag: bool,
+        link_previews: bool,
+        auto_archive_s: Option<u32>,
+    },
+    /// The state of a thread or post.
+    Thread { room: String, thread: String, tags: Vec<String>, locked: bool, solved: bool },
+    /// An automod rule, with its exemptions beside it.
+    Automod { rule: AutomodSettings, exempt_roles: Vec<String>, exempt_rooms: Vec<String> },
+    /// The welcome page.
+    Welcome { text: String, rules: Vec<String>, rooms: Vec<String> },
+    /// The file types that may be sent.
+    Files { rules: FileRules },
+}
+
+/// An overwrite.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LineOverwrite {
+    /// Whom it applies to.
+    pub of: LineSubject,
+    /// What they gain.
+    pub allow: Permissions,
+    /// What they lose.
+    pub deny: Permissions,
+}
+
+/// A role or a member, by name.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LineSubject {
+    /// A role, or [`EVERYONE`].
+    Role(String),
+    /// A member.
+    Member(String),
+}
