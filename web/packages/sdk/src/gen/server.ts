@@ -318,6 +318,8 @@ export type Bot = {
     by: UserId;
     /** Its slash commands. */
     commands: Command[];
+    /** Why it has no token. A new token takes it over. */
+    paused?: string;
     /** Its account, which is a member of the community. */
     user: User;
 };
@@ -702,6 +704,10 @@ export type CreatedBackup = {
     events: number;
     /** Its file. */
     file: string;
+    /** Uploaded files whose bytes it has. Files with the same content count once. */
+    files_included?: number;
+    /** Uploaded files that it only lists; their bytes stay in the file storage. */
+    files_listed?: number;
     /** Rows of all tables. */
     rows: number;
 };
@@ -785,6 +791,8 @@ export type EraseUser = {
 export type Erased = {
     /** How many messages were deleted. */
     messages: number;
+    /** What stays of an account, a phrase each. */
+    remains?: string[];
 };
 
 /** The body of an error. */
@@ -1316,6 +1324,8 @@ export type ListedRoom = {
     published: boolean;
     /** Whether a forum's posts need a tag. */
     require_tag?: boolean;
+    /** Whether an overwrite hides it from members without a role. */
+    restricted?: boolean;
     /** Seconds a member waits between two sends; 0 for none. */
     slow_mode_s: number;
     /** The tags that a forum offers. */
@@ -2378,6 +2388,8 @@ export type Room = {
     published: boolean;
     /** Whether a forum's posts need a tag. */
     require_tag?: boolean;
+    /** Whether an overwrite hides it from members without a role. */
+    restricted?: boolean;
     /** Seconds a member waits between two sends; 0 for none. */
     slow_mode_s: number;
     /** Whether this thread's question has been answered. */
@@ -3137,10 +3149,16 @@ export type UpdateRoom = {
     topic?: string | undefined;
 };
 
-/** `PATCH /v1/communities/{c}/webhooks/{id}`, for an outgoing webhook. */
+/** `PATCH /v1/communities/{c}/webhooks/{id}`: pauses or resumes an outgoing webhook, or takes any over whose creator is gone. */
 export type UpdateWebhook = {
     /** Whether it is paused. Events during a pause are not sent later. */
     paused: boolean;
+};
+
+/** A webhook after a change. */
+export type UpdatedWebhook = Webhook & {
+    /** The new address of an incoming webhook that was taken over, which is shown once. */
+    path: string;
 };
 
 /** One part of an upload. */
@@ -3210,7 +3228,7 @@ export type Webhook = {
     id: EntryId;
     /** Its name. */
     name: string;
-    /** Why it sends nothing at present. */
+    /** Why it is paused. */
     paused: string | null;
     /** The room that it writes to. */
     room: RoomId | null;

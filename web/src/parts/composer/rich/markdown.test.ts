@@ -29,8 +29,9 @@ test("what messages can say passes through the rich field unchanged", () => {
         const doc = open(text);
         if (doc) expect(parse(markdownOf(doc)), text).toEqual(parse(text));
     }
-    // Marks within the same marks, and the name of an emoji as words, stay in the other field.
-    expect(corpus.filter((text) => !open(text))).toEqual(["*(*inner*)*", "\\:wave:"]);
+    // A spoiler that ends in a space, marks within the same marks, and an emoji's name as words stay in the other field.
+    const spaced = "||secret|| a ||the gardener did it. || c || d";
+    expect(corpus.filter((text) => !open(text))).toEqual([spaced, "*(*inner*)*", "\\:wave:"]);
 });
 
 test("any mixture of texts is unchanged, or is not opened", () => {
