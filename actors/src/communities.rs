@@ -47,7 +47,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, metadata};
 use serde_json::Map;
 
-pub(crate) use self::shared::{Shared, join_steps::JoinSteps, previews::ImportedCounts};
+pub(crate) use self::shared::{Shared, join_steps::JoinSteps};
 use self::shared::{new_room, rest_community_with};
 pub use self::{
     claims::ImportedPeople,

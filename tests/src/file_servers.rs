@@ -80,13 +80,27 @@ impl Bucket {
     /// When it does not start.
     #[must_use]
     pub fn start() -> Self {
+        Self::start_with(&[])
+    }
+
+    /// Starts one that notices at once when a file is removed from [`Bucket::objects`].
+    #[must_use]
+    pub fn uncached() -> Self {
+        Self::start_with(&["--dir-cache-time", "0s"])
+    }
+
+    fn start_with(flags: &[&str]) -> Self {
         let (folder, port) = (TempDir::new().expect("a temporary folder"), free_port());
         fs::create_dir(folder.path().join("chat")).expect("our own folder");
         secrets::plant("bucket-key", SECRET_KEY);
         let (root, address, keys) =
             (folder.path().display().to_string(), format!("127.0.0.1:{port}"), format!("hubbub,{SECRET_KEY}"));
         let arguments = ["serve", "s3", &root, "--addr", &address, "--auth-key", &keys, "--config", ""];
-        Self { _process: Process::start("rclone", &arguments, port), folder, endpoint: format!("http://{address}") }
+        Self {
+            _process: Process::start("rclone", &[&arguments[..], flags].concat(), port),
+            folder,
+            endpoint: format!("http://{address}"),
+        }
     }
 
     /// The `[files]` section of a node that uses the server at `endpoint`.

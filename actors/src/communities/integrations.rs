@@ -6,6 +6,7 @@ mod webhooks;
 
 use std::sync::Arc;
 
+use hubbub_jobs::{Payload, Queue};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -19,9 +20,9 @@ use hubbub_storage::{
     integrations::{Integration, IntegrationKind},
     metadata,
 };
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, json};
 
-pub use self::orphans::SignOutBot;
 use super::shared::{
     Action, Shared,
     audited_change::{Audience, Decision, State},
@@ -35,6 +36,17 @@ use crate::{
 /// Why a webhook or bot is paused whose creator was banned or erased.
 const ORPHANED: &str = "its creator was banned or erased";
 const MANAGE: &str = "manage webhooks and bots";
+
+/// The job that ends the token of a paused bot. Sessions are not the actors', so the application runs it.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SignOutBot {
+    /// The bot.
+    pub bot: EntryId,
+}
+
+impl Payload for SignOutBot {
+    const QUEUE: Queue = Queue::new("sign_out_bot", 1);
+}
 
 /// Adds the effects that a new webhook or bot needs besides its own row.
 pub(crate) type Equip<'a> = dyn Fn(&State, &Integration) -> Result<Vec<Effect>, Refusal> + Sync + 'a;

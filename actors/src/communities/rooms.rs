@@ -164,7 +164,7 @@ impl RoomManager {
             .change_rooms(caller.user, id, |rooms, policy| {
                 check_name_is_free(rooms, room.id, &room.name)?;
                 let position = rooms.iter().map(|room| room.position + 1).max().unwrap_or(0);
-                let category = room.category.as_ref().map(|name| categories::existing(name, rooms, policy));
+                let category = room.category.as_ref().map(|name| settings::existing_category(name, rooms, policy));
                 let stored = category.as_ref().and_then(|name| policy.category(name));
                 let overwrites = stored.map(|stored| stored.overwrites.clone()).unwrap_or_default();
                 let room = metadata::Room { position, category, overwrites, ..room.clone() };
@@ -261,7 +261,8 @@ impl RoomManager {
         let (before, after) = self
             .shared
             .change_rooms(caller.user, community, |rooms, policy| {
-                let category = change.category.as_ref().map(|name| categories::existing(name, rooms, policy));
+                let category =
+                    change.category.as_ref().map(|name| settings::existing_category(name, rooms, policy));
                 let change = rest::UpdateRoom { category, ..change.clone() };
                 let before =
                     rooms.iter().find(|other| other.id == room).ok_or_else(|| Refusal::not_found("room"))?;

@@ -4,10 +4,13 @@ pub(super) mod audited_change;
 pub(super) mod changing;
 pub(super) mod join_steps;
 pub(super) mod notifying;
-pub(super) mod previews;
+mod previews;
 mod purging;
 
-use std::{collections::HashSet, sync::Arc};
+use std::{
+    collections::{HashMap, HashSet},
+    sync::Arc,
+};
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -16,6 +19,7 @@ use hubbub_protocol::{
     permissions::Permissions,
     rest,
     room::RoomKind,
+    time::Timestamp,
 };
 use hubbub_storage::{Effect, metadata};
 use parking_lot::Mutex;
@@ -54,8 +58,8 @@ pub(crate) struct Shared {
     pub(crate) rooms: Rooms,
     /// Communities whose moderators are about to be told of new reports.
     pub(crate) announcing_reports: Mutex<HashSet<CommunityId>>,
-    /// For previews.
-    pub(crate) imported_counts: previews::ImportedCounts,
+    /// Large counts of imported people for previews, each with its time.
+    pub(crate) imported_counts: Mutex<HashMap<CommunityId, (u64, Timestamp)>>,
     /// The batched steps of joining.
     pub(crate) joins: JoinSteps,
     /// Who belongs to communities.

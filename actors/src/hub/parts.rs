@@ -222,7 +222,7 @@ pub(super) fn communities(parts: &Arc<Parts>) -> Arc<communities::Shared> {
         invalidator: parts.invalidator.clone(),
         rooms: parts.rooms.clone(),
         announcing_reports: Mutex::default(),
-        imported_counts: communities::ImportedCounts::default(),
+        imported_counts: Mutex::default(),
         member_lists: parts.member_lists.clone(),
     })
 }

@@ -161,6 +161,10 @@ async fn nothing_of_a_room_reaches_who_may_not_see_it() {
     let roles = world.hub.roles();
     roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
     device.settled().await;
+    assert_eq!((device.badge(room), device.badge(thread)), ((false, 0), (false, 0)), "that was before his time");
+    world.say(*ada, room, "@everyone").await;
+    world.say(*ada, thread, "@everyone").await;
+    device.settled().await;
     assert_eq!((device.badge(room), device.badge(thread)), ((true, 1), (true, 1)));
 
     roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");

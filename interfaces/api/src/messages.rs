@@ -215,6 +215,7 @@ async fn edits(
         (status = 204, description = "Reacted"),
         (status = 404, description = "`not_found`"),
         (status = 409, description = "`too_many_reactions`"),
+        (status = 422, description = "`blocked_by_automod`"),
     )
 )]
 async fn react(

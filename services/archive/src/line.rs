@@ -229,6 +229,37 @@ impl Line {
         format!("{seconds}.{fraction:0<9}")
     }
 
+    /// The votes of its poll.
+    #[must_use]
+    pub fn votes(&self) -> &[LineVote] {
+        self.poll.as_ref().map_or(&[], |poll| &poll.votes)
+    }
+
+    /// Its text, with its poll or its origin written out: a replay can neither date a poll nor forward in another's name.
+    #[must_use]
+    pub fn spelled_out(&self) -> Cow<'_, str> {
+        let mut text = Cow::Borrowed(self.text.as_str());
+        if let Some(LineForward { user, .. }) = self.forwarded.as_deref() {
+            text = format!("Forwarded from `{}`:\n> {}", user.replace('`', "'"), text.replace('\n', "\n> ")).into();
+        }
+        if let Some(poll) = &self.poll {
+            poll.spell_out(text.to_mut());
+        }
+        text
+    }
+
+    fn normalize_extras(&mut self) -> Result<(), LineError> {
+        if self.is_deleted() {
+            (self.poll, self.forwarded) = (None, None);
+        }
+        if let Some(from) = &mut self.forwarded {
+            from.ts =
+                timestamps::canonical(&from.ts).ok_or_else(|| LineError::Time(std::mem::take(&mut from.ts)))?;
+        }
+        let is_valid = self.votes().len() <= REACTIONS_MAX && self.poll.as_ref().is_none_or(|poll| poll.is_valid());
+        if is_valid { Ok(()) } else { Err(LineError::Poll) }
+    }
+
     /// Whether it represents a deleted message.
     #[must_use]
     pub fn is_deleted(&self) -> bool {

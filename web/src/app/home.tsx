@@ -11,7 +11,7 @@ import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useIsPhone } from "@/lib/media.ts";
 import { recentRooms } from "@/lib/recent-rooms.ts";
 import { routes } from "@/lib/routes.ts";
-import { text } from "@/lib/text/core.ts";
+import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Button } from "@/ui/button.tsx";
 import { Empty, Loading } from "@/ui/states.tsx";

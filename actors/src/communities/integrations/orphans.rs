@@ -1,29 +1,16 @@
 //! Pauses the webhooks and bots of a member who is banned or erased, and who may still know their secrets.
 
-use hubbub_jobs::{Payload, Queue};
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, EntryId, UserId},
 };
 use hubbub_storage::integrations::{Integration, IntegrationKind};
-use serde::{Deserialize, Serialize};
 
 use super::{Integrations, ORPHANED, is_bot};
 use crate::{
     answer::{OrUnavailable as _, unless_refused},
     communities::shared::Action,
 };
-
-/// The job that ends the token of a paused bot. Sessions are not the actors', so the application runs it.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct SignOutBot {
-    /// The bot.
-    pub bot: EntryId,
-}
-
-impl Payload for SignOutBot {
-    const QUEUE: Queue = Queue::new("sign_out_bot", 1);
-}
 
 impl Integrations {
     pub(crate) async fn made_by(&self, community: CommunityId, user: UserId) -> Result<Vec<Integration>, Refusal> {

@@ -16,10 +16,7 @@ use hubbub_protocol::{
     roles::Category,
     room::RoomKind,
 };
-use hubbub_storage::{
-    ModerationEffect,
-    metadata::{Policy, Room},
-};
+use hubbub_storage::{ModerationEffect, metadata::Policy};
 
 use super::RoomManager;
 use crate::{
@@ -149,17 +146,6 @@ impl RoomManager {
         };
         self.shared.audited_change(action, UserId::from_raw(subject.raw()), &decide).await.map(drop)
     }
-}
-
-/// The existing category that reads like `name`, so that `staff` does not become an open twin of `Staff`; else `name`.
-pub(super) fn existing(name: &str, rooms: &[Room], policy: &Policy) -> String {
-    let stored = policy.categories.iter().map(|category| &category.name);
-    let all: Vec<&String> = stored.chain(rooms.iter().filter_map(|room| room.category.as_ref())).collect();
-    let same = all.iter().find(|known| **known == name);
-    let wanted = names::folded(name);
-    same.or_else(|| all.iter().find(|known| names::folded(known) == wanted))
-        .map_or(name, |known| known.as_str())
-        .to_owned()
 }
 
 const fn plain(name: String) -> Category {

@@ -10,7 +10,7 @@ use hubbub_protocol::{
     room::RoomKind,
     text::optional_line,
 };
-use hubbub_storage::metadata::Room;
+use hubbub_storage::metadata::{Policy, Room};
 use serde_json::{Map, Value};
 
 /// Longest pause of slow mode: six hours.
@@ -75,6 +75,17 @@ pub(crate) fn apply(change: UpdateRoom, room: &mut Room) -> Result<Map<String, V
     // Forms send all they have, and nobody wants to be told what stayed.
     let changed = fields(room).into_iter().zip(before).filter(|(after, before)| after != before);
     Ok(changed.map(|((field, value), _)| (field.to_owned(), value)).collect())
+}
+
+/// The existing category that reads like `name`, so that `staff` does not become an open twin of `Staff`; else `name`.
+pub(super) fn existing_category(name: &str, rooms: &[Room], policy: &Policy) -> String {
+    let stored = policy.categories.iter().map(|category| &category.name);
+    let all: Vec<&String> = stored.chain(rooms.iter().filter_map(|room| room.category.as_ref())).collect();
+    let same = all.iter().find(|known| **known == name);
+    let wanted = names::folded(name);
+    same.or_else(|| all.iter().find(|known| names::folded(known) == wanted))
+        .map_or(name, |known| known.as_str())
+        .to_owned()
 }
 
 /// The settings of threads, and those of a room for its threads.

@@ -1,10 +1,7 @@
 //! A community as outsiders see it: imported people who have not been claimed do not count as members.
 
-use std::collections::HashMap;
-
-use hubbub_protocol::{error::Refusal, ids::CommunityId, rest, time::Timestamp};
+use hubbub_protocol::{error::Refusal, ids::CommunityId, rest};
 use hubbub_storage::metadata;
-use parking_lot::Mutex;
 
 use super::{Shared, rest_community_with};
 use crate::answer::OrUnavailable as _;
@@ -12,10 +9,6 @@ use crate::answer::OrUnavailable as _;
 /// Counting reads a row for each person, so counts above this are kept for a while.
 const COUNTED_ANEW_MAX: u64 = 1_000;
 const KEPT_MS: u64 = 60_000;
-
-/// Large counts of imported people, each with its time.
-#[derive(Debug, Default)]
-pub(crate) struct ImportedCounts(Mutex<HashMap<CommunityId, (u64, Timestamp)>>);
 
 impl Shared {
     /// The community for an invite or the directory.
@@ -35,7 +28,7 @@ impl Shared {
     }
 
     async fn imported_count(&self, id: CommunityId) -> Result<u64, Refusal> {
-        let (counts, now) = (&self.imported_counts.0, self.env.now());
+        let (counts, now) = (&self.imported_counts, self.env.now());
         let kept = {
             let mut counts = counts.lock();
             counts.retain(|_, (_, at)| now.ms_since(*at) < KEPT_MS);

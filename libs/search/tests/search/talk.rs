@@ -27,7 +27,7 @@ use hubbub_storage::{
 /// How many shards there are.
 pub(crate) const BITS: ShardBits = ShardBits::new(2);
 /// The folder of the index, named after its format.
-pub(crate) const INDEX: &str = "3";
+pub(crate) const INDEX: &str = "4";
 /// Long enough for nothing to be committed.
 pub(crate) const NEVER: Duration = Duration::from_secs(3_600);
 /// Short enough for everything to be committed.

@@ -1,11 +1,9 @@
 //! What a message shows besides its text and files: a poll, or whose words it forwards.
 
-use std::{borrow::Cow, fmt::Write as _};
+use std::fmt::Write as _;
 
 use hubbub_protocol::{limits::POLL_ANSWERS_MAX, names, time::Timestamp};
 use serde::{Deserialize, Serialize};
-
-use super::{Line, LineError, REACTIONS_MAX, timestamps};
 
 /// A poll; the message's text is its question.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,48 +41,26 @@ pub struct LineForward {
     pub ts: String,
 }
 
-impl Line {
-    /// The votes of its poll.
-    #[must_use]
-    pub fn votes(&self) -> &[LineVote] {
-        self.poll.as_ref().map_or(&[], |poll| &poll.votes)
-    }
-
-    /// Its text, with its poll or its origin written out: a replay can neither date a poll nor forward in another's name.
-    #[must_use]
-    pub fn spelled_out(&self) -> Cow<'_, str> {
-        let mut text = Cow::Borrowed(self.text.as_str());
-        if let Some(LineForward { user, .. }) = self.forwarded.as_deref() {
-            text = format!("Forwarded from `{}`:\n> {}", user.replace('`', "'"), text.replace('\n', "\n> ")).into();
-        }
-        for (at, answer) in (0..).zip(self.poll.iter().flat_map(|poll| &poll.answers)) {
-            let count = self.votes().iter().filter(|vote| vote.answers.contains(&at)).count();
-            let _ = write!(text.to_mut(), "\n- `{}`: {count}", answer.replace('`', "'"));
-        }
-        text
-    }
-
-    pub(super) fn normalize_extras(&mut self) -> Result<(), LineError> {
-        if self.is_deleted() {
-            (self.poll, self.forwarded) = (None, None);
-        }
-        if let Some(from) = &mut self.forwarded {
-            from.ts =
-                timestamps::canonical(&from.ts).ok_or_else(|| LineError::Time(std::mem::take(&mut from.ts)))?;
-        }
-        let Some(LinePoll { answers, multiple, votes, .. }) = self.poll.as_deref() else { return Ok(()) };
+impl LinePoll {
+    /// Whether it could have been held, apart from the number of its votes.
+    pub(super) fn is_valid(&self) -> bool {
+        let Self { answers, multiple, votes, .. } = self;
         let is_valid = |vote: &LineVote| {
             let is_last_known = vote.answers.last().is_some_and(|last| (*last as usize) < answers.len());
             is_last_known
                 && vote.answers.is_sorted_by(|one, next| one < next)
                 && (*multiple || vote.answers.len() == 1)
         };
-        let has_answers = (2..=POLL_ANSWERS_MAX).contains(&answers.len())
-            && answers.iter().all(|answer| names::checked("answers", answer.clone()).is_ok());
-        if has_answers && votes.len() <= REACTIONS_MAX && votes.iter().all(is_valid) {
-            Ok(())
-        } else {
-            Err(LineError::Poll)
+        (2..=POLL_ANSWERS_MAX).contains(&answers.len())
+            && answers.iter().all(|answer| names::checked("answers", answer.clone()).is_ok())
+            && votes.iter().all(is_valid)
+    }
+
+    /// Appends each answer with its votes to a text.
+    pub(super) fn spell_out(&self, text: &mut String) {
+        for (at, answer) in (0..).zip(&self.answers) {
+            let count = self.votes.iter().filter(|vote| vote.answers.contains(&at)).count();
+            let _ = write!(text, "\n- `{}`: {count}", answer.replace('`', "'"));
         }
     }
 }

@@ -44,7 +44,7 @@ async fn a_backup_includes_the_files_of_a_folder_and_names_those_of_a_bucket() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so() {
-    let bucket = Bucket::start();
+    let bucket = Bucket::uncached();
     for settings in [String::new(), bucket.settings()] {
         let backups = TempDir::new().expect("a temporary folder");
         let schedule = format!("\n[backup]\nfolder = \"{}\"\nkeep = 1\n", text(backups.path()));
@@ -60,16 +60,7 @@ async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so
         let stored = files_below(&if settings.is_empty() { node.folder().join("files") } else { bucket.objects() });
         let notes = stored.into_iter().find(|path| fs::read(path).is_ok_and(|bytes| bytes == b"notes"));
         fs::remove_file(notes.expect("the notes")).expect("our own folder");
-        // A bucket's server may have cached the listing.
-        let missing = || json(node.folder(), &["file", "list", "--missing", "--json"]);
-        let mut lost = missing();
-        for _ in 0..600 {
-            if !lost[0].is_null() {
-                break;
-            }
-            tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-            lost = missing();
-        }
+        let lost = json(node.folder(), &["file", "list", "--missing", "--json"]);
         assert_eq!((&lost[0]["name"], &lost[1]), (&json!("notes"), &Value::Null));
         for _ in 0..2 {
             assert!(refused(node.folder(), &["backup", "create"]).1.contains("1 uploaded files are missing"));

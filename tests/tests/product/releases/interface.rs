@@ -39,11 +39,21 @@ pub(super) fn ordered(mut described: Value) -> Value {
 
 /// The fields that a body must have, and those that it may.
 fn fields(api: &Value, body: &Value) -> (Vec<String>, Vec<String>) {
-    let schema = &body["content"]["application/json"]["schema"];
+    fields_of(api, &body["content"]["application/json"]["schema"])
+}
+
+fn fields_of(api: &Value, schema: &Value) -> (Vec<String>, Vec<String>) {
     let named = schema["$ref"].as_str().and_then(|name| api.pointer(name.trim_start_matches('#')));
     let schema = named.unwrap_or(schema);
     let required: Vec<&str> =
         schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
     let names = schema["properties"].as_object().into_iter().flatten().map(|(name, _)| name.clone());
-    names.partition(|name| required.contains(&name.as_str()))
+    let (mut needed, mut further): (Vec<_>, Vec<_>) = names.partition(|name| required.contains(&name.as_str()));
+    for (more_needed, more_further) in
+        schema["allOf"].as_array().into_iter().flatten().map(|part| fields_of(api, part))
+    {
+        needed.extend(more_needed);
+        further.extend(more_further);
+    }
+    (needed, further)
 }

@@ -61,7 +61,6 @@ export const coreEnglish = {
 
     "shell.skip": "Skip to message box",
     "shell.reload": "Reload",
-    "shell.gone": "This community is unavailable.",
     "shell.failed": "Something went wrong. Reload the page.",
     "shell.missing": "This part of the page could not be loaded. Check your connection, then reload.",
     "shell.goHome": "Go to your rooms",

@@ -1567,6 +1567,7 @@ export const english = {
     "settings.data": "Your data",
 
     "settings.security": "Sign-in and security",
+    "shell.gone": "This community is unavailable.",
     "shell.noRoom": "This room does not exist, or you do not have access to it.",
     "shell.resize": "Width of the pane",
 

@@ -152,6 +152,7 @@ async fn disable(
         (status = 200, description = "The account", body = Account),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`: the account was erased"),
     )
 )]
 async fn enable(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) -> ApiResult<Json<Account>> {
