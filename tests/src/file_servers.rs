@@ -80,27 +80,35 @@ impl Bucket {
     /// When it does not start.
     #[must_use]
     pub fn start() -> Self {
-        Self::start_with(&[])
-    }
-
-    /// Starts one that notices at once when a file is removed from [`Bucket::objects`].
-    #[must_use]
-    pub fn uncached() -> Self {
-        Self::start_with(&["--dir-cache-time", "0s"])
-    }
-
-    fn start_with(flags: &[&str]) -> Self {
         let (folder, port) = (TempDir::new().expect("a temporary folder"), free_port());
         fs::create_dir(folder.path().join("chat")).expect("our own folder");
         secrets::plant("bucket-key", SECRET_KEY);
         let (root, address, keys) =
             (folder.path().display().to_string(), format!("127.0.0.1:{port}"), format!("hubbub,{SECRET_KEY}"));
         let arguments = ["serve", "s3", &root, "--addr", &address, "--auth-key", &keys, "--config", ""];
-        Self {
-            _process: Process::start("rclone", &[&arguments[..], flags].concat(), port),
-            folder,
-            endpoint: format!("http://{address}"),
-        }
+        Self { _process: Process::start("rclone", &arguments, port), folder, endpoint: format!("http://{address}") }
+    }
+
+    /// Deletes the object that is stored in `file`. The server would not notice if the file itself were removed.
+    ///
+    /// # Panics
+    /// When that fails.
+    pub fn remove(&self, file: &Path) {
+        let object = format!(":s3:{}", file.strip_prefix(self.folder.path()).expect("one of its files").display());
+        let mut command = Command::new(script::run("file-servers", &["path", "rclone"], None));
+        command.args([
+            "deletefile",
+            &object,
+            "--config",
+            "",
+            "--s3-provider",
+            "Other",
+            "--s3-endpoint",
+            &self.endpoint,
+        ]);
+        command.args(["--s3-access-key-id", "hubbub", "--s3-secret-access-key", SECRET_KEY]);
+        let done = command.output().expect("rclone starts");
+        assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
     }
 
     /// The `[files]` section of a node that uses the server at `endpoint`.

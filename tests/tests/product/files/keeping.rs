@@ -44,14 +44,16 @@ async fn a_backup_includes_the_files_of_a_folder_and_names_those_of_a_bucket() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so() {
-    let bucket = Bucket::uncached();
+    let bucket = Bucket::start();
     for settings in [String::new(), bucket.settings()] {
         let backups = TempDir::new().expect("a temporary folder");
         let schedule = format!("\n[backup]\nfolder = \"{}\"\nkeep = 1\n", text(backups.path()));
         let node = Node::configured(&format!("{settings}{schedule}"));
         let ada = Sender::at(&node).await;
-        ada.send("owl.gif", PICTURE).await;
-        ada.send("notes", b"notes").await;
+        for (name, bytes) in [("owl.gif", PICTURE), ("notes", b"notes")] {
+            let id = ada.send(name, bytes).await;
+            ada.until(&format!("/v1/files/{id}/info"), |file| file["state"] == "ready").await;
+        }
         let complete = json(node.folder(), &["backup", "create", "--json"]);
         assert_eq!(complete[if settings.is_empty() { "files_included" } else { "files_listed" }], 2);
         let doctor = || String::from_utf8_lossy(&hubbub(node.folder(), &["doctor"]).stdout).into_owned();
@@ -59,7 +61,10 @@ async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so
 
         let stored = files_below(&if settings.is_empty() { node.folder().join("files") } else { bucket.objects() });
         let notes = stored.into_iter().find(|path| fs::read(path).is_ok_and(|bytes| bytes == b"notes"));
-        fs::remove_file(notes.expect("the notes")).expect("our own folder");
+        match notes.expect("the notes") {
+            notes if settings.is_empty() => fs::remove_file(notes).expect("our own folder"),
+            notes => bucket.remove(&notes),
+        }
         let lost = json(node.folder(), &["file", "list", "--missing", "--json"]);
         assert_eq!((&lost[0]["name"], &lost[1]), (&json!("notes"), &Value::Null));
         for _ in 0..2 {
