@@ -43,7 +43,7 @@ struct WholeExportQuery {
     conversations: bool,
 }
 
-/// What an archive has no lines for. Secrets and invites are left out.
+/// The settings with their ids, for reading only. Secrets and invites are left out.
 async fn settings(
     store: &dyn Store,
     community: &Community,
