@@ -15,6 +15,7 @@ use std::{
 
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use hubbub_storage::ErrorChain;
+use hubbub_trace::Span;
 use tokio::sync::oneshot;
 
 type Sink<T> = Box<dyn FnOnce(Result<T, Refusal>) + Send>;
@@ -30,12 +31,14 @@ pub struct Answer<T> {
     /// Shared with its author's others of the batch. Set only when a queue of requests waits for the answer, which sends
     /// them again when told that the room is moving.
     refused: Option<Refused>,
+    /// The request's span, which lasts until the answer is given.
+    pub(crate) span: Span,
 }
 
 impl<T: Send + 'static> Answer<T> {
     /// An answer that `sink` carries away. `sink` must not block.
     pub fn to(sink: impl FnOnce(Result<T, Refusal>) + Send + 'static) -> Self {
-        Self { sink: Some(Box::new(sink)), refused: None }
+        Self { sink: Some(Box::new(sink)), refused: None, span: Span::current() }
     }
 
     /// An answer that is awaited by the caller.
@@ -75,8 +78,14 @@ impl<T: Send + 'static> Answer<T> {
 }
 
 impl<T> Answer<T> {
-    fn give_once(&mut self, answer: Result<T, Refusal>) {
+    fn give_once(&mut self, mut answer: Result<T, Refusal>) {
         let Some(sink) = self.sink.take() else { return };
+        if let (Err(refusal), Some(trace_id)) = (&mut answer, self.span.trace_id()) {
+            refusal.trace_id = Some(trace_id.into());
+            if refusal.retryable {
+                self.span.fail(refusal.code.as_str());
+            }
+        }
         if let Some(refused) = self.refused.as_ref().filter(|_| answer.is_err()) {
             refused.0.store(true, Ordering::Release);
         }

@@ -26,6 +26,7 @@ mod members;
 mod moderation;
 mod owner;
 mod removal;
+mod retention;
 mod roles;
 pub mod rooms;
 mod shared;
@@ -56,6 +57,7 @@ pub use self::{
     integrations::{Integrations, SignOutBot},
     members::Members,
     moderation::Moderation,
+    retention::Retention,
     roles::Roles,
     rooms::RoomManager,
     shared::Action,
@@ -155,7 +157,8 @@ impl Communities {
         let context =
             self.shared.require(caller, id, Permissions::MANAGE_COMMUNITY, "change the community").await?;
         let permissions = Some(context.in_community());
-        let rest::UpdateCommunity { name, description, public, avatar } = change;
+        let rest::UpdateCommunity { name, description, public, avatar, retention_days } = change;
+        rest::checked_retention("retention_days", retention_days.flatten())?;
         let name = name.map(|name| names::checked("name", name)).transpose()?;
         let description =
             description.map(|text| optional_line("description", text, TOPIC_CHARS_MAX)).transpose()?;
@@ -180,6 +183,10 @@ impl Communities {
                     after.public = public;
                     changed.insert("public".into(), public.into());
                 }
+                if let Some(days) = retention_days {
+                    after.retention_days = days.filter(|days| *days > 0);
+                    changed.insert("retention_days".into(), after.retention_days.into());
+                }
                 let told = (!changed.is_empty()).then(|| EventBody::CommunityUpdated { changed: changed.clone() });
                 Ok((told, after, changed))
             })
@@ -187,6 +194,9 @@ impl Communities {
         if !changed.is_empty() {
             self.shared.invalidator.metadata_changed(vec![MetadataChange::Community(id)]).await;
             self.shared.push_without_sync(id, Who::Members, changed).await;
+        }
+        if retention_days.is_some() {
+            Retention::new(&self.shared).apply_soon(id).await;
         }
         if public == Some(false) {
             RoomManager::new(&self.shared).unpublish_rooms(caller, id).await;

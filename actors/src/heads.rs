@@ -49,7 +49,7 @@ pub struct Heads {
 
 impl Heads {
     pub(crate) fn new(env: &Env, peers: Peers, changes: Arc<BadgeChanges>) -> Self {
-        let exchange = Arc::new(Exchange::new(env.ports.placement.clone(), peers, changes.clone()));
+        let exchange = Arc::new(Exchange::new(env, peers, changes.clone()));
         let (asking, of_heads, of_newest) = (exchange.clone(), env.store.clone(), env.store.clone());
         Self {
             exchange,

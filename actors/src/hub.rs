@@ -145,6 +145,7 @@ impl Hub {
     pub fn register_jobs(&self, runner: &mut Runner) {
         self.notifications.register_jobs(runner);
         self.personal().register_jobs(runner);
+        self.retention().register_jobs(runner);
         runner.queue(&self.moderation(), Moderation::enforce_automod);
         runner.queue(&self.moderation(), |moderation, job| async { moderation.purge(job).await.map(drop) });
         runner.queue(&self.personal_data(), |data, job| async move { data.remove_messages(job).await.map(drop) });

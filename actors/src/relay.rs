@@ -264,6 +264,7 @@ impl Actor for RelayActor {
             RelayMessage::Unfollow { session } => state.unfollow(session),
             RelayMessage::Subscribed { head } => state.subscribed(head).await,
             RelayMessage::Deliver(deliveries) => state.deliver(deliveries).await,
+            RelayMessage::EndSpans(spans) => drop(spans),
             RelayMessage::RingFilled(read) => state.ring_filled(read).await,
             RelayMessage::Healed(read) => state.healed(read).await,
             RelayMessage::Replayed { after, read } => state.replayed(after, read),

@@ -9,13 +9,16 @@
 
 use std::{
     error::Error,
-    sync::{Arc, OnceLock},
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 
 use axum::{
     Json, Router,
-    extract::State,
+    extract::{RawQuery, State},
     http::{StatusCode, header},
     response::{IntoResponse, Response},
     routing::get,
@@ -23,7 +26,7 @@ use axum::{
 use hubbub_app::state::App;
 use hubbub_base::{disk::Disk, failure::Failure};
 use hubbub_cluster::{control::MemberState, runtime::ClusterStatus};
-use hubbub_operations::startup::Startup;
+use hubbub_operations::{member::settling, startup::Startup};
 use hubbub_protocol::ids::RoomId;
 use hubbub_storage::{ErrorChain, Store};
 use parking_lot::Mutex;
@@ -34,6 +37,8 @@ use crate::metrics::Metrics;
 
 /// How long a look at the disk and the store may take: an answer comes within a second.
 const CHECK_WITHIN: Duration = Duration::from_millis(800);
+/// How often a node that has started checks whether it has settled.
+const SETTLE_EVERY: Duration = Duration::from_millis(100);
 
 /// What health and metrics are read from.
 #[derive(Debug)]
@@ -48,6 +53,8 @@ pub struct Readiness {
     last: Arc<Mutex<Vec<String>>>,
     /// The node's parts, once they are up.
     up: OnceLock<(App, Metrics)>,
+    /// Whether the node has carried its part of the cluster at some time since it started.
+    has_settled: AtomicBool,
 }
 
 /// What keeps a node from serving, and what it serves in spite of.
@@ -68,6 +75,7 @@ impl Readiness {
             check: Mutex::default(),
             last: Arc::default(),
             up: OnceLock::new(),
+            has_settled: AtomicBool::new(false),
         })
     }
 
@@ -85,9 +93,15 @@ impl Readiness {
         let _ = self.stopping.set(told);
     }
 
-    async fn findings(&self) -> Findings {
+    /// With `excuses_store`, a store that fails for all nodes is only a warning, so that a balancer still has nodes to serve
+    /// the page.
+    async fn findings(&self, excuses_store: bool) -> Findings {
         let up = self.up.get().map(|(app, _)| app);
         let mut found = self.latest_check(up).await;
+        let status = up.and_then(|app| app.member.get()).map(|member| member.cluster.status());
+        if excuses_store && up.is_some() && !status.as_ref().is_some_and(others_do_better) {
+            found.warnings.append(&mut found.reasons);
+        }
         found.reasons.extend(self.stopping.get().cloned());
         match up {
             None => found.reasons.push(self.startup.waits_for()),
@@ -96,12 +110,34 @@ impl Readiness {
                 let failing = app.hub.jobs().last_status().into_iter().filter(|kind| kind.error.is_some());
                 let warning = |kind: String| format!("the job `{kind}` is failing: `hubbub doctor` says why");
                 found.warnings.extend(failing.map(|status| warning(status.kind)));
-                if let Some(member) = app.member.get() {
-                    of_cluster(&mut found, &member.cluster.status());
+                let rollback = app.rollback.filter(|rollback| rollback.is_recent(app.now()));
+                found.warnings.extend(rollback.map(|rollback| rollback.to_string()));
+                if let Some(status) = &status {
+                    of_cluster(&mut found, status);
+                    found.reasons.extend(self.unsettled(status));
                 }
             }
         }
         found
+    }
+
+    /// Why the next node must not be stopped yet. Once this one has settled, the cluster's troubles are warnings: otherwise
+    /// one lost node could make all others unready.
+    fn unsettled(&self, status: &ClusterStatus) -> Option<String> {
+        if self.has_settled.load(Ordering::Relaxed) {
+            return None;
+        }
+        let pending = settling::pending(status, !self.startup.config.cluster.secret.0.is_empty());
+        self.has_settled.fetch_or(pending.is_none(), Ordering::Relaxed);
+        pending.map(|pending| format!("the node is starting: {pending}"))
+    }
+
+    /// Notices when the node has settled, whether or not anybody asks at that time.
+    pub async fn settle(self: Arc<Self>) {
+        let Some(member) = self.up.get().and_then(|(app, _)| app.member.get()) else { return };
+        while self.unsettled(&member.cluster.status()).is_some() {
+            tokio::time::sleep(SETTLE_EVERY).await;
+        }
     }
 
     /// What a look at the disk and the store tells; of one that hangs, that it does.
@@ -157,6 +193,12 @@ async fn run_check(disk: Disk, store: Option<Arc<dyn Store>>) -> Findings {
     }
     found.warnings.extend(warning.await.ok().flatten());
     found
+}
+
+/// Whether the leader has given up this node, but not all others.
+fn others_do_better(status: &ClusterStatus) -> bool {
+    let mut up = status.members.iter().filter(|known| known.is_up()).map(|known| known.node).peekable();
+    up.peek().is_some() && up.all(|node| node != status.node)
 }
 
 /// What the cluster adds: a node that lost it goes on as far as the fence lets it.
@@ -215,8 +257,8 @@ pub fn admin_router(readiness: &Arc<Readiness>) -> Router {
     router(readiness).merge(metrics)
 }
 
-async fn readyz(State(readiness): State<Arc<Readiness>>) -> Response {
-    let Findings { reasons, warnings } = readiness.findings().await;
+async fn readyz(State(readiness): State<Arc<Readiness>>, RawQuery(query): RawQuery) -> Response {
+    let Findings { reasons, warnings } = readiness.findings(query.as_deref() == Some("exclude=store")).await;
     let status = if reasons.is_empty() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     (status, Json(json!({"ready": reasons.is_empty(), "reasons": reasons, "warnings": warnings}))).into_response()
 }

@@ -6,3 +6,4 @@ pub mod health;
 pub mod metrics;
 pub mod node;
 pub mod serve;
+pub mod traces;

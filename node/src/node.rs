@@ -33,8 +33,8 @@ use hubbub_identity::{
 use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
 use hubbub_media::{files::Files, link_previews::LinkPreviews};
 use hubbub_operations::{
-    backup::status::Backups, cache, imports::UploadedExport, member::Member, membership, membership::Membership,
-    startup::Startup, store_cluster,
+    backup::status::Backups, cache, continuity::Continuity, imports::UploadedExport, member::Member, membership,
+    membership::Membership, startup::Startup, store_cluster,
 };
 use hubbub_protocol::{
     ids::TsidGenerator,
@@ -56,6 +56,7 @@ const ONLY_SLOT: u16 = 1;
 pub struct Node {
     /// The parts, as request handlers see them.
     pub app: App,
+    pub(crate) continuity: Arc<Continuity>,
     data: DataDir,
 }
 
@@ -95,6 +96,8 @@ impl Node {
         }
         let store = store::open(&data, &config.store).await?;
         store_cluster::check(&*store, &config.store.url, membership.as_ref()).await?;
+        let is_alone = membership.as_ref().is_none_or(|membership| membership.founding.is_some());
+        let continuity = Arc::new(Continuity::begin(store.clone(), data.path(), is_alone).await?);
 
         let member = match membership {
             Some(membership) => Some(join_cluster(startup, membership, &clock).await?),
@@ -168,13 +171,15 @@ impl Node {
             started: SystemClock.now(),
             backups: Backups::of(config, data.path(), SystemClock.now()),
             importing: Arc::default(),
+            rollback: continuity.rollback,
+            region: Arc::default(),
             proxies: startup.proxies.clone(),
             member: member.map(Into::into).unwrap_or_default(),
             search,
             push: WebPush::new(hub.clone(), outgoing()),
             hub,
         });
-        Ok(Self { app, data })
+        Ok(Self { app, continuity, data })
     }
 
     /// Starts accepting shards and messages from the cluster, if the node is in one.
@@ -204,6 +209,7 @@ impl Node {
         }
         self.app.auth.log().flush().await;
         self.app.store.close().await;
+        self.continuity.end();
         self.data.release();
     }
 }
@@ -213,7 +219,7 @@ async fn join_cluster(
     membership: Membership,
     clock: &Arc<dyn Clock>,
 ) -> Result<Arc<Member>, Failure> {
-    let member = Arc::new(Member::start(membership, &startup.config.cluster, clock.clone()).await?);
+    let member = Arc::new(Member::start(membership, &startup.config, clock.clone()).await?);
     startup.set_member(member.clone());
     member.wait_until_known().await?;
     Ok(member)

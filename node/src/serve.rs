@@ -2,27 +2,36 @@
 
 mod announcing;
 mod background;
+mod ending;
 mod listeners;
+mod preparing;
+pub mod restart;
 mod signals;
 pub(crate) mod starting;
 
 use std::{path::Path, sync::Arc, time::Duration};
 
 use hubbub_base::{config::NodeConfig, datadir::DataDir, failure::Failure, logs::Levels, store::location};
-use hubbub_operations::store_upgrade;
 use tokio_util::sync::CancellationToken;
 
-use self::{listeners::Listeners, signals::Signals};
+use self::{
+    ending::{Ending, Upkeep},
+    listeners::Listeners,
+    restart::Restart,
+    signals::Signals,
+};
 use crate::{edge::shared::Edge, node::Node};
 
 /// How long a stopping node waits for its connections to end.
 const CONNECTIONS_END_WITHIN: Duration = Duration::from_secs(20);
+/// How long a node that restarts waits for its parts to close. Its store may not answer.
+const RESTART_WITHIN: Duration = Duration::from_secs(2);
 
-/// Runs a node until it is told to stop, or its cluster no longer accepts it.
+/// Runs a node until it is told to stop, its cluster no longer accepts it, or it has to restart.
 ///
 /// # Errors
 /// A sentence with the remedy.
-pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> Result<(), Failure> {
+pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> Result<Option<Restart>, Failure> {
     if !config.edge.rate_limits {
         tracing::warn!("rate limits are OFF: anyone may ask as much as they like");
     }
@@ -33,17 +42,28 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     // Until they are opened below, the listeners respond with what the node is waiting for.
     let listeners = Listeners::start(data_dir, config, &stopping)?;
     let startup = listeners.startup();
+    let restart = |why: &str| {
+        tracing::warn!("the node restarts: {why}");
+        Some(Restart { public: startup.config.listen.public, admin: startup.config.listen.admin })
+    };
+    let mut upkeep = Upkeep::start(&startup);
     let start = async {
-        store_upgrade::before_serving(&data, &startup.config.store).await?;
+        preparing::prepare(&data, &startup).await?;
         Node::start(&startup, data, levels).await
     };
     let started = tokio::select! {
-        node = Box::pin(start) => Some(node?),
-        () = signals.stop() => None,
+        node = Box::pin(start) => node.map_err(|failure| upkeep.after_failed_start(&startup, failure)),
+        ending = upkeep.ended() => Err(ending),
+        () = signals.stop() => Err(Ending::Stopped),
     };
-    let Some(node) = started else {
-        tracing::info!("stopped before it served");
-        return Ok(());
+    let node = match started {
+        Ok(node) => node,
+        Err(Ending::Stopped) => {
+            tracing::info!("stopped before it served");
+            return Ok(None);
+        }
+        Err(Ending::Failed(failure)) => return Err(failure),
+        Err(Ending::Restart(why)) => return Ok(restart(&why)),
     };
     location::record_use(data_dir, &startup.config.store.url);
     let edge = Edge::start(&node.app, &startup.config.edge, &stopping);
@@ -51,10 +71,17 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     node.serve_cluster(&stopping);
     listeners.open(&node.app, &edge).await?;
 
-    let outcome = signals::until_stopped(&mut signals, node.app.member.get()).await;
+    let outcome = match Box::pin(ending::of_serving(&node, &startup, &mut signals, &mut upkeep)).await {
+        Ending::Stopped => Ok(None),
+        Ending::Failed(failure) => Err(failure),
+        Ending::Restart(why) => Ok(restart(&why)),
+    };
+    let restarts = matches!(outcome, Ok(Some(_)));
 
     listeners.report_stopping(outcome.as_ref().err());
-    node.leave_cluster().await;
+    if !restarts {
+        node.leave_cluster().await;
+    }
     tracing::info!("stopping: clients are told to come back");
     stopping.cancel();
     let connections = async {
@@ -63,7 +90,20 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
             tracing::warn!("some connections did not end in {CONNECTIONS_END_WITHIN:?} and are cut");
         }
     };
-    node.close(startup.config.edge.reconnect_after, connections).await;
-    tracing::info!("stopped");
+    let continuity = node.continuity.clone();
+    let close = Box::pin(node.close(startup.config.edge.reconnect_after, connections));
+    if !restarts {
+        close.await;
+        tracing::info!("stopped");
+        return outcome;
+    }
+    let stop = tokio::select! {
+        _ = tokio::time::timeout(RESTART_WITHIN, close) => false,
+        () = signals.stop() => true,
+    };
+    continuity.end();
+    if stop {
+        return Ok(None);
+    }
     outcome
 }

@@ -136,13 +136,17 @@ pub struct Refusal {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false, value_type = Option<Vec<usize>>)]
     pub at: Option<[usize; 2]>,
+    /// The id of the request's trace, if the node exports traces.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false, value_type = Option<String>)]
+    pub trace_id: Option<Box<str>>,
 }
 
 impl Refusal {
     /// A refusal with `code`, said to a person as `message`.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
         let (message, retryable) = (message.into(), code.retryable());
-        Self { code, message, retryable, retry_after_ms: None, field: None, at: None }
+        Self { code, message, retryable, retry_after_ms: None, field: None, at: None, trace_id: None }
     }
 
     /// `bad_request` for `field`.

@@ -126,6 +126,10 @@ pub struct Room {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub auto_archive_s: Option<u32>,
+    /// Days after which its messages are removed, 0 for never; as in the community when absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub retention_days: Option<u32>,
 }
 
 /// A room and how far the user has read it, as a client is told when it connects.

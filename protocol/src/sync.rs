@@ -207,6 +207,10 @@ pub struct ListedRoom {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub auto_archive_s: Option<u32>,
+    /// Days after which its messages are removed, 0 for never; as in the community when absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub retention_days: Option<u32>,
     /// Everyone in a conversation, the user included.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub people: Vec<UserId>,

@@ -36,6 +36,7 @@ pub mod open_communities;
 pub mod personal;
 pub mod race;
 pub mod random;
+pub mod retention;
 pub mod rooms;
 pub mod sessions;
 pub mod threads;
@@ -60,6 +61,10 @@ macro_rules! conformance_tests {
                 of_a_batch_only_the_shards_still_owned_are_appended,
                 epochs_only_rise_and_the_head_stays,
                 the_next_owner_goes_on_where_the_last_one_ended,
+            ;
+            retention:
+                old_events_leave_without_a_trace_and_the_log_goes_on,
+                usage_is_summed_by_room_and_author,
             ;
             race:
                 each_head_counts_every_append_accepted_before,

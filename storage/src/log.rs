@@ -20,6 +20,7 @@ use crate::{
     error::StoreError,
     info::{Durability, StoreInfo},
     pool::PoolStatus,
+    witness::{Position, Witness},
 };
 
 /// The result of activating a shard.
@@ -190,6 +191,33 @@ pub trait LogStore: Send + Sync + Debug {
     /// State of the connection pools; empty for a store without any.
     fn pools(&self) -> Vec<PoolStatus> {
         Vec::new()
+    }
+
+    /// What this process knows to be committed; `None` for a store that cannot go back in time.
+    fn witness(&self) -> Option<&Witness> {
+        None
+    }
+
+    /// How far the logs go, with the heads of `rooms`.
+    ///
+    /// # Errors
+    /// [`StoreError::Read`], also from a standby, which may be behind without having lost anything.
+    async fn position(&self, _rooms: &[RoomId]) -> Result<Position, StoreError> {
+        Ok(Position::default())
+    }
+
+    /// Checks that the store still has all that its witness has seen, and returns its position.
+    ///
+    /// # Errors
+    /// As [`LogStore::position`]; [`StoreError::Write`] if it has gone back in time.
+    async fn check_continuity(&self) -> Result<Position, StoreError> {
+        let Some(witness) = self.witness() else { return Ok(Position::default()) };
+        let seen = witness.seen();
+        let position = self.position(&seen.rooms()).await?;
+        witness
+            .check(&seen, &position)
+            .map_err(|why| StoreError::Write { what: "anything", source: why.into() })?;
+        Ok(position)
     }
 
     /// Closes the store: running operations finish, later ones fail.

@@ -39,6 +39,7 @@ mod preferences;
 mod push;
 mod read_state;
 mod resume;
+mod retention;
 mod room_log;
 mod rooms;
 mod saved;

@@ -160,6 +160,9 @@ pub struct Community {
     pub member_permissions: Permissions,
     /// When it was created.
     pub created_at: Timestamp,
+    /// Days after which messages are removed; `None` for never.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retention_days: Option<u32>,
 }
 
 impl Community {
@@ -174,6 +177,7 @@ impl Community {
             owner,
             public: false,
             member_permissions: Permissions::MEMBER,
+            retention_days: None,
             created_at,
         }
     }
@@ -271,6 +275,9 @@ pub struct Room {
     /// Seconds without a message after which its threads are listed as archived; 0 for never.
     #[serde(default)]
     pub auto_archive_s: Option<u32>,
+    /// Days after which its messages are removed, 0 for never; `None` for as in its community.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retention_days: Option<u32>,
     /// Whether links in its messages, and in those of its threads, get previews.
     #[serde(default)]
     pub link_previews: bool,
@@ -314,6 +321,7 @@ impl Room {
             locked: false,
             solved: false,
             auto_archive_s: None,
+            retention_days: None,
             link_previews: false,
             created_at,
         }

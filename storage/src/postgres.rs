@@ -30,11 +30,14 @@ mod diagnosis;
 mod effects;
 mod failure;
 mod history;
+mod hosts;
 mod info;
 mod log;
 mod nodes;
 mod open;
 mod pool;
+mod position;
+mod replication;
 mod rows;
 mod session;
 mod space;
@@ -52,9 +55,10 @@ use std::{sync::Arc, time::Instant};
 use parking_lot::Mutex;
 
 use self::{coalesce::PageCoalescer, diagnosis::with_diagnosis, failure::WorkError, pool::Pool};
-use crate::{append::AppendBatch, error::StoreError};
+use crate::{append::AppendBatch, error::StoreError, witness::Witness};
 
 pub(crate) use blank::blank;
+pub use replication::{ConnectError, Server, ServerState};
 pub(crate) use rows::stored_text;
 pub use url::PostgresUrl;
 pub use version::SCHEMA_VERSION;
@@ -86,6 +90,7 @@ pub struct PostgresStore {
     pages: Arc<PageCoalescer>,
     /// When and why the server refused the last append; `None` if it did not.
     refused: Arc<Mutex<Option<(Instant, String)>>>,
+    witness: Arc<Witness>,
 }
 
 impl PostgresStore {

@@ -33,6 +33,7 @@ mod push;
 mod read_state;
 pub(crate) mod redaction;
 mod resume;
+mod retention;
 mod rooms;
 pub(crate) mod rows;
 mod saved;
@@ -50,6 +51,7 @@ mod threads;
 use std::fmt::Debug;
 
 use async_trait::async_trait;
+use hubbub_trace::{Span, SpanKind};
 
 use self::{columns::Columns, statement::Statement};
 use crate::{
@@ -81,6 +83,9 @@ pub(crate) trait Database: Send + Sync + Debug {
 
     /// A table and a condition, whose rows have the `room_id` of every message that user `$1` wrote at `$2` or later.
     const WRITTEN_SINCE: &'static str;
+
+    /// A query for the bytes that the database takes on its disk.
+    const SIZE: &'static str;
 
     /// What follows a query to lock its rows, and leave out those that others have locked.
     const SKIP_LOCKED: &'static str = "";
@@ -133,6 +138,13 @@ impl<D: Database> EffectStore for D {
     async fn apply(&self, effects: &[Effect]) -> Result<(), StoreError> {
         self.write("facts", D::effects(effects)).await.map(drop)
     }
+}
+
+/// The span of one read or write of `what`, within the current one.
+pub(crate) fn span(name: &'static str, what: &'static str) -> Span {
+    let span = Span::current().child(name, SpanKind::Client);
+    span.set_label("db.query.summary", what);
+    span
 }
 
 /// A limit as a parameter.

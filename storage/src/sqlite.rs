@@ -31,7 +31,10 @@ use std::{sync::Arc, time::Duration};
 use sqlx::{AssertSqlSafe, Connection, Sqlite, SqliteConnection, pool::PoolConnection, sqlite::SqlitePool};
 use tokio::{sync::Mutex, time::Instant};
 
-use crate::error::{Cause, StoreError};
+use crate::{
+    error::{Cause, StoreError},
+    witness::Witness,
+};
 
 pub(crate) use blank::blank;
 pub use migrations::SCHEMA_VERSION;
@@ -49,6 +52,7 @@ pub struct SqliteStore {
     checkpoints: Arc<checkpoints::Checkpoints>,
     /// When and why the last write failed, on a full disk for instance; `None` if it succeeded.
     failed: Arc<parking_lot::Mutex<Option<(Instant, String)>>>,
+    witness: Arc<Witness>,
 }
 
 impl SqliteStore {

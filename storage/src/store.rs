@@ -5,8 +5,8 @@ use crate::{
     PushStore, SavedStore, ScheduledStore, SecurityLogStore, ThreadStore, accounts::AccountStore,
     blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore, imports::ImportStore,
     invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
-    notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, rooms::RoomStore,
-    secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
+    notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, retention::RetentionStore,
+    rooms::RoomStore, secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
 };
 
 /// A store that keeps both the log and the metadata, in one database.
@@ -40,6 +40,7 @@ pub trait Store:
     + InboxStore
     + ReadStateStore
     + ResumeStore
+    + RetentionStore
     + RoomStore
     + SecretStore
     + CredentialStore
@@ -74,6 +75,7 @@ impl<T> Store for T where
         + InboxStore
         + ReadStateStore
         + ResumeStore
+        + RetentionStore
         + RoomStore
         + SecretStore
         + CredentialStore

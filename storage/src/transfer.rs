@@ -22,7 +22,7 @@ pub(crate) mod shape;
 mod tables;
 
 use futures_util::TryStreamExt as _;
-use sqlx::{AssertSqlSafe, Connection as _, Executor as _, PgConnection, Row};
+use sqlx::{AssertSqlSafe, Executor as _, Row};
 
 use self::{
     connection::{BATCH_BYTES, BATCH_ROWS, StoreConnection},
@@ -75,7 +75,7 @@ pub async fn to_postgres(
 
 /// Begins the transaction that fills the database at `to`, whose tables must exist and be empty.
 pub(crate) async fn begin(to: &PostgresUrl, shapes: &[Shape]) -> Result<StoreConnection, TransferError> {
-    let mut into = PgConnection::connect_with(to.options()).await.map_err(target)?;
+    let mut into = to.options().connect().await.map_err(target)?;
     into.execute("SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '5s'")
         .await
         .map_err(target)?;

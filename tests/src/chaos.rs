@@ -17,6 +17,7 @@
 //!
 //! Where namespaces are not permitted the lab is on loopback ports, says so, and cuts nothing.
 
+pub mod against;
 pub mod community;
 pub mod cuts;
 pub mod ending;

@@ -6,6 +6,7 @@
 pub mod archive;
 pub mod authority;
 pub mod chaos;
+pub mod collector;
 pub mod cut;
 pub mod file_servers;
 pub mod history;
@@ -38,6 +39,8 @@ use tempfile::TempDir;
 
 /// How long a node may take until it listens.
 const STARTS_WITHIN: Duration = Duration::from_secs(30);
+/// How long a cluster may take to form, or to be replaced.
+const READY_WITHIN: Duration = Duration::from_secs(120);
 /// How long a line may be on its way to the log.
 const SAYS_WITHIN: Duration = Duration::from_secs(20);
 /// Lines of a node that wait to be read; what comes when nobody reads any more is let go.
@@ -127,7 +130,58 @@ impl Node {
         node
     }
 
+    /// Starts a node with these variables, and does not wait for it: see [`Node::ready`].
+    #[must_use]
+    pub fn launched(folder: &Path, port: u16, variables: &[(&str, String)]) -> Self {
+        Self::spawn(folder, port, &[], secrets::levels(), variables).0
+    }
+
+    /// Waits until `/readyz` says that it is ready.
+    ///
+    /// # Panics
+    /// When that takes too long.
+    pub async fn ready(&self) {
+        let begun = Instant::now();
+        while !reqwest::get(format!("{}/readyz", self.url())).await.is_ok_and(|answer| answer.status().is_success())
+        {
+            assert!(begun.elapsed() < READY_WITHIN, "the node is not ready: {}", self.log());
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+
+    /// Waits until it ends by itself, and returns its exit code.
+    ///
+    /// # Panics
+    /// When that takes too long.
+    pub async fn ended(&mut self) -> Option<i32> {
+        let begun = Instant::now();
+        loop {
+            if let Some(status) = self.child.try_wait().expect("a child can be waited for") {
+                return status.code();
+            }
+            assert!(begun.elapsed() < READY_WITHIN, "the node goes on: {}", self.log());
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+
     fn start(folder: &Path, port: u16, flags: &[&str], levels: Option<&str>) -> Self {
+        let (mut node, told) = Self::spawn(folder, port, flags, levels, &[]);
+        while !node.said.iter().any(|line| line.starts_with("listening on http")) {
+            match told.recv_timeout(STARTS_WITHIN) {
+                Ok(line) => node.said.push(line),
+                Err(_) => panic!("the node did not start; it said {:#?}", node.said),
+            }
+        }
+        node
+    }
+
+    fn spawn(
+        folder: &Path,
+        port: u16,
+        flags: &[&str],
+        levels: Option<&str>,
+        variables: &[(&str, String)],
+    ) -> (Self, mpsc::Receiver<String>) {
         let mut child = Command::new(program())
             .arg("serve")
             .args(["--data-dir", &folder.display().to_string()])
@@ -136,6 +190,7 @@ impl Node {
             .args(["--rate-limits", "off"].into_iter().filter(|_| !flags.contains(&"--rate-limits")))
             .args(flags)
             .envs(levels.map(|levels| (secrets::LEVELS_VARIABLE, levels)))
+            .envs(variables.iter().cloned())
             .stderr(Stdio::piped())
             .spawn()
             .expect("the program starts");
@@ -159,14 +214,7 @@ impl Node {
                 let _ = tell.try_send(line);
             }
         });
-        let mut lines = Vec::new();
-        while !lines.iter().any(|line: &String| line.starts_with("listening on http")) {
-            match told.recv_timeout(STARTS_WITHIN) {
-                Ok(line) => lines.push(line),
-                Err(_) => panic!("the node did not start; it said {lines:#?}"),
-            }
-        }
-        Self { child, port, folder: folder.to_owned(), said: lines, log, owned: None }
+        (Self { child, port, folder: folder.to_owned(), said: Vec::new(), log, owned: None }, told)
     }
 
     /// Where it is.

@@ -94,6 +94,13 @@ pub struct Server {
     also: Option<Ipv4Addr>,
 }
 
+/// A folder that the server's user can enter, who is another than this one when this is root.
+fn open_folder() -> TempDir {
+    let folder = TempDir::with_prefix("hubbub-postgres-").expect("a temporary folder");
+    std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o755)).expect("our own folder");
+    folder
+}
+
 impl Server {
     /// Starts a fresh one, on a port that no other test takes while it is down.
     ///
@@ -110,10 +117,45 @@ impl Server {
     /// As [`Server::start`].
     #[must_use]
     pub fn start_also_at(also: Option<Ipv4Addr>) -> Self {
-        let folder = TempDir::with_prefix("hubbub-postgres-").expect("a temporary folder");
-        // The server's user is another than this one when this is root.
-        let open = PermissionsExt::from_mode(0o755);
-        std::fs::set_permissions(folder.path(), open).expect("our own folder");
+        Self::start_in(open_folder(), also)
+    }
+
+    /// Starts an asynchronous standby of this server.
+    #[must_use]
+    pub fn standby(&self) -> Self {
+        let folder = open_folder();
+        script(&["copy", &folder.path().display().to_string(), &self.url]);
+        Self::start_in(folder, None)
+    }
+
+    /// Waits until `query` gives `wanted`.
+    ///
+    /// # Panics
+    /// When that takes too long.
+    pub fn wait_for(&self, query: &str, wanted: &str) {
+        let begun = Instant::now();
+        while self.sql(query) != wanted {
+            assert!(begun.elapsed() < OBEYS_WITHIN, "`{query}` does not give `{wanted}`");
+            self.sql("SELECT pg_sleep(0.02)");
+        }
+    }
+
+    /// Changes a setting of the running server.
+    pub fn set(&self, name: &str, value: &str) {
+        self.sql(&format!("ALTER SYSTEM SET {name} = '{value}'"));
+        self.sql("SELECT pg_reload_conf()");
+        self.wait_for(&format!("SHOW {name}"), value);
+    }
+
+    /// Lets this standby catch up with `primary`, and then receive nothing more.
+    pub fn fall_behind(&self, primary: &Self) {
+        let written = primary.sql("SELECT pg_current_wal_flush_lsn()");
+        self.wait_for(&format!("SELECT pg_last_wal_replay_lsn() >= '{written}'"), "t");
+        self.set("primary_conninfo", "");
+        self.wait_for("SELECT count(*) FROM pg_stat_wal_receiver", "0");
+    }
+
+    fn start_in(folder: TempDir, also: Option<Ipv4Addr>) -> Self {
         let url = script_with(&["start", &folder.path().display().to_string(), &free_port().to_string()], also);
         Self { folder, url, also }
     }
@@ -214,13 +256,7 @@ impl Server {
             std::fs::set_permissions(&to, PermissionsExt::from_mode(0o600)).expect("our own file");
             self.give(&to);
         }
-        self.sql("ALTER SYSTEM SET ssl = on");
-        self.sql("SELECT pg_reload_conf()");
-        let begun = Instant::now();
-        while self.sql("SHOW ssl") != "on" {
-            assert!(begun.elapsed() < OBEYS_WITHIN, "the server speaks no TLS");
-            self.sql("SELECT pg_sleep(0.02)");
-        }
+        self.set("ssl", "on");
     }
 
     /// Runs SQL on its first database; returns what it printed.

@@ -165,6 +165,7 @@ impl Task {
         if shards.is_empty() {
             return Ok(());
         }
+        self.store.check_continuity().await?;
         let stored = self.store.fences(&shards).await?;
         let asked = shards.iter().zip(stored).map(|(shard, (epoch, _))| {
             let fresh = self.placement.fresh_epoch(*shard, epoch);
@@ -251,6 +252,9 @@ impl Task {
             AppendOutcome::Committed => {
                 if let Some(fence) = self.fences.get_mut(&part.shard) {
                     fence.head = part.new_head();
+                }
+                if let Some(witness) = self.store.witness() {
+                    witness.committed(part.shard, part.new_head());
                 }
                 self.background.committed(part);
                 return true;

@@ -29,6 +29,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, metadata};
 use serde_json::{Map, Value, json};
 
+use super::retention::Retention;
 use super::shared::{
     Shared,
     changing::{CommunityChange, check_name_is_free},
@@ -75,6 +76,7 @@ pub(crate) fn rest_room_with(
         locked: room.locked,
         solved: room.solved,
         auto_archive_s: room.auto_archive_s,
+        retention_days: room.retention_days,
     }
 }
 
@@ -288,6 +290,9 @@ impl RoomManager {
             })
             .await?;
         self.shared.rooms.settings_changed(&after).await;
+        if after.retention_days != before.retention_days {
+            Retention::new(&self.shared).apply_soon(community).await;
+        }
         if after.private && !before.private {
             let members = old_members.into_iter().chain([caller.user]);
             self.shared

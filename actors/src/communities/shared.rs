@@ -176,6 +176,7 @@ pub(crate) fn rest_community_with(community: &metadata::Community, member_count:
         public: community.public,
         created_at: community.created_at,
         member_count,
+        retention_days: community.retention_days,
         permissions: None,
     }
 }

@@ -16,6 +16,7 @@ use hubbub_protocol::{
     ports::Placement,
     shard::ShardId,
 };
+use hubbub_storage::Store;
 use parking_lot::{Mutex, RwLock};
 use tokio::{
     sync::Notify,
@@ -28,6 +29,7 @@ use super::{
 };
 use crate::{
     badge_changes::BadgeChanges,
+    env::Env,
     peers::{
         Peers,
         wire::{Commits, GetCommits},
@@ -51,6 +53,7 @@ const ASK_BURST: u32 = 20;
 pub(super) struct Exchange {
     pub(super) table: RwLock<Table>,
     placement: Arc<dyn Placement>,
+    store: Arc<dyn Store>,
     peers: Peers,
     changes: Arc<BadgeChanges>,
     journal: Mutex<Journal>,
@@ -62,10 +65,11 @@ pub(super) struct Exchange {
 }
 
 impl Exchange {
-    pub(super) fn new(placement: Arc<dyn Placement>, peers: Peers, changes: Arc<BadgeChanges>) -> Self {
+    pub(super) fn new(env: &Env, peers: Peers, changes: Arc<BadgeChanges>) -> Self {
         Self {
             table: RwLock::default(),
-            placement,
+            placement: env.ports.placement.clone(),
+            store: env.store.clone(),
             peers,
             changes,
             journal: Mutex::new(Journal::new(rand::random())),
@@ -142,6 +146,9 @@ impl Exchange {
             let mut table = self.table.write();
             new.iter().for_each(|commit| table.commit(*commit));
             drop(table);
+            if let Some(witness) = self.store.witness() {
+                new.iter().for_each(|commit| witness.heard(self.shard_of(commit.room), commit.room, commit.head));
+            }
             self.changes.rooms(new.iter().map(|commit| commit.room));
         }
     }

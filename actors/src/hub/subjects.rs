@@ -2,7 +2,8 @@
 
 use super::Hub;
 use crate::communities::{
-    Communities, Conversations, ImportedPeople, Integrations, Members, Moderation, PersonalData, Roles, RoomManager,
+    Communities, Conversations, ImportedPeople, Integrations, Members, Moderation, PersonalData, Retention, Roles,
+    RoomManager,
 };
 
 impl Hub {
@@ -34,6 +35,12 @@ impl Hub {
     #[must_use]
     pub fn conversations(&self) -> Conversations {
         Conversations::new(&self.communities)
+    }
+
+    /// The removal of old messages.
+    #[must_use]
+    pub fn retention(&self) -> Retention {
+        Retention::new(&self.communities)
     }
 
     /// Bans, timeouts, raid mode, reports, automod and the audit log.

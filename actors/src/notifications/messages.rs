@@ -82,6 +82,8 @@ impl Batch<'_> {
                     self.withdraw(&about, (seq, seq), |_| true).await?;
                     self.mirror(&about, false).await?;
                 }
+                // Its notifications are deleted with its events.
+                _ if event.body.cut().is_some() => {}
                 EventBody::MessagesPurged { user, from, to } => {
                     self.withdraw(&about, (*from, *to), |one| user.is_none_or(|user| user == one.by)).await?;
                 }

@@ -16,13 +16,14 @@ use std::time::Duration;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{NodeId, RoomId},
-    peer::Class,
+    peer::{Class, Rejection, RequestError},
 };
+use hubbub_trace::{Span, SpanKind};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{
     queues::Queued,
-    wire::{RoomReplies, RoomRequests},
+    wire::{RoomReplies, RoomRequests, TracedRoomRequests},
 };
 use crate::{
     answer::{Answer, moving, unavailable},
@@ -108,12 +109,14 @@ async fn settle(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) {
             return;
         }
         let requests: Vec<RoomRequest> = batch.iter().map(|(request, _)| request.clone()).collect();
+        let is_traced = batch.iter().any(|(_, answer)| !answer.span.is_empty());
+        let spans = batch.iter().filter(|_| is_traced).map(|(_, answer)| answer.span.clone()).collect();
         let tried = if !is_given_back {
             Tried::NotTaken
         } else if !is_here {
-            send(rooms, room, owner, requests).await
+            send(rooms, room, owner, requests, spans).await
         } else if shared.shards.is_local(room) {
-            Tried::Replied(rooms.carry_out(room, requests).await)
+            Tried::Replied(rooms.carry_out(room, requests, spans).await)
         } else {
             Tried::NotTaken
         };
@@ -172,14 +175,29 @@ fn answer(
 /// Sends to the room's owner on another node. If ownership changes, the previous owner's reply is still on its way
 /// as long as the link is up. Requests that are safe to retry wait for it only briefly, and none wait once that
 /// node is down.
-async fn send(rooms: &Rooms, room: RoomId, owner: NodeId, requests: Vec<RoomRequest>) -> Tried {
+async fn send(rooms: &Rooms, room: RoomId, owner: NodeId, requests: Vec<RoomRequest>, spans: Vec<Span>) -> Tried {
     let (shared, env) = (rooms.shared(), &rooms.shared().deps.env);
     let (count, may_repeat) = (requests.len(), requests.iter().all(RoomRequest::may_repeat));
-    let Some(packed) = shared.peers.pack(&RoomRequests { room, requests }) else {
+    let plain = RoomRequests { room, requests };
+    let Some(packed) = shared.peers.pack(&plain) else {
         return Tried::Replied(vec![Err(too_large()); count]);
     };
     let stream = Class::Append.stream_for(room.raw());
-    let reply = shared.peers.bus().request(owner, stream, packed, REPLY_TIMEOUT);
+    let spans: Vec<Span> = spans.iter().map(|span| span.child("forward", SpanKind::Client)).collect();
+    spans.iter().for_each(|span| span.set_id("hubbub.owner", owner));
+    let parents: Vec<_> = spans.iter().map(Span::as_parent).collect();
+    let is_traced = parents.iter().any(Option::is_some);
+    let traced = is_traced.then(|| shared.peers.pack(&TracedRoomRequests { plain, parents })).flatten();
+    let request = |envelope| shared.peers.bus().request(owner, stream, envelope, REPLY_TIMEOUT);
+    let reply = async {
+        if let Some(traced) = traced {
+            match request(traced).await {
+                Err(RequestError::Rejected(Rejection::UnknownKind)) => {}
+                reply => return reply,
+            }
+        }
+        request(packed).await
+    };
     let moved = async {
         let mut map_changes = shared.shards.map_changes();
         while env.ownership_of(room).owner == owner {

@@ -7,6 +7,7 @@ use hubbub_protocol::{
     ids::NodeId,
     peer::{BoxFuture, Envelope, LinkState, PeerInbox, PeerMessage, Rejection, Stream},
 };
+use hubbub_trace::Span;
 use tokio::sync::oneshot;
 
 use super::{
@@ -17,7 +18,7 @@ use super::{
         GetHotRooms, GetMovedMarkers, GetNodeStatus, Head, HotRoomsReport, Mentioned, MentionsChanged,
         MetadataChanged, Missed, MovedMarkers, NodeStatus, OldTakeOver, OldTakeOverReply, People, PeopleElsewhere,
         PushToUsers, Recheck, Revoke, RoomOpened, RoomReplies, RoomRequests, SignOut, Spread, Subscribe,
-        Subscribed, TakeOver, TakeOverReply, Typing, Unsubscribe, UserReports, ViaHome,
+        Subscribed, TakeOver, TakeOverReply, TracedRoomRequests, Typing, Unsubscribe, UserReports, ViaHome,
     },
 };
 use crate::{
@@ -76,13 +77,13 @@ impl HubInbox {
     }
 
     /// Carries out requests to a room, if this node orders it.
-    fn room_requests(&self, RoomRequests { room, requests }: RoomRequests) -> BoxFuture<Answer> {
+    fn room_requests(&self, RoomRequests { room, requests }: RoomRequests, spans: Vec<Span>) -> BoxFuture<Answer> {
         if !self.deps.rooms.is_local(room) {
             return ready(self.packed(&RoomReplies { replies: None }));
         }
         let inbox = self.clone();
         Box::pin(async move {
-            let replies = inbox.deps.rooms.carry_out(room, requests).await;
+            let replies = inbox.deps.rooms.carry_out(room, requests, spans).await;
             let replies = Some(replies.into_iter().map(RoomReply::to_send).collect());
             inbox.packed(&RoomReplies { replies })
         })
@@ -106,7 +107,13 @@ impl HubInbox {
     fn answer_request(&self, from: NodeId, envelope: &Envelope) -> Result<BoxFuture<Answer>, Rejection> {
         let inbox = self.clone();
         Ok(match envelope.kind {
-            RoomRequests::KIND => self.room_requests(envelope.open()?),
+            RoomRequests::KIND => self.room_requests(envelope.open()?, Vec::new()),
+            TracedRoomRequests::KIND => {
+                let TracedRoomRequests { plain, parents } = envelope.open()?;
+                let span =
+                    |parent: Option<_>| parent.map(|parent| Span::of_peer("room", parent)).unwrap_or_default();
+                self.room_requests(plain, parents.into_iter().map(span).collect())
+            }
             Subscribe::KIND => self.subscribe(from, envelope.open()?),
             MetadataChanged::KIND => {
                 self.deps.invalidator.forget(&envelope.open::<MetadataChanged>()?.metadata);

@@ -111,6 +111,10 @@ pub fn envelopes() -> Vec<Envelope> {
         packed(&Recheck { scope: Scope::Room(room), user: Some(user), has_left: false }),
         packed(&GetAudience { community: CommunityId::from_raw(2), who: Who::Viewers(room), without_sync: true }),
         packed(&BeganToRead { users: vec![user], markers: vec![(room, seq)] }),
+        packed(&TracedRoomRequests {
+            plain: RoomRequests { room, requests: Vec::new() },
+            parents: vec![None, Some(hubbub_trace::Parent { trace: [1; 16], span: [2; 8] })],
+        }),
     ]
 }
 
@@ -195,7 +199,7 @@ mod tests {
     #[test]
     fn numbers_are_given_once() {
         let numbers: Vec<u16> = KINDS.iter().map(|(number, _)| *number).collect();
-        assert_eq!(numbers, (100..140).collect::<Vec<_>>(), "{KINDS:?}");
+        assert_eq!(numbers, (100..141).collect::<Vec<_>>(), "{KINDS:?}");
     }
 
     #[test]

@@ -309,6 +309,12 @@ messages! {
         /// By room; the same for each of them.
         markers: Vec<(RoomId, Seq)>,
     }
+    /// [`RoomRequests`] of which some are traced. An earlier release rejects it, and is then sent the plain one.
+    140 TracedRoomRequests {
+        plain: RoomRequests,
+        /// For each request.
+        parents: Vec<Option<hubbub_trace::Parent>>,
+    }
 }
 
 /// The rooms in which permissions may have been lost, each with its threads.

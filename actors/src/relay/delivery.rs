@@ -60,6 +60,12 @@ impl Delivery {
         Event::decode(self.frame.payload()).ok()?.target()
     }
 
+    /// Whether retention has removed events after `cursor` with it.
+    pub(super) fn cuts_after(&self, cursor: Seq) -> bool {
+        let event = self.is(EventKind::MessagesPurged).then(|| Event::decode(&self.frame.payload_bytes()).ok());
+        event.flatten().and_then(|event| event.body.cut()).is_some_and(|to| to > cursor)
+    }
+
     /// Whether it deletes messages.
     pub(super) fn deletes(&self) -> bool {
         self.head.is_some_and(|head| head.kind.deletes())

@@ -1,5 +1,6 @@
 //! From the room's owner to the followers: events in order, without a hole.
 
+use hubbub_protocol::ids::Seq;
 use hubbub_protocol::{
     event::{EventKind, Head, Imported},
     frame::Format,
@@ -150,6 +151,13 @@ impl RelayState {
         self.healing = false;
         let more = match read {
             Ok(events) => {
+                if let Some(first) =
+                    events.first().filter(|first| self.head.is_some_and(|head| first.seq > head.next()))
+                {
+                    // Retention has removed the hole. Clients take the jump for a gap.
+                    self.head = Some(Seq(first.seq.0 - 1));
+                    self.ring.clear();
+                }
                 for event in &events {
                     if self.head.is_some_and(|head| event.seq == head.next()) {
                         self.fan_out(vec![Delivery::stored(event)]).await;

@@ -193,7 +193,7 @@ impl RelayState {
                 next = next.next();
             }
         }
-        (next == head.next()).then_some(past)
+        (next == head.next() && !past.iter().any(|event| event.cuts_after(after))).then_some(past)
     }
 
     pub(super) fn unfollow(&mut self, session: SessionId) {

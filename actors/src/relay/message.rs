@@ -10,6 +10,7 @@ use hubbub_protocol::{
     push::Subscribed,
 };
 use hubbub_storage::{NewestMessage, StoreError, StoredEvent, metadata::Room};
+use hubbub_trace::Span;
 use ractor::RpcReplyPort;
 use tokio::sync::oneshot;
 
@@ -73,6 +74,8 @@ pub enum RelayMessage {
     Subscribed { head: Seq },
     /// Events that are on disk, in order.
     Deliver(Vec<Delivery>),
+    /// Spans that last until the events before this message have been fanned out.
+    EndSpans(Vec<Span>),
     /// The newest events were read by way of the cache, or the cache did not help.
     RingFilled(Option<Vec<(Seq, Bytes)>>),
     /// Events read from the log to fill a hole.

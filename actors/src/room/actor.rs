@@ -37,6 +37,7 @@ use hubbub_protocol::{
     message::MessageState,
     time::Timestamp,
 };
+use hubbub_trace::Span;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::oneshot;
 
@@ -74,6 +75,8 @@ struct InFlight {
     /// Retries of the same post that arrived in the meantime.
     repeats: Vec<Answer<RoomReply>>,
     handed_in: Stamp,
+    /// Lasts until the event is on disk.
+    commit: Span,
 }
 
 /// The counts of followers on other nodes that were reported to subscriber nodes.

@@ -106,6 +106,8 @@ pub(super) fn file_effects(event: &Event) -> Vec<Effect> {
         EventBody::MessageDeleted { target, .. } => {
             FileEffect::DetachAll { room, by: None, from: target, to: target }
         }
+        // The uses of its files are deleted with its events.
+        _ if event.body.cut().is_some() => return Vec::new(),
         EventBody::MessagesPurged { user, from, to } => {
             FileEffect::DetachAll { room, by: user, from, to: to.min(seq) }
         }

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use hubbub_protocol::frame::Frame;
+use hubbub_protocol::{frame::Frame, op::Op};
+use hubbub_trace::{Span, SpanKind};
 use serde::Serialize;
 
 use crate::{answer::Answer, connection::Connection, room::RoomReply};
@@ -22,4 +23,21 @@ pub(super) fn room_answer_to(connection: Arc<dyn Connection>, id: u32) -> Answer
     Answer::to(move |reply: Result<RoomReply, _>| {
         connection.reply(reply.map_or_else(|refusal| Frame::refused(id, &refusal), |reply| reply.frame(id)));
     })
+}
+
+/// The span of a request that writes to a room or reads the store; the others are too many and too small to trace.
+pub(super) fn span_of(op: &Op) -> Span {
+    let name = match op {
+        Op::Send { .. } => "send",
+        Op::Edit { .. } => "edit",
+        Op::Delete { .. } => "delete",
+        Op::React { .. } => "react",
+        Op::Unreact { .. } => "unreact",
+        Op::Pin { .. } => "pin",
+        Op::Unpin { .. } => "unpin",
+        Op::History { .. } => "history",
+        Op::Search(_) => "search",
+        _ => return Span::default(),
+    };
+    Span::root(name, SpanKind::Server)
 }

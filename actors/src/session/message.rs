@@ -7,6 +7,7 @@ use hubbub_protocol::{
     op::Op,
     time::Timestamp,
 };
+use hubbub_trace::Span;
 use ractor::RpcReplyPort;
 use tokio::sync::oneshot;
 
@@ -17,7 +18,7 @@ use crate::{caller::Caller, connection::Connection};
 #[derive(Debug)]
 pub enum SessionMessage {
     /// The client asks.
-    Request { id: u32, op: Op },
+    Request { id: u32, op: Op, span: Span },
     /// The client is here.
     Attach { connection: Arc<dyn Connection>, caller: Caller, opening: Opening },
     /// The connection is gone.

@@ -8,6 +8,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::error::Refusal;
+use hubbub_trace::Span;
 use serde::Serialize;
 use tokio::sync::Semaphore;
 
@@ -39,12 +40,12 @@ impl Pages {
     ) where
         T: Serialize + Send + 'static,
     {
-        let turns = self.0.clone();
+        let (turns, span) = (self.0.clone(), Span::current());
         tokio::spawn(async move {
             // The semaphore is never closed.
             let _turn = turns.acquire().await;
             if connection.space_for_answer().await {
-                answer_to(connection, id).give(work.await);
+                span.scope(std::pin::pin!(async { answer_to(connection, id).give(work.await) })).await;
             }
         });
     }

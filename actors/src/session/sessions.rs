@@ -11,6 +11,7 @@ use hubbub_protocol::{
 
 use super::{
     Dependencies, SessionMessage,
+    answering::span_of,
     arrival::Arrival,
     identified::Identified,
     opening::{Opening, Resume},
@@ -45,8 +46,9 @@ pub struct SessionHandle {
 impl SessionHandle {
     /// Submits a request; the response arrives on the connection.
     pub fn request(&self, id: u32, op: Op) {
+        let span = span_of(&op);
         // A session that has just ended has closed its connection.
-        let _ = self.deps.registry.send(self.session, SessionMessage::Request { id, op });
+        let _ = self.deps.registry.send(self.session, SessionMessage::Request { id, op, span });
     }
 
     /// Reports that the connection is gone. The session waits for its client to reconnect.

@@ -91,7 +91,7 @@ impl ActorState for SessionState {
 
     async fn handle(&mut self, message: SessionMessage) {
         match message {
-            SessionMessage::Request { id, op } => self.request(id, op).await,
+            SessionMessage::Request { id, op, span } => span.scope(std::pin::pin!(self.request(id, op))).await,
             SessionMessage::Attach { connection, caller, opening } => {
                 self.attach(connection, caller, opening).await
             }

@@ -178,6 +178,7 @@ fn listed(room: &Room, permissions: Permissions, people: &[UserId]) -> Json {
         require_tag: room.require_tag,
         link_previews: room.link_previews,
         auto_archive_s: room.auto_archive_s,
+        retention_days: room.retention_days,
         people: people.to_vec(),
     })
 }

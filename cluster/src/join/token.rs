@@ -45,6 +45,12 @@ impl JoinToken {
         Self { pin, id: TokenId(u128::from_be_bytes(random())), secret: random() }
     }
 
+    /// The token that `secret` stands for in the cluster whose root is pinned by `pin`.
+    #[must_use]
+    pub const fn from_parts(pin: [u8; 32], id: TokenId, secret: [u8; 32]) -> Self {
+        Self { pin, id, secret }
+    }
+
     /// See [`pin_of`].
     #[must_use]
     pub const fn pin(&self) -> [u8; 32] {

@@ -137,12 +137,13 @@ impl Core {
     }
 }
 
-/// The socket addresses behind `addresses`, in their order. A name that is not known now is left out.
+/// The socket addresses behind `addresses`. Those that a node has stated itself come first, since DNS may still give
+/// those of its last start. A name that is not known now is left out.
 async fn resolve(addresses: &[String]) -> Vec<SocketAddr> {
-    let mut found = Vec::new();
-    for address in addresses {
+    let mut found: Vec<SocketAddr> = addresses.iter().filter_map(|address| address.parse().ok()).collect();
+    for address in addresses.iter().filter(|address| address.parse::<SocketAddr>().is_err()) {
         match tokio::time::timeout(RESOLVE_WITHIN, tokio::net::lookup_host(address)).await {
-            Ok(Ok(sockets)) => found.extend(sockets),
+            Ok(Ok(sockets)) => found.extend(sockets.filter(|socket| !found.contains(socket)).collect::<Vec<_>>()),
             Ok(Err(error)) => tracing::debug!(%address, %error, "an address of a peer cannot be looked up"),
             Err(_) => tracing::debug!(%address, "looking up an address of a peer takes too long"),
         }

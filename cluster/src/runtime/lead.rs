@@ -24,6 +24,8 @@ use crate::{
 
 /// Longest time between two plans; a change of the map is followed by one at once.
 const PLAN_EVERY: Duration = Duration::from_secs(1);
+/// A new learner changes no majority, so the pause after it is shorter by this factor.
+const LEARNERS_PER_REST: u32 = 5;
 
 /// What the leader remembers, from its election until the next one.
 struct Leadership {
@@ -31,6 +33,8 @@ struct Leadership {
     balancer: Balancer,
     planned: Option<(u64, Instant)>,
     changed_voters: Option<Instant>,
+    /// The pause after the last change.
+    rest: Duration,
     changing: Option<JoinHandle<Result<(), ChangeError>>>,
     ticked: Instant,
 }
@@ -55,6 +59,7 @@ impl Core {
                 balancer: Balancer::default(),
                 planned: None,
                 changed_voters: None,
+                rest: self.timing.rest,
                 changing: None,
                 ticked: now,
             };
@@ -151,7 +156,7 @@ impl Core {
         let raft_status = self.raft.status();
         let candidates = self.candidates(&raft_status.matched, raft_status.last_index, now);
         let rested =
-            leadership.changed_voters.is_none_or(|at| now.saturating_duration_since(at) >= self.timing.rest);
+            leadership.changed_voters.is_none_or(|at| now.saturating_duration_since(at) >= leadership.rest);
         let (voters, learners) = (&raft_status.voters, &raft_status.learners);
         let change = match raft_status.next_voters {
             // Finishes a change that an earlier leader began, or one that timed out.
@@ -160,6 +165,8 @@ impl Core {
         };
         if let Some(change) = change {
             tracing::info!(?change, "changing who takes part in Raft");
+            let is_learner = matches!(change, Change::AddLearner { .. });
+            leadership.rest = if is_learner { self.timing.rest / LEARNERS_PER_REST } else { self.timing.rest };
             let raft = self.raft.clone();
             leadership.changing = Some(tokio::spawn(async move { raft.change(change).await }));
         }

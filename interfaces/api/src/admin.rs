@@ -14,6 +14,7 @@ pub mod nodes;
 pub mod people;
 pub mod search;
 pub mod security;
+pub mod storage;
 pub mod users;
 
 use axum::{Json, extract::State};
@@ -60,6 +61,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .merge(people::routes())
         .merge(search::routes())
         .merge(security::routes())
+        .merge(storage::routes())
         .merge(users::routes())
 }
 

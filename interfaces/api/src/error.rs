@@ -6,6 +6,7 @@ use axum::{
 };
 use hubbub_protocol::error::Refusal;
 use hubbub_storage::{StoreError, refusal::store_refusal};
+use hubbub_trace::Span;
 use serde::Serialize;
 use utoipa::openapi::{Content, OpenApi, Ref, RefOr};
 
@@ -55,7 +56,8 @@ impl From<StoreError> for ApiError {
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let Self { refusal, status } = self;
+        let Self { mut refusal, status } = self;
+        refusal.trace_id = Span::current().trace_id().map(Into::into);
         let retry_after_s = refusal.retry_after_ms.map(|ms| ms.div_ceil(1_000).max(1));
         let mut response = (status, axum::Json(ErrorBody { error: refusal })).into_response();
         let headers = response.headers_mut();

@@ -13,6 +13,7 @@ pub mod slowdown;
 use std::{
     any::Any,
     net::SocketAddr,
+    pin::pin,
     sync::{Arc, OnceLock},
     time::Duration,
 };
@@ -26,6 +27,7 @@ use axum::{
 use hubbub_app::{meters::routes::OTHER, state::App};
 use hubbub_base::limits::Decision;
 use hubbub_protocol::error::{ErrorCode, Refusal};
+use hubbub_trace::Span;
 use tracing::Instrument;
 
 use self::{audited::Audit, slowdown::WasSignedIn};
@@ -45,7 +47,8 @@ const NEVER_CANCELLED: [&str; 7] = [
     "/v1/admin/communities",
 ];
 /// Routes whose time depends on the size or number of files or messages, and the longest that they may take.
-const LONG_ROUTES: [&str; 9] = [
+const LONG_ROUTES: [&str; 10] = [
+    "/v1/admin/storage",
     "/v1/admin/security-log/verify",
     "/v1/admin/import/upload/content",
     "/v1/users/@me/erase",
@@ -59,6 +62,8 @@ const LONG_ROUTES: [&str; 9] = [
 const LONG_REQUEST_TIME_MAX: Duration = Duration::from_secs(6 * 3_600);
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
+const TRACE_ID: HeaderName = HeaderName::from_static("x-trace-id");
+const METHODS: [&str; 7] = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
 
 /// Lets an extractor pass the state of a rate limit on to the headers of the response.
 #[derive(Debug, Clone, Default)]
@@ -79,7 +84,23 @@ pub fn record_limit(parts: &Parts, decision: Option<Decision>) -> Result<(), Api
 }
 
 /// Wraps a request.
-pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> Response {
+pub async fn wrap(State(app): State<App>, request: Request, next: Next) -> Response {
+    let route = request.extensions().get::<MatchedPath>().map_or(OTHER, MatchedPath::as_str);
+    // Only the methods of our routes: a client can make up others.
+    let method = Some(request.method().as_str()).filter(|method| METHODS.contains(method)).unwrap_or("_OTHER");
+    let trace = Span::of_request(method, route, |name| request.headers().get(name)?.to_str().ok());
+    let mut response = trace.scope(pin!(answer(app, request, next))).await;
+    trace.set_number("http.response.status_code", response.status().as_u16().into());
+    if response.status().is_server_error() {
+        trace.fail(response.status().canonical_reason().unwrap_or_default());
+    }
+    if let Some(id) = trace.trace_id().and_then(|id| HeaderValue::try_from(id).ok()) {
+        response.headers_mut().insert(TRACE_ID, id);
+    }
+    response
+}
+
+async fn answer(app: App, mut request: Request, next: Next) -> Response {
     let id = format!("{:016x}", app.next_id());
     let slot = LimitSlot::default();
     request.extensions_mut().insert(slot.clone());
@@ -100,9 +121,11 @@ pub async fn wrap(State(app): State<App>, mut request: Request, next: Next) -> R
             && NEVER_CANCELLED.iter().any(|start| request.uri().path().starts_with(start));
     let is_long = path.as_ref().is_some_and(|path| LONG_ROUTES.contains(&path.as_str()));
     let within = if is_long { LONG_REQUEST_TIME_MAX } else { REQUEST_TIME_MAX };
-    let node = app.clone();
+    let (node, trace) = (app.clone(), Span::current());
     let work = tokio::time::timeout(within, async move {
-        let mut response = next.run(request).instrument(span).await;
+        let run = pin!(next.run(request).instrument(span));
+        // A task of its own is outside the request's scope.
+        let mut response = if must_finish { trace.scope(run).await } else { run.await };
         if audit.end(&node, response.status()).await {
             response.extensions_mut().insert(WasSignedIn);
         }

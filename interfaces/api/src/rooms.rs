@@ -1,6 +1,7 @@
 //! Rooms, and the members of rooms that have their own member list.
 
 pub mod overwrites;
+mod retention;
 pub mod threads;
 
 use std::{fmt, str::FromStr};
@@ -37,6 +38,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(explain))
         .routes(routes!(create_dm))
         .merge(overwrites::routes())
+        .merge(retention::routes())
         .merge(threads::routes())
 }
 

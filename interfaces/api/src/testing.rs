@@ -257,6 +257,8 @@ impl World {
             started: clock.now(),
             backups: Backups::of(&NodeConfig::default(), &std::env::temp_dir(), clock.now()),
             importing: Arc::default(),
+            rollback: None,
+            region: Arc::default(),
             proxies: Arc::default(),
             member: OnceLock::new(),
             search,

@@ -7,3 +7,4 @@ pub mod erasure;
 pub mod meters;
 pub mod node_status;
 pub mod state;
+pub mod usage;

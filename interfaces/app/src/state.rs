@@ -20,7 +20,10 @@ use hubbub_identity::{auth::Auth, mail::Mailer, oidc::Oidc};
 use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
 use hubbub_jobs::Runner;
 use hubbub_media::{files::Files, link_previews::LinkPreviews};
-use hubbub_operations::{backup, backup::status::Backups, cache, imports::UploadedExport, member::Member};
+use hubbub_operations::{
+    backup, backup::status::Backups, cache, continuity::Rollback, imports::UploadedExport, member::Member,
+    regions::RegionWatch,
+};
 use hubbub_protocol::{
     ids::TsidGenerator,
     ports::{Clock, Placement},
@@ -113,6 +116,10 @@ pub struct AppState {
     pub importing: Arc<Mutex<()>>,
     /// This node's cluster member, once it is participating in a cluster.
     pub member: OnceLock<Arc<Member>>,
+    /// The last time that the store went back in time, as of the start.
+    pub rollback: Option<Rollback>,
+    /// How far the other region is behind, if there is one.
+    pub region: Arc<RegionWatch>,
     /// Searches messages.
     pub search: Arc<SearchService>,
     /// Sends notifications to browsers.
@@ -123,7 +130,7 @@ pub struct AppState {
     pub webhooks: Arc<Webhooks>,
     /// The export that an operator uploads through the browser.
     pub uploaded_export: Arc<UploadedExport>,
-    /// Limits the searches for all that one user has written, each of which reads every log.
+    /// Limits the requests that read every log: for all that one user has written, and for what fills the disk.
     pub personal_data: Arc<Semaphore>,
     /// The actors.
     pub hub: Hub,

@@ -22,10 +22,12 @@ pub mod metrics;
 pub mod node_link;
 mod paging;
 pub mod people;
+pub mod region;
 pub mod room;
 pub mod search;
 pub mod security;
 pub mod serve;
+pub mod storage;
 pub mod store;
 pub mod target;
 pub mod token;
@@ -94,6 +96,9 @@ pub enum Command {
     Room(at::At<room::RoomCommand>),
     /// Check and finalize a cluster upgrade.
     Upgrade(at::At<cluster::UpgradeCommand>),
+    /// Show which of two regions is active, switch over, or make this region the standby.
+    #[command(after_help = region::EXAMPLES)]
+    Region(region::Region),
     /// Create, list and change accounts, on a running or a stopped node.
     #[command(after_help = examples::USER)]
     User(user::User),
@@ -106,6 +111,9 @@ pub enum Command {
     /// List, scan and remove uploaded files, on a running or a stopped node.
     #[command(after_help = file::EXAMPLES)]
     File(file::Files),
+    /// Show which communities, rooms and people fill the disk, on a running or a stopped node.
+    #[command(after_help = storage::EXAMPLES)]
+    Storage(storage::Storage),
     /// Show, retry and cancel background jobs, on a running or a stopped node.
     #[command(after_help = job::EXAMPLES)]
     Job(job::Jobs),
@@ -200,8 +208,10 @@ impl Cli {
             Command::Shard(command) => command.run(&self.data_dir).await,
             Command::Room(command) => command.run(&self.data_dir).await,
             Command::Upgrade(command) => command.run(&self.data_dir).await,
+            Command::Region(command) => Box::pin(command.run(&self.data_dir, &loaded().finish()?)).await,
             Command::User(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Community(command) => command.run(&self.data_dir, &loaded().finish()?).await,
+            Command::Storage(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Job(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::File(command) => command.run(&self.data_dir, &loaded().finish()?).await,
             Command::Token(command) => command.run(&self.data_dir, &loaded().finish()?).await,

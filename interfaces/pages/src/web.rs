@@ -15,6 +15,7 @@ mod client;
 mod first;
 mod headers;
 mod preview;
+mod waiting;
 
 use std::sync::Arc;
 
@@ -29,6 +30,7 @@ use axum::{
 pub(crate) use headers::allow_files_from;
 pub use headers::with_headers;
 use hubbub_app::state::App;
+pub use waiting::waiting_page;
 
 use self::{client::Client, first::FirstPage};
 

@@ -2,7 +2,7 @@
 //! types.
 //!
 //! `hubbub.toml` has one table per component. `HUBBUB__EDGE__HEARTBEAT=5s` sets `edge.heartbeat`, and so does
-//! `HUBBUB_EDGE_HEARTBEAT`. Every key is declared and validated in [`keys`].
+//! `HUBBUB_EDGE_HEARTBEAT`. With `_file` after its name, a key is read from a file. Every key is declared and validated in [`keys`].
 //!
 //! # Failure
 //!
@@ -87,7 +87,19 @@ impl PartialConfig {
         self
     }
 
-    fn apply(&mut self, RawValue { key: name, value, origin }: RawValue) {
+    fn apply(&mut self, given: RawValue) {
+        let is_key = |name: &str| known(name).is_some() || providers::is_key(name);
+        let given = match given.key.strip_suffix("_file") {
+            Some(name) if is_key(name) && !is_key(&given.key) => given::from_secret_file(name, &given),
+            _ => Ok(Some(given)),
+        };
+        match given {
+            Ok(given) => given.into_iter().for_each(|given| self.set(given)),
+            Err(problem) => self.problems.push(problem),
+        }
+    }
+
+    fn set(&mut self, RawValue { key: name, value, origin }: RawValue) {
         if let Some(path) = name.strip_prefix("oidc.") {
             match providers::set(&mut self.config.oidc, path, &value) {
                 Ok(()) => drop(self.provider_origins.insert(name, origin)),

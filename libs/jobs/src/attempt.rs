@@ -4,11 +4,12 @@
 //!
 //! If the node dies or the outcome cannot be stored, the lease runs out and the job is run again.
 
-use std::time::Duration;
+use std::{pin::pin, time::Duration};
 
 use futures_util::future::BoxFuture;
 use hubbub_protocol::ids::EntryId;
 use hubbub_storage::{ErrorChain, StoreError, jobs::Job};
+use hubbub_trace::{Span, SpanKind};
 use tokio::sync::oneshot;
 
 use crate::{
@@ -81,14 +82,21 @@ impl Jobs {
     ) -> Result<(), JobError> {
         self.0.running.lock().insert(job.id);
         let _running = Running(self, job.id);
+        let span = Span::root(queue.name, SpanKind::Consumer);
+        span.set_label("hubbub.job", queue.name);
+        span.set_number("hubbub.attempt", job.attempts.into());
+        let work = pin!(catch_panic(work));
         let outcome = tokio::select! {
-            outcome = catch_panic(work) => Some(outcome),
+            outcome = span.scope(work) => Some(outcome),
             () = interrupted => None,
             () = self.renew_lease(&job) => {
                 return Err(JobError::transient("the job was cancelled, or another node has taken it over"));
             }
         };
-        if let Err(error) = self.conclude(queue, job, outcome.as_ref()).await {
+        if matches!(outcome, Some(Err(_))) {
+            span.fail("failed");
+        }
+        if let Err(error) = span.scope(pin!(self.conclude(queue, job, outcome.as_ref()))).await {
             tracing::debug!(error = %ErrorChain(&error), "the outcome of a job `{}` is not stored", queue.name);
         }
         outcome.map_or(Ok(()), |outcome| outcome.map(drop))

@@ -25,6 +25,7 @@ use std::{
     sync::Arc,
 };
 
+use hubbub_protocol::ids::Seq;
 use hubbub_protocol::{ids::RoomId, shard::ShardId};
 use hubbub_storage::feed::Watermark;
 use tantivy::{IndexReader, IndexSettings, ReloadPolicy, Searcher, SegmentReader, tokenizer::TokenizerManager};
@@ -84,6 +85,8 @@ pub(crate) struct Batch {
     pub(crate) changes: Vec<(Key, Change)>,
     /// Rooms to remove entirely, including their entries in `changes`.
     pub(crate) deleted_rooms: BTreeSet<RoomId>,
+    /// Rooms whose messages up to a seq are removed.
+    pub(crate) cuts: BTreeSet<(RoomId, Seq)>,
     /// The shards' watermarks after these changes.
     pub(crate) watermarks: Watermarks,
 }

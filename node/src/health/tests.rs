@@ -53,11 +53,11 @@ fn starting() -> Arc<Readiness> {
 async fn a_node_that_starts_says_what_it_waits_for_and_one_that_stops_that_it_does() {
     let readiness = starting();
     assert_eq!(
-        readiness.findings().await.reasons,
+        readiness.findings(false).await.reasons,
         ["the node is starting: it opens its store, or upgrades it, as its log says"]
     );
     readiness.stop(Some(&Failure::Refused("nobody knows it".into())));
-    let reasons = readiness.findings().await.reasons;
+    let reasons = readiness.findings(false).await.reasons;
     assert_eq!((reasons.len(), reasons[0].as_str()), (2, "the node is stopping: nobody knows it"));
     let answer = metrics(State(readiness)).await;
     assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);
@@ -69,13 +69,17 @@ async fn what_hangs_is_told_within_a_second_and_asked_once() {
     let (tell, told) = watch::channel(None);
     *readiness.check.lock() = Some(told);
     let begun = std::time::Instant::now();
-    let (one, other) = tokio::join!(readiness.findings(), readiness.findings());
+    let (one, other) = tokio::join!(readiness.findings(false), readiness.findings(false));
     assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
     assert!(one.reasons[0].contains("has not answered"), "{one:?}");
     assert_eq!(one, other);
     assert_eq!(tell.receiver_count(), 1, "nobody has begun another look");
     readiness.last.lock().push("the server is read-only".to_owned());
-    assert_eq!(readiness.findings().await.reasons[1], "the server is read-only", "what was known before is told");
+    assert_eq!(
+        readiness.findings(false).await.reasons[1],
+        "the server is read-only",
+        "what was known before is told"
+    );
     tell.send_replace(Some(Findings::default()));
-    assert_eq!(readiness.findings().await.reasons.len(), 1, "it is over, and the next look finds nothing");
+    assert_eq!(readiness.findings(false).await.reasons.len(), 1, "it is over, and the next look finds nothing");
 }

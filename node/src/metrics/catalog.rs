@@ -155,6 +155,13 @@ catalog! {
         STORE_WAITS: Counter "hubbub_store_waits_total" ["pool"] up to POOLS, "times that all connections were at work when one was wanted; raise the pool's number when it rises all the time";
         STORE_WAITED: Counter "hubbub_store_waited_seconds_total" ["pool"] up to POOLS, "time waited for a connection";
     }
+    "Failover and regions" {
+        ROLLBACK_AT: Gauge "hubbub_store_rollback_timestamp_seconds", "when the store was last found to have gone back in time, in Unix time; 0 if never; see [failover](postgresql.md#failover)";
+        ROLLBACK_LOST: Gauge "hubbub_store_rollback_lost_events", "acknowledged events that are known to have been lost then";
+        REGION_STANDBY: Gauge "hubbub_region_standby_up", "1 when the other region's database answers as a standby; shown only with [two regions](regions.md)";
+        REGION_EVENTS: Gauge "hubbub_region_unreplicated_events", "events that a disaster would lose now; absent until the standby has answered once";
+        REGION_LAG: Gauge "hubbub_region_lag_seconds", "how far the standby is behind";
+    }
     "Backups" {
         BACKUP_LAST: Gauge "hubbub_backup_last_timestamp_seconds", "when the last backup of this installation was made, in Unix time; 0 before the first";
         BACKUP_BYTES: Gauge "hubbub_backup_last_bytes", "size of that backup";

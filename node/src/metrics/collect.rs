@@ -57,6 +57,7 @@ impl Parts {
         requests(&mut page, &self.edge.meters);
         routes(&mut page, &self.app.routes);
         pools(&mut page, &self.app);
+        continuity(&mut page, &self.app);
         backups(&mut page, &self.app);
         jobs(&mut page, &self.app.hub);
         files(&mut page, &self.app);
@@ -105,6 +106,20 @@ fn actors(page: &mut Page, hub: &Hub) {
         page.times(name::ACK_TOOK, &["append"], &meters.append);
         page.times(name::ACK_TOOK, &["fan_out"], &meters.fan_out);
         page.times(name::DELIVERY_TOOK, &[], &meters.delivery);
+    }
+}
+
+fn continuity(page: &mut Page, app: &App) {
+    page.count(
+        name::ROLLBACK_AT,
+        &[],
+        app.rollback.map_or(0, |rollback| rollback.at.ms_since(Timestamp(0)) / 1_000),
+    );
+    page.count(name::ROLLBACK_LOST, &[], app.rollback.map_or(0, |rollback| rollback.lost));
+    if let Some(lag) = app.region.lag() {
+        page.count(name::REGION_STANDBY, &[], u64::from(lag.is_standby));
+        lag.events.into_iter().for_each(|events| page.count(name::REGION_EVENTS, &[], events));
+        lag.seconds.into_iter().for_each(|seconds| page.count(name::REGION_LAG, &[], seconds));
     }
 }
 

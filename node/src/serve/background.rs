@@ -1,17 +1,14 @@
 //! Registers all background work of a serving node, and runs it. docs/jobs.md lists the kinds.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 use hubbub_app::{backup_runs, node_status, state::App};
-use hubbub_base::{config::urls, disk::Disk, limits::shared};
-use hubbub_operations::{startup::Startup, store_cluster};
+use hubbub_base::{disk::Disk, limits::shared};
+use hubbub_operations::startup::Startup;
 use hubbub_search_service::Indexing;
 use tokio::task::JoinHandle;
 
 use crate::{acme::Acme, edge::shared::Edge};
-
-/// How soon an idle node reconnects after its database restarts.
-const RECONNECT_EVERY: Duration = Duration::from_secs(2);
 
 /// Starts the work. The task ends soon after `edge` stops.
 pub(super) fn start(app: &App, edge: &Arc<Edge>, startup: &Startup, acme: Option<&Arc<Acme>>) -> JoinHandle<()> {
@@ -29,14 +26,6 @@ pub(super) fn start(app: &App, edge: &Arc<Edge>, startup: &Startup, acme: Option
     if app.hub.cache().status().configured {
         runner.repeat("share_rate_limits", app, |app| async move {
             Ok(shared::share_counts(&app.limits, &*app.clock).await)
-        });
-    }
-    if app.member.get().is_none() && app.settings.store != urls::EMBEDDED {
-        // `ensure_unused` finds a single node by its connections.
-        runner.repeat("keep_store_connection", app, |app| async move {
-            // Requests and `/readyz` report an unreachable store.
-            drop(store_cluster::of(app.store()).await);
-            Ok(RECONNECT_EVERY)
         });
     }
 

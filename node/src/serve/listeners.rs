@@ -68,6 +68,7 @@ impl Listeners {
         // Port 0 has been resolved to a real port by now.
         config.listen.public = public.local_addr().map_err(|error| Failure::Failed(error.to_string()))?;
         if let Ok(address) = admin.local_addr() {
+            config.listen.admin = address;
             tracing::info!("health and metrics on http://{address}");
         }
 
@@ -134,12 +135,14 @@ impl Listeners {
         let parts =
             Parts { app: app.clone(), edge: edge.clone(), limit: self.limit.clone(), started: self.started };
         let metrics = Metrics::new(parts).map_err(|error| Failure::Failed(error.to_string()))?;
-        self.readiness.set_started(app.clone(), metrics);
         if let Some(tls) = self.tls.as_ref().filter(|_| self.acme.is_none()) {
             tokio::spawn(tls.clone().watch(app.clock.clone(), edge.stopping.clone()));
         }
         self.operators.open(hubbub_api::over_socket(app).merge(health::router(&self.readiness)));
         self.clients.open(public_routes(app, edge, &self.readiness, hubbub_api::public(app)));
+        // Last, so that a node which says that it is ready also serves.
+        self.readiness.set_started(app.clone(), metrics);
+        tokio::spawn(self.readiness.clone().settle());
         announce(app, self.startup.config.listen.public, &edge.stopping, output::to_stderr).await
     }
 

@@ -1,9 +1,7 @@
-//! What stops a node: a signal, or its cluster, which has no place for it any more.
+//! The signals that stop a node.
 
-use std::{future::pending, sync::Arc};
+use std::future::pending;
 
-use hubbub_base::failure::Failure;
-use hubbub_operations::member::Member;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// The signals that a node handles.
@@ -32,21 +30,6 @@ impl Signals {
         tokio::select! {
             _ = terminate.recv() => {}
             _ = interrupt.recv() => {}
-        }
-    }
-}
-
-/// Returns when the node is told to stop, or cannot go on as the member that it is.
-pub(super) async fn until_stopped(signals: &mut Signals, member: Option<&Arc<Member>>) -> Result<(), Failure> {
-    let Some(member) = member else {
-        signals.stop().await;
-        return Ok(());
-    };
-    tokio::select! {
-        () = signals.stop() => Ok(()),
-        failure = member.ended() => {
-            tracing::error!("{failure}");
-            Err(failure)
         }
     }
 }

@@ -18,6 +18,7 @@ use hubbub_app::{
     state::Settings,
 };
 use hubbub_operations::startup::Startup;
+use hubbub_pages::web;
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use tokio::sync::SetOnce;
 use tower::ServiceExt;
@@ -89,7 +90,10 @@ impl StartupRouter {
     async fn wait(&self, request: Request) -> Response {
         match tokio::time::timeout(PATIENCE, self.open.wait()).await {
             Ok(routes) => routes.clone().oneshot(request).await.into_response(),
-            Err(_) => still_starting(&self.startup).into_response(),
+            Err(_) => {
+                let page = web::waiting_page(&request).filter(|_| self.startup.is_waiting());
+                page.unwrap_or_else(|| still_starting(&self.startup).into_response())
+            }
         }
     }
 }

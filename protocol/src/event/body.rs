@@ -95,7 +95,7 @@ bodies! {
         target: Seq,
         #[serde(default, skip_serializing_if = "Option::is_none")] reason: Option<String>,
     };
-    /// Many messages were deleted at once.
+    /// Many messages were deleted at once. Without `user` and from 0, retention has cut the log.
     MessagesPurged = 4, "messages.purged" {
         #[serde(default, skip_serializing_if = "Option::is_none")] user: Option<UserId>,
         from: Seq,
@@ -173,6 +173,21 @@ bodies! {
 }
 
 impl EventBody {
+    /// The event by which retention announces that all events up to `to` leave the log.
+    #[must_use]
+    pub const fn cut_at(to: Seq) -> Self {
+        Self::MessagesPurged { user: None, from: Seq(0), to }
+    }
+
+    /// The last seq that leaves the log, if this is [`EventBody::cut_at`].
+    #[must_use]
+    pub const fn cut(&self) -> Option<Seq> {
+        match self {
+            Self::MessagesPurged { user: None, from: Seq(0), to } => Some(*to),
+            _ => None,
+        }
+    }
+
     /// The message this changes, for kinds that change one.
     #[must_use]
     pub const fn target(&self) -> Option<Seq> {

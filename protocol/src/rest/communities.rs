@@ -31,6 +31,10 @@ pub struct Community {
     pub created_at: Timestamp,
     /// How many members it has.
     pub member_count: u64,
+    /// Days after which messages are removed, unless a room has its own; absent for never.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub retention_days: Option<u32>,
     /// The caller's permissions in it. Absent if there is no caller, and in the directory of open communities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>, nullable = false)]
@@ -67,6 +71,10 @@ pub struct UpdateCommunity {
     /// The id of a picture that the caller has uploaded; empty for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub avatar: Option<String>,
+    /// Days after which messages are removed, unless a room has its own; 0 or `null` for never.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::retention::nullable")]
+    #[schema(value_type = Option<u32>)]
+    pub retention_days: Option<Option<u32>>,
 }
 
 /// `PUT /v1/communities/{c}/owner`.

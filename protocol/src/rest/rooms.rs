@@ -73,6 +73,10 @@ pub struct UpdateRoom {
     /// Seconds without a message after which the room's threads are listed as archived, at most a year; 0 for never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auto_archive_s: Option<u32>,
+    /// Days after which its messages and those of its threads are removed; 0 for never, `null` for as in the community.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::retention::nullable")]
+    #[schema(value_type = Option<u32>)]
+    pub retention_days: Option<Option<u32>>,
 }
 
 /// `POST /v1/dms`.

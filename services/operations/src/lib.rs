@@ -2,9 +2,13 @@
 
 pub mod backup;
 pub mod cache;
+pub mod continuity;
+pub mod formation;
 pub mod imports;
 pub mod member;
 pub mod membership;
+pub mod records;
+pub mod regions;
 pub mod startup;
 pub mod store_cluster;
 pub mod store_upgrade;

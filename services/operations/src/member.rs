@@ -9,12 +9,14 @@
 mod certificate;
 mod life;
 pub mod quorum;
+pub mod settling;
 
 use std::{fmt, io::ErrorKind, sync::Arc};
 
 use hubbub_base::{
-    config::{ClusterSettings, peer_address::PeerListen},
+    config::{NodeConfig, peer_address::PeerListen},
     failure::Failure,
+    store::database_url,
 };
 use hubbub_cluster::{
     control::{Answer, Command, Refusal},
@@ -27,7 +29,7 @@ use hubbub_protocol::ports::Clock;
 use hubbub_storage::ErrorChain;
 use tokio::task::JoinHandle;
 
-use crate::membership::{FORMATS, FoundingFile, Membership};
+use crate::membership::{FORMATS, FoundingFile, Membership, address::behind_name};
 
 /// A member.
 pub struct Member {
@@ -64,13 +66,17 @@ impl Member {
     /// One sentence with the remedy: the port is taken, a file is damaged, or the cluster cannot be founded.
     pub async fn start(
         membership: Membership,
-        config: &ClusterSettings,
+        node_config: &NodeConfig,
         clock: Arc<dyn Clock>,
     ) -> Result<Self, Failure> {
         let failed = |error: &(dyn std::error::Error + 'static)| Failure::Failed(ErrorChain(error).to_string());
         let inbox = RuntimeInbox::new();
         let join_inbox = JoinInbox::over(inbox.clone());
-        let addresses = membership.advertised(config);
+        let config = &node_config.cluster;
+        let mut addresses = membership.advertised(config);
+        if let ([advertised], false, PeerListen::Auto) = (&*addresses, config.secret.0.is_empty(), config.listen) {
+            addresses.extend(behind_name(advertised, &database_url(&node_config.store)?.addresses()).await);
+        }
         let quic = QuicConfig {
             listen: config.listen.socket(&addresses),
             credentials: membership.credentials(),

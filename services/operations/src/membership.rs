@@ -1,4 +1,4 @@
-//! A node's membership of a cluster: written once by `init` or `join`, read by every `serve`.
+//! A node's membership of a cluster: written once when it founds or joins one, read by every `serve`.
 //!
 //! Everything is stored in `cluster/` in the data directory: `node.json` (the node's identity), `key.pem`,
 //! `certificate.pem`, `roots.pem`, `sealing.key` (only on a node that may vote), `founding.json` (only on a founder
@@ -15,6 +15,8 @@
 //! Every failure is a [`Failure`]: one sentence with its remedy.
 
 pub mod address;
+pub mod appearance;
+pub mod creating;
 mod directory_id;
 mod files;
 mod founding;
@@ -36,21 +38,18 @@ use hubbub_base::{
     store::location,
 };
 use hubbub_cluster::{
-    control::{NewMember, Role, VersionRange},
+    control::{NewMember, Role},
     identity::{ClusterId, Credentials, NodeKey, Trust},
     join::{SealingKey, cluster_id},
 };
 use hubbub_protocol::ids::NodeId;
 use rustls::pki_types::CertificateDer;
 
-pub use self::layout::directory;
+pub use self::layout::{FORMATS, directory};
 use self::{
     layout::{CERTIFICATE, FORM, KEY, NODE, NodeFile, PEM_CERTIFICATE, PEM_KEY, RAFT, ROOTS, SEALING},
     removed::{NOTE, over},
 };
-
-/// The inter-node format versions that this program supports.
-pub const FORMATS: VersionRange = VersionRange { min: 1, max: 1 };
 
 /// A node's membership, as stored in its data directory.
 #[derive(Debug)]
@@ -113,6 +112,7 @@ impl Membership {
             )));
         }
         removed::check(&directory, file.node)?;
+        files::keep_private(&directory, &[KEY, SEALING]);
         let number = |text: &str| u128::from_str_radix(text, 16).map_err(|_| damaged());
         let (cluster, data_dir) = (number(&file.cluster)?, number(&file.data_dir)?);
         DirectoryId { data_dir, inode: file.inode }.check(data.path())?;
@@ -246,74 +246,6 @@ pub fn needs_database(data: &Path, config: &StoreConfig, what: &str) -> Result<(
     )))
 }
 
-/// A membership about to be written.
-#[derive(Debug)]
-pub struct NewMembership<'a> {
-    /// The node's number.
-    pub node: NodeId,
-    /// The cluster's number.
-    pub cluster: u128,
-    /// The node's description of itself, and the role it may take.
-    pub about: &'a NewMember,
-    /// Its slots.
-    pub election_slot: u8,
-    /// See [`Membership::id_slot`].
-    pub id_slot: u16,
-    /// See [`Membership::shard_bits`].
-    pub shard_bits: u8,
-    /// Its certificate, DER.
-    pub certificate: &'a [u8],
-    /// The roots, DER.
-    pub roots: &'a [Vec<u8>],
-    /// Only for a node that may vote.
-    pub sealing: Option<&'a SealingKey>,
-    /// The members to contact first.
-    pub seeds: &'a [(NodeId, Vec<String>)],
-    /// Only for a founder.
-    pub founding: Option<&'a FoundingFile>,
-}
-
-impl NewMembership<'_> {
-    /// Writes the membership to `data`, which already holds the key; `node.json` last.
-    ///
-    /// # Errors
-    /// A file cannot be written.
-    pub fn write(&self, data: &DataDir, place: &DirectoryId) -> Result<(), Failure> {
-        let directory = directory(data.path());
-        let write = |name: &str, bytes: &[u8]| {
-            let path = directory.join(name);
-            files::write_private(&path, bytes).map_err(|error| files::write_failure(&path, &error))
-        };
-        write(CERTIFICATE, files::to_pem(PEM_CERTIFICATE, &[self.certificate]).as_bytes())?;
-        write(ROOTS, files::to_pem(PEM_CERTIFICATE, self.roots).as_bytes())?;
-        if let Some(sealing) = self.sealing {
-            write(SEALING, format!("{}\n", files::to_hex(&sealing.to_bytes())).as_bytes())?;
-        }
-        if let Some(founding) = self.founding {
-            founding.write(&directory)?;
-        }
-        let file = NodeFile {
-            form: FORM,
-            node: self.node,
-            cluster: format!("{:032x}", self.cluster),
-            name: self.about.name.clone(),
-            zone: self.about.zone.clone(),
-            region: self.about.region.clone(),
-            capacity: self.about.capacity,
-            role: self.about.role,
-            addresses: self.about.addresses.clone(),
-            election_slot: self.election_slot,
-            id_slot: self.id_slot,
-            shard_bits: self.shard_bits,
-            data_dir: format!("{:032x}", place.data_dir),
-            inode: place.inode,
-            seeds: self.seeds.to_vec(),
-        };
-        let text = serde_json::to_string_pretty(&file).map_err(|error| Failure::Failed(error.to_string()))?;
-        write(NODE, format!("{text}\n").as_bytes())
-    }
-}
-
 /// Checks that `data` does not belong to a member.
 ///
 /// # Errors
@@ -359,6 +291,21 @@ pub fn rejoin(data: &DataDir) -> Result<(NodeKey, DirectoryId), Failure> {
     Ok((key, place))
 }
 
+/// Deletes the membership in `data`, so that the node can join anew.
+///
+/// # Errors
+/// A file cannot be removed.
+pub fn forget(data: &DataDir) -> Result<(), Failure> {
+    let directory = directory(data.path());
+    // `node.json` first, so that no partial membership is left.
+    for removed in [hubbub_cluster::disk::remove(&directory.join(NODE)), std::fs::remove_dir_all(&directory)] {
+        if let Some(error) = removed.err().filter(|error| error.kind() != std::io::ErrorKind::NotFound) {
+            return Err(files::write_failure(&directory, &error));
+        }
+    }
+    Ok(())
+}
+
 impl Membership {
     /// Removes the founding file, so that the cluster is not founded again.
     ///
@@ -367,9 +314,7 @@ impl Membership {
     pub fn remove_founding(&self) -> Result<(), Failure> {
         FoundingFile::remove(&self.directory)
     }
-}
 
-impl Membership {
     /// Records that the cluster has removed this node, and returns the failure to exit with.
     pub fn end(&self) -> Failure {
         // Without the note the next start finds out from the first member that it reaches.

@@ -6,6 +6,7 @@ use std::{
 };
 
 use hubbub_base::{config::NodeConfig, net::Proxies};
+use parking_lot::Mutex;
 
 use crate::member::{Member, quorum::problem};
 
@@ -18,6 +19,7 @@ pub struct Startup {
     /// Identifies clients behind proxies.
     pub proxies: Arc<Proxies>,
     member: OnceLock<Arc<Member>>,
+    waiting: Mutex<Option<String>>,
 }
 
 impl std::fmt::Debug for Startup {
@@ -32,7 +34,7 @@ impl Startup {
     pub fn of(data_dir: &Path, config: &NodeConfig) -> Arc<Self> {
         let proxies = Proxies::of(&config.edge.trusted_proxies);
         let (data_dir, config) = (data_dir.to_owned(), config.clone());
-        Arc::new(Self { data_dir, config, proxies, member: OnceLock::new() })
+        Arc::new(Self { data_dir, config, proxies, member: OnceLock::new(), waiting: Mutex::default() })
     }
 
     /// Records that the node has started participating in its cluster, and may have to wait for it.
@@ -47,9 +49,27 @@ impl Startup {
         self.member.get()
     }
 
+    /// Records what the node waits for before it opens its store, and logs it if that is new; `None` ends the wait.
+    pub fn wait_for(&self, what: Option<String>) {
+        let mut waiting = self.waiting.lock();
+        if let Some(what) = what.as_ref().filter(|_| what != *waiting) {
+            tracing::warn!("waiting for {what}");
+        }
+        *waiting = what;
+    }
+
+    /// Whether it waits for its database, or to become a member.
+    #[must_use]
+    pub fn is_waiting(&self) -> bool {
+        self.waiting.lock().is_some()
+    }
+
     /// What it waits for.
     #[must_use]
     pub fn waits_for(&self) -> String {
+        if let Some(what) = &*self.waiting.lock() {
+            return format!("the node is starting, and waits for {what}");
+        }
         let Some(member) = self.member() else {
             return "the node is starting: it opens its store, or upgrades it, as its log says".to_owned();
         };

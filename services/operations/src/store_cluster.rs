@@ -8,7 +8,7 @@
 //!
 //! * The number is written once: if two clusters are founded on one store at the same time, one is refused.
 //! * A store changes cluster only through [`claim`] with the old cluster's id, typed by an operator who knows that
-//!   the old cluster is gone.
+//!   the old cluster is gone; or when a cluster that formed by itself is replaced ([`formation`](crate::formation)).
 //! * No cluster is founded on a store while a node is connected to it.
 //!
 //! # Failure
@@ -28,7 +28,7 @@ use hubbub_storage::{LogStore as _, PostgresConfig, PostgresStore, Store};
 use sha2::{Digest as _, Sha256};
 use tokio::time::Instant;
 
-use crate::membership::Membership;
+use crate::{membership::Membership, records};
 
 /// The key under which the number is stored.
 pub const NAME: &str = "cluster";
@@ -126,6 +126,7 @@ pub async fn claim(
     if let Some(now) = of(store).await?
         && Some(&cluster_id(now)) == instead_of
     {
+        store.delete_secret(records::DIRECTORY).await?;
         store.delete_secret(NAME).await?;
     }
     let stored = store.secret_or(NAME, &cluster.to_be_bytes()).await?;
@@ -161,8 +162,8 @@ pub async fn check(store: &dyn Store, url: &str, membership: Option<&Membership>
         (None, Some(_)) => no_cluster(url),
         (Some(owner), Some(Membership { node, cluster_id, .. })) => other(&display, &owner, *node, cluster_id),
         (Some(owner), None) => format!(
-            "{display} belongs to the cluster {owner}, and this node is no member of it: add it with `hubbub join`, or \
-             set `store.url` to a database of its own"
+            "{display} belongs to the cluster {owner}, and this node is no member of it: add it with `hubbub join` or \
+             the cluster's `cluster.secret`, or set `store.url` to a database of its own"
         ),
     };
     Err(Failure::Conflict(sentence))

@@ -54,6 +54,7 @@ use hubbub_protocol::{
     rest::{SearchAnswer, SearchQuestion, SuggestQuestion, Suggestions},
 };
 use hubbub_search::Searcher;
+use hubbub_trace::{Span, SpanKind};
 use parking_lot::RwLock;
 use tokio::sync::Semaphore;
 
@@ -159,7 +160,8 @@ impl SearchService {
     /// `bad_request` with the field and the position in it; `not_found` and `not_member` for a room or community,
     /// and `not_found` when search is off; `rate_limited`, `busy`, `unavailable`.
     pub async fn answer(&self, caller: Caller, asked: &SearchQuestion) -> Result<SearchAnswer, Refusal> {
-        self.in_turn(caller, self.find_messages(caller, asked)).await
+        let span = Span::current().child("search", SpanKind::Internal);
+        span.scope(std::pin::pin!(self.in_turn(caller, self.find_messages(caller, asked)))).await
     }
 
     /// Completions for a partly typed search.

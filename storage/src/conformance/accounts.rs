@@ -168,6 +168,12 @@ pub async fn nodes_that_start_together_end_with_one_secret(store: Arc<dyn Store>
     let other = store.secret_or("mail", b"").await.expect("a write");
     assert_eq!(other, b"");
 
+    let swap = async |before: Option<&[u8]>, after: &[u8]| store.swap_secret("turn", before, after).await;
+    assert!(!swap(Some(b"a"), b"b").await.expect("a write"), "there is none to replace");
+    assert!(swap(None, b"a").await.expect("a write"));
+    assert!(!swap(None, b"b").await.expect("a write") && !swap(Some(b"c"), b"b").await.expect("a write"));
+    assert!(swap(Some(b"a"), b"b").await.expect("a write"));
+    assert_eq!(store.secret("turn").await.expect("a read").as_deref(), Some(&b"b"[..]));
     assert!(store.delete_secret("signing").await.expect("a write"));
     assert!(!store.delete_secret("signing").await.expect("a write"));
     let fresh = store.secret_or("signing", b"new").await.expect("a write");

@@ -69,6 +69,22 @@ impl RoomLog {
         }
     }
 
+    /// Removes up to `limit` of the oldest events, none after `to`. Returns the seq up to which none is left.
+    pub(super) fn remove_oldest(&mut self, to: Seq, limit: usize) -> Seq {
+        let first = self.events.first_key_value().map_or(0, |(seq, _)| seq.0);
+        let until = to.min(Seq(first.saturating_add(limit.max(1) as u64 - 1)));
+        let later = self.about.range(..=until).flat_map(|(_, later)| later).filter_map(|seq| self.events.get(seq));
+        let later: Vec<Event> = later.filter_map(|stored| decode(stored).ok()).collect();
+        later.into_iter().for_each(|event| self.rewrite(&event.redacted()));
+        self.events.retain(|seq, _| *seq > until);
+        self.messages.retain(|seq| *seq > until);
+        self.about.retain(|seq, _| *seq > until);
+        self.purges.retain(|seq| *seq > until);
+        self.keys.retain(|_, seq| *seq > until);
+        self.keyed.retain(|seq, _| *seq > until);
+        until
+    }
+
     pub(super) fn rewrite(&mut self, event: &Event) {
         if let Some(stored) = self.events.get_mut(&event.seq) {
             stored.push = event.encode();

@@ -18,6 +18,15 @@ impl SecretStore for MemStore {
         Ok(())
     }
 
+    async fn swap_secret(&self, name: &str, before: Option<&[u8]>, after: &[u8]) -> Result<bool, StoreError> {
+        let secrets = &mut self.write("a secret").await?.metadata.secrets;
+        let is_unchanged = secrets.get(name).map(Vec::as_slice) == before;
+        if is_unchanged {
+            secrets.insert(name.to_owned(), after.to_vec());
+        }
+        Ok(is_unchanged)
+    }
+
     async fn secret(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
         Ok(self.read("a secret").await?.metadata.secrets.get(name).cloned())
     }

@@ -215,7 +215,7 @@ impl TransactionWork<Vec<AppendOutcome>> for Append {
         for deletion in self.deletions(|shard| held.contains(&shard)).filter_map(redaction::deletion) {
             let Some(find) = redaction::texts_to_redact::<PostgresStore>(&deletion) else { continue };
             let found = database::run(connection, &[find]).await?;
-            database::run(connection, &redaction::redact(&deletion, &found.rows)).await?;
+            database::run(connection, &redaction::redact(deletion.room, &found.rows)).await?;
         }
         for part in self.parts.iter().filter(|part| held.contains(&part.shard)) {
             database::run(connection, &batched(&part.effects)).await?;

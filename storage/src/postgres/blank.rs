@@ -19,7 +19,7 @@ const IS_USED: &str = "SELECT EXISTS (SELECT 1 FROM secret) OR EXISTS (SELECT 1 
 pub(crate) async fn blank(url: &PostgresUrl, schema: usize) -> Result<bool, StoreError> {
     let failed = |error: sqlx::Error| open_failed(url, &error);
     let steps = MIGRATIONS.get(..schema).unwrap_or(MIGRATIONS);
-    let mut session = Session::connect(&url.options, "restoring").await.map_err(failed)?;
+    let mut session = Session::connect(url.options(), "restoring").await.map_err(failed)?;
     let link = &mut session.connection;
     let found = version(link, url, MIGRATIONS.len()).await?;
     let is_older = (1..steps.len()).contains(&found);

@@ -22,7 +22,7 @@ use crate::{
     effect::Effect,
     error::StoreError,
     sql::{
-        Database, ListOf, WriteResult,
+        Database, ListOf, WriteResult, span,
         statement::{Statement, Value},
     },
 };
@@ -183,6 +183,8 @@ pub(super) async fn read_with_permit(
 impl Database for PostgresStore {
     type Row = PgRow;
 
+    const SIZE: &'static str = "SELECT pg_database_size(current_database())";
+
     const SKIP_LOCKED: &'static str = " FOR UPDATE SKIP LOCKED";
 
     const WRITTEN_SINCE: &'static str = "message WHERE sender = $1 AND ts >= $2 AND kind = 1";
@@ -220,6 +222,7 @@ impl Database for PostgresStore {
     }
 
     async fn read(&self, what: &'static str, statement: Statement) -> Result<Vec<PgRow>, StoreError> {
+        let _span = span("store.read", what);
         let read = read_with(&self.readers, || Statements(vec![statement.clone()])).await;
         Ok(read.map_err(read_failed(what))?.rows)
     }
@@ -229,6 +232,7 @@ impl Database for PostgresStore {
         what: &'static str,
         statements: Vec<Statement>,
     ) -> Result<WriteResult<PgRow>, StoreError> {
+        let _span = span("store.write", what);
         let written = match statements.len() {
             1 => self.writers.run(Statements(statements)).await,
             _ => self.writers.run(Transaction(Statements(statements))).await,

@@ -6,7 +6,10 @@ use std::io::ErrorKind;
 use sqlx::postgres::PgDatabaseError;
 
 use super::PostgresUrl;
-use crate::error::{Cause, StoreError};
+use crate::{
+    error::{Cause, StoreError},
+    witness::RolledBack,
+};
 
 /// The driver's message when a server declines TLS.
 const WITHOUT_TLS: &str = "server does not support TLS";
@@ -29,6 +32,12 @@ impl From<sqlx::Error> for WorkError {
 impl From<StoreError> for WorkError {
     fn from(error: StoreError) -> Self {
         Self::Refused(error)
+    }
+}
+
+impl From<RolledBack> for WorkError {
+    fn from(error: RolledBack) -> Self {
+        Self::Failed(error.into())
     }
 }
 
@@ -77,7 +86,7 @@ fn breaks_connection(error: &sqlx::Error) -> bool {
     }
 }
 
-fn is_transient(error: &sqlx::Error) -> bool {
+pub(super) fn is_transient(error: &sqlx::Error) -> bool {
     match error {
         sqlx::Error::Io(_) => true,
         sqlx::Error::Database(_) => {
@@ -90,7 +99,7 @@ fn is_transient(error: &sqlx::Error) -> bool {
 
 /// What is wrong with the database at `url`, and what to do.
 pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
-    let options = &url.options;
+    let options = url.options().first();
     let user = options.get_username();
     match (code(error), error) {
         ("28P01", _) => format!(

@@ -38,7 +38,7 @@ macro_rules! select_redacted {
     };
 }
 
-/// The seq of the room's first event at `$2` or later, as `start`, by bisection: seqs are dense from 1. Where times go
+/// The seq of the room's first event at `$2` or later, as `start`, by bisection: seqs are dense. Where times go
 /// back after one that was too late, it may be one before it.
 macro_rules! from_first_at {
     ($rest:literal) => {
@@ -46,7 +46,8 @@ macro_rules! from_first_at {
     };
     ($columns:literal, $rest:literal) => {
         concat!(
-            "WITH RECURSIVE bisect(low, high) AS (SELECT 1::bigint, coalesce((SELECT seq FROM message \
+            "WITH RECURSIVE bisect(low, high) AS (SELECT coalesce((SELECT seq FROM message \
+             WHERE room_id = $1 ORDER BY seq LIMIT 1), 1), coalesce((SELECT seq FROM message \
              WHERE room_id = $1 ORDER BY seq DESC LIMIT 1), 0) + 1 \
              UNION ALL SELECT CASE WHEN m.ts < $2 THEN m.seq + 1 ELSE low END, \
              CASE WHEN m.ts < $2 THEN high ELSE m.seq END FROM bisect CROSS JOIN LATERAL \
@@ -69,7 +70,7 @@ macro_rules! with_later {
              SELECT room_id, seq, shard_seq, kind::bigint, sender, ts, body, 1::bigint FROM message \
              WHERE room_id = $1 AND target IN (SELECT seq FROM page) AND seq > target UNION ALL \
              SELECT room_id, seq, shard_seq, kind::bigint, sender, ts, body, 1::bigint FROM message \
-             WHERE room_id = $1 AND kind = 4",
+             WHERE room_id = $1 AND kind = 4 AND target IS NULL",
             $more
         )
     };
@@ -86,7 +87,7 @@ const EDITS: &str = select_redacted!(
 /// Pins and unpins. Purges are left in, so that the partial index says the same.
 const MARKS: &str = select_redacted!("$1", "WHERE room_id = $1 AND kind IN (4, 7, 8) ORDER BY seq");
 const HEAD: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = $1 ORDER BY seq DESC LIMIT 1), 0)";
-const HEADS: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = wanted.value ORDER BY seq DESC LIMIT 1), 0) \
+pub(super) const HEADS: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = wanted.value ORDER BY seq DESC LIMIT 1), 0) \
                      FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted(value, at) ORDER BY wanted.at";
 const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
 /// `max` takes no UUID, so it compares their text. The upper half of a UUID's seventh byte is its version.

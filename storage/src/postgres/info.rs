@@ -1,7 +1,7 @@
 //! Reads settings, clock and schema version of the server: through the pool, or over one connection for a stopped node.
 
 use hubbub_protocol::time::Timestamp;
-use sqlx::{ConnectOptions, Connection, PgConnection, Row};
+use sqlx::{Connection, PgConnection, Row};
 
 use super::{
     PostgresStore, PostgresUrl, SCHEMA_VERSION,
@@ -53,7 +53,7 @@ impl PostgresStore {
     /// [`StoreError::Open`] with a sentence that names the remedy.
     pub async fn inspect(url: &PostgresUrl) -> Result<StoreInfo, StoreError> {
         let failed = |error: sqlx::Error| StoreError::Open(sentence(url, &error));
-        let options = url.options.clone().disable_statement_logging();
+        let options = url.options().without_logging();
         let mut session = Session::connect(&options, "doctor").await.map_err(failed)?;
         let info = read_info(&mut session.connection).await;
         // Only closed; an error changes nothing.

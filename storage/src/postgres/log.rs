@@ -7,6 +7,7 @@ use hubbub_protocol::{
     shard::ShardId,
     time::Timestamp,
 };
+use sqlx::PgConnection;
 
 use super::{
     PostgresStore,
@@ -17,8 +18,8 @@ use super::{
     failure::WorkError,
     history,
     info::ReadInfo,
-    pool::Pool,
-    read_failed, write_failed,
+    pool::{Pool, Work},
+    position, read_failed, write_failed,
 };
 use crate::{
     append::{AppendBatch, AppendOutcome},
@@ -26,7 +27,8 @@ use crate::{
     info::StoreInfo,
     log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, StoredEvent, Window},
     pool::PoolStatus,
-    sql::{Database, events::resolved, newest, statement::Statement, tally},
+    sql::{Database, events::resolved, newest, span, statement::Statement, tally},
+    witness::{Position, Witness},
 };
 
 fn append_failed(failure: WorkError) -> StoreError {
@@ -35,6 +37,16 @@ fn append_failed(failure: WorkError) -> StoreError {
         WorkError::Refused(error) => error.into(),
     };
     StoreError::Append(cause)
+}
+
+struct ReadPosition(Vec<RoomId>);
+
+impl Work<Position> for ReadPosition {
+    async fn run(self, connection: &mut PgConnection) -> Result<Position, WorkError> {
+        let position = position::read(connection, &self.0).await?;
+        // This discards the connection: the next one may reach the primary.
+        position.ok_or_else(|| WorkError::Failed("the database is read-only, as a standby is".into()))
+    }
 }
 
 #[async_trait]
@@ -63,6 +75,14 @@ impl LogStore for PostgresStore {
     fn pools(&self) -> Vec<PoolStatus> {
         let lanes = self.lanes.iter().map(Pool::status).reduce(PoolStatus::and);
         lanes.into_iter().chain([self.readers.status(), self.writers.status()]).collect()
+    }
+
+    fn witness(&self) -> Option<&Witness> {
+        Some(&self.witness)
+    }
+
+    async fn position(&self, rooms: &[RoomId]) -> Result<Position, StoreError> {
+        read_with(&self.readers, || ReadPosition(rooms.to_vec())).await.map_err(read_failed("fences"))
     }
 
     async fn close(&self) {
@@ -111,6 +131,7 @@ impl LogStore for PostgresStore {
     }
 
     async fn messages(&self, room: RoomId, window: Window, limit: usize) -> Result<MessagePage, StoreError> {
+        let _span = span("store.read", "messages");
         let read = |permit: Result<_, WorkError>| async move {
             let failed = read_failed("messages");
             let statement = history::page(room, window, limit);

@@ -2,17 +2,18 @@
 
 use std::{sync::Arc, time::Duration};
 
-use sqlx::{ConnectOptions, Connection, Executor as _, PgConnection, Row, postgres::PgConnectOptions};
+use sqlx::{Connection, Executor as _, PgConnection, Row};
 
 use super::{
     PostgresConfig, PostgresStore, PostgresUrl,
     failure::{open_failed, read_only},
+    hosts::Hosts,
     pool::{Pool, RETRY_CONNECT},
     session::Session,
     upgrade::migrate,
     version::{MIGRATIONS, SCHEMA_VERSION, version},
 };
-use crate::{error::StoreError, sql::redaction};
+use crate::{error::StoreError, sql::redaction, witness::Witness};
 
 /// The oldest server version with every feature we use, 14, in PostgreSQL's numeric format.
 const SERVER_MIN: i32 = 140_000;
@@ -31,7 +32,7 @@ impl PostgresStore {
     /// [`StoreError::Open`] with a message that gives the remedy: the database is unreachable, refuses access, is
     /// read-only, is out of connections, or has a newer version.
     pub async fn open(url: &PostgresUrl, config: PostgresConfig) -> Result<Self, StoreError> {
-        Self::open_with(url, config, url.options.clone().disable_statement_logging()).await
+        Self::open_with(url, config, url.options().without_logging()).await
     }
 
     /// The same, but leaves an earlier release's tables unchanged. In such a store only the secrets are usable.
@@ -39,7 +40,7 @@ impl PostgresStore {
     /// # Errors
     /// As [`PostgresStore::open`].
     pub async fn open_without_upgrade(url: &PostgresUrl, config: PostgresConfig) -> Result<Self, StoreError> {
-        let options = url.options.clone().disable_statement_logging();
+        let options = url.options().without_logging();
         let mut session = connect(url, &options).await?;
         let schema = version(&mut session.connection, url, SCHEMA_VERSION).await?;
         if schema == 0 {
@@ -59,13 +60,13 @@ impl PostgresStore {
     /// # Errors
     /// As [`PostgresStore::open`].
     pub async fn upgrade(url: &PostgresUrl) -> Result<(), StoreError> {
-        upgrade_with(url, &url.options.clone().disable_statement_logging()).await
+        upgrade_with(url, &url.options().without_logging()).await
     }
 
     pub(super) async fn open_with(
         url: &PostgresUrl,
         config: PostgresConfig,
-        options: PgConnectOptions,
+        options: Hosts,
     ) -> Result<Self, StoreError> {
         upgrade_with(url, &options).await?;
         let store = Self::with_pools(config, &options);
@@ -80,24 +81,27 @@ impl PostgresStore {
         Ok(connection)
     }
 
-    fn with_pools(config: PostgresConfig, options: &PgConnectOptions) -> Self {
-        let outage = Arc::default();
-        let pool = |name, max: usize, times| Pool::new(name, options.clone(), max.max(1), times, &outage);
-        let lanes = (0..config.lanes.max(1)).map(|_| pool("lanes", 1, (Duration::ZERO, TRUSTED_IDLE))).collect();
-        let readers = pool("readers", config.readers, (RETRY_CONNECT, TRUSTED_IDLE));
-        let writers = pool("writers", config.writers, (RETRY_CONNECT, Duration::ZERO));
-        Self { lanes, readers, writers, pages: Arc::default(), refused: Arc::default() }
+    fn with_pools(config: PostgresConfig, options: &Hosts) -> Self {
+        let (outage, witness) = (Arc::default(), Arc::<Witness>::default());
+        let pool = |name, max: usize, times, writes: bool| {
+            Pool::new(name, options.clone(), max.max(1), times, &outage, writes.then(|| witness.clone()))
+        };
+        let lane = |_| pool("lanes", 1, (Duration::ZERO, TRUSTED_IDLE), true);
+        let lanes = (0..config.lanes.max(1)).map(lane).collect();
+        let readers = pool("readers", config.readers, (RETRY_CONNECT, TRUSTED_IDLE), false);
+        let writers = pool("writers", config.writers, (RETRY_CONNECT, Duration::ZERO), true);
+        Self { lanes, readers, writers, pages: Arc::default(), refused: Arc::default(), witness }
     }
 }
 
 /// Connects, and checks that the server is suitable for a store.
-async fn connect(url: &PostgresUrl, options: &PgConnectOptions) -> Result<Session, StoreError> {
+async fn connect(url: &PostgresUrl, options: &Hosts) -> Result<Session, StoreError> {
     let mut session = Session::connect(options, "opening").await.map_err(|error| open_failed(url, &error))?;
     check(&mut session.connection, url).await?;
     Ok(session)
 }
 
-async fn upgrade_with(url: &PostgresUrl, options: &PgConnectOptions) -> Result<(), StoreError> {
+async fn upgrade_with(url: &PostgresUrl, options: &Hosts) -> Result<(), StoreError> {
     let mut session = connect(url, options).await?;
     // Boxed, since everything that opens a store would otherwise carry this large future.
     Box::pin(migrate(&mut session.connection, url, MIGRATIONS)).await?;

@@ -18,20 +18,24 @@ use std::{
 };
 
 use parking_lot::Mutex;
-use sqlx::{Connection, PgConnection, postgres::PgConnectOptions};
+use sqlx::{Connection, PgConnection};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::{
     failure::WorkError,
+    hosts::Hosts,
+    position,
     session::{Session, no_answer},
     watch,
 };
-use crate::pool::PoolStatus;
+use crate::{pool::PoolStatus, witness::Witness};
 
 /// Longest wait for a connection when all are in use.
 const WAIT_MAX: Duration = Duration::from_secs(10);
 /// How long an idle connection may take to answer a ping.
 const PING_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long the check of a new connection may take.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(4);
 /// Pause between connection attempts.
 const CONNECT_PAUSE: Duration = Duration::from_millis(100);
 /// How long to wait for sessions of lost connections to end, and how often to check.
@@ -75,12 +79,14 @@ impl Outage {
 struct Inner {
     name: &'static str,
     max: usize,
-    options: PgConnectOptions,
+    options: Hosts,
     /// How long to keep trying to connect while the server is unreachable.
     retry_connect: Duration,
     /// A connection that has been idle for longer is pinged before it is used.
     trusted_idle: Duration,
     outage: Arc<Outage>,
+    /// For a pool that writes.
+    witness: Option<Arc<Witness>>,
     permits: Arc<Semaphore>,
     idle: Mutex<Vec<Session>>,
     /// Names of sessions whose connection was lost; they may still be running on the server.
@@ -95,10 +101,11 @@ pub(super) struct Pool(Arc<Inner>);
 impl Pool {
     pub(super) fn new(
         name: &'static str,
-        options: PgConnectOptions,
+        options: Hosts,
         max: usize,
         (retry_connect, trusted_idle): (Duration, Duration),
         outage: &Arc<Outage>,
+        witness: Option<Arc<Witness>>,
     ) -> Self {
         let outage = outage.clone();
         let permits = Arc::new(Semaphore::new(max));
@@ -110,6 +117,7 @@ impl Pool {
             retry_connect,
             trusted_idle,
             outage,
+            witness,
             permits,
             idle,
             orphaned,
@@ -131,7 +139,7 @@ impl Pool {
     }
 
     /// The options used to open its connections.
-    pub(super) fn options(&self) -> &PgConnectOptions {
+    pub(super) fn options(&self) -> &Hosts {
         &self.0.options
     }
 
@@ -224,6 +232,7 @@ impl Inner {
     }
 
     async fn session(&self) -> Result<Session, WorkError> {
+        self.witness.as_deref().map_or(Ok(()), Witness::ensure_intact)?;
         loop {
             let Some(mut session) = self.idle.lock().pop() else { break };
             let asked = Instant::now();
@@ -254,6 +263,10 @@ impl Inner {
     async fn connect(&self) -> Result<Session, WorkError> {
         let mut session = Session::connect(&self.options, self.name).await?;
         self.end_orphaned(&mut session).await?;
+        if let Some(witness) = &self.witness {
+            let checked = tokio::time::timeout(CHECK_TIMEOUT, position::check(&mut session.connection, witness));
+            checked.await.map_err(|_| no_answer())??;
+        }
         self.counts.open.fetch_add(1, Ordering::Relaxed);
         Ok(session)
     }

@@ -2,8 +2,10 @@
 
 use std::time::{Duration, Instant};
 
-use sqlx::{Connection, PgConnection, Row, postgres::PgConnectOptions};
+use sqlx::{PgConnection, Row};
 use uuid::Uuid;
+
+use super::hosts::Hosts;
 
 /// Longest that the server works on one statement of ours, and waits for one lock.
 const STATEMENT_TIMEOUT: &str = "5s";
@@ -13,10 +15,8 @@ const IDLE_IN_TRANSACTION_TIMEOUT: &str = "10s";
 /// Seconds after which the server asks a quiet connection whether we are there, seconds until it asks again, and how
 /// often it does. So no connection is idle for long enough to be dropped by a firewall, and dead clients are noticed.
 const KEEPALIVE: [&str; 3] = ["30", "10", "3"];
-/// Prepared statements kept; there are about 80 different ones.
-const STATEMENTS_MAX: usize = 200;
 /// Longest that making a connection may take: who asks is answered within five seconds, whatever the server does.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
+pub(super) const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
 /// First key of the shared advisory lock by which a session shows which schema it uses: "hubb" in ASCII.
 pub(super) const STORE_LOCK: i32 = 0x6875_6262;
 
@@ -52,11 +52,10 @@ const END_OTHERS: &str = "WITH theirs AS MATERIALIZED (SELECT pid, application_n
 
 impl Session {
     /// Connects. `purpose` shows in the server's list of sessions.
-    pub(super) async fn connect(options: &PgConnectOptions, purpose: &str) -> Result<Self, sqlx::Error> {
-        let options = &options.clone().statement_cache_capacity(STATEMENTS_MAX);
+    pub(super) async fn connect(hosts: &Hosts, purpose: &str) -> Result<Self, sqlx::Error> {
         let name = format!("hubbub {purpose} {}", Uuid::new_v4().simple());
         let connecting = async {
-            let mut connection = PgConnection::connect_with(options).await?;
+            let mut connection = Box::pin(hosts.connect()).await?;
             let set_up = sqlx::query(SET_UP)
                 .bind(&name)
                 .bind(STATEMENT_TIMEOUT)

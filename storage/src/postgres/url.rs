@@ -4,26 +4,34 @@ use std::{fmt, str::FromStr};
 
 use sqlx::postgres::PgConnectOptions;
 
-/// Parameters that a URL may carry. Others are refused: a mistyped `sslmode` must not go unnoticed.
-const PARAMETERS: [&str; 5] = ["sslmode", "sslrootcert", "sslcert", "sslkey", "options"];
+use super::hosts::Hosts;
 
-/// The URL of a PostgreSQL database: `postgres://USER:PASSWORD@HOST:PORT/DATABASE?sslmode=…`.
+/// Parameters that a URL may carry. Others are refused: a mistyped `sslmode` must not go unnoticed.
+const PARAMETERS: [&str; 6] = ["sslmode", "sslrootcert", "sslcert", "sslkey", "options", TARGET];
+/// libpq's choice among several hosts. A store always needs the primary, so it changes nothing here.
+const TARGET: &str = "target_session_attrs";
+const TARGETS: [&str; 3] = ["read-write", "primary", "any"];
+/// Prepared statements kept by a connection; there are about 80 different ones.
+const STATEMENTS_MAX: usize = 200;
+
+/// The URL of a PostgreSQL database: `postgres://USER:PASSWORD@HOST:PORT/DATABASE?sslmode=…`, with commas between
+/// several hosts.
 #[derive(Clone)]
 pub struct PostgresUrl {
-    pub(super) options: PgConnectOptions,
+    hosts: Hosts,
 }
 
 impl PostgresUrl {
-    pub(crate) const fn options(&self) -> &PgConnectOptions {
-        &self.options
+    pub(crate) const fn options(&self) -> &Hosts {
+        &self.hosts
     }
 
-    /// Where the server is, as HOST:PORT; `None` for a socket of this machine.
+    /// Where the servers are, as HOST:PORT, except for sockets of this machine.
     #[must_use]
-    pub fn address(&self) -> Option<String> {
-        let host = self.options.get_host();
-        let is_socket = self.options.get_socket().is_some() || host.starts_with('/');
-        (!is_socket).then(|| format!("{host}:{}", self.options.get_port()))
+    pub fn addresses(&self) -> Vec<String> {
+        let is_socket =
+            |options: &&PgConnectOptions| options.get_socket().is_some() || options.get_host().starts_with('/');
+        self.hosts.all().iter().filter(|options| !is_socket(options)).map(address).collect()
     }
 
     /// Whether `text` means a PostgreSQL database.
@@ -43,9 +51,10 @@ impl FromStr for PostgresUrl {
         if !Self::is_meant(text) {
             return Err(format!("the store's URL is none of PostgreSQL's: {form}"));
         }
-        let query = text.split_once('?').map_or("", |(_, query)| query);
+        let (place, query) = text.split_once('?').unwrap_or((text, ""));
+        let mut passed_on = Vec::new();
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
-            let name = pair.split_once('=').map_or(pair, |(name, _)| name);
+            let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             if name.contains(['@', '/']) {
                 // It is the rest of a password.
                 return Err(format!("the store's URL cannot be read: {form}, with %3F for a ? in the password"));
@@ -54,18 +63,43 @@ impl FromStr for PostgresUrl {
                 let known = PARAMETERS.join(", ");
                 return Err(format!("the store's URL has the unknown parameter `{name}`: it may have {known}"));
             }
+            if name != TARGET {
+                passed_on.push(pair);
+            } else if !TARGETS.contains(&value) {
+                return Err(format!("a store needs the primary: set `{TARGET}` to read-write, or leave it out"));
+            }
         }
+        let (before, hosts, after) = split_hosts(place);
         // The driver's error may quote the URL.
-        let options = text.parse().map_err(|_| format!("the store's URL cannot be read: {form}"))?;
-        Ok(Self { options })
+        let unreadable = || format!("the store's URL cannot be read: {form}");
+        let of_host = |host: &str| {
+            let url = format!("{before}{host}{after}?{}", passed_on.join("&"));
+            let options = url.parse::<PgConnectOptions>().ok().filter(|_| !host.is_empty() || hosts.is_empty());
+            options.map(|options| options.statement_cache_capacity(STATEMENTS_MAX)).ok_or_else(unreadable)
+        };
+        let mut all = hosts.split(',').map(of_host);
+        let first = all.next().ok_or_else(unreadable)??;
+        Ok(Self { hosts: Hosts::new(first, all.collect::<Result<_, _>>()?) })
     }
+}
+
+/// Splits a URL without parameters into what precedes its hosts, the hosts, and what follows them.
+fn split_hosts(url: &str) -> (&str, &str, &str) {
+    let authority = url.find("://").map_or(0, |at| at + "://".len());
+    let end = url[authority..].find('/').map_or(url.len(), |at| authority + at);
+    let start = url[..end].rfind('@').map_or(authority, |at| at + 1);
+    (&url[..start], &url[start..end], &url[end..])
+}
+
+fn address(options: &PgConnectOptions) -> String {
+    format!("{}:{}", options.get_host(), options.get_port())
 }
 
 impl fmt::Display for PostgresUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let options = &self.options;
-        write!(f, "postgres://{}@{}:{}", options.get_username(), options.get_host(), options.get_port())?;
-        options.get_database().map_or(Ok(()), |database| write!(f, "/{database}"))
+        let (first, hosts) = (self.hosts.first(), self.hosts.all().iter().map(address).collect::<Vec<_>>());
+        write!(f, "postgres://{}@{}", first.get_username(), hosts.join(","))?;
+        first.get_database().map_or(Ok(()), |database| write!(f, "/{database}"))
     }
 }
 
@@ -85,13 +119,37 @@ mod tests {
         let url: PostgresUrl = text.parse().expect("a URL");
         assert_eq!(url.to_string(), "postgres://ada@db.example:6000/chat");
         assert_eq!(format!("{url:?}"), "PostgresUrl(postgres://ada@db.example:6000/chat)");
-        assert_eq!(url.address().as_deref(), Some("db.example:6000"));
+        assert_eq!(url.addresses(), ["db.example:6000"]);
+    }
+
+    #[test]
+    fn several_hosts_share_all_else() {
+        let text =
+            "postgresql://ada:a,b@one,two:6000,[::1]:7000/chat?target_session_attrs=read-write&sslmode=require";
+        let url: PostgresUrl = text.parse().expect("a URL");
+        assert_eq!(url.to_string(), "postgres://ada@one:5432,two:6000,[::1]:7000/chat");
+        assert_eq!(url.to_string().parse::<PostgresUrl>().expect("as shown").addresses(), url.addresses());
+        let requires_tls = |options: &PgConnectOptions| format!("{:?}", options.get_ssl_mode()) == "Require";
+        assert!(url.options().all().iter().all(requires_tls));
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn no_text_panics_or_shows_its_password(rest in "[a-c0-9:/@,?=&%é\\[\\]]{0,24}") {
+            let shown = match format!("postgres://ada:secret@{rest}").parse::<PostgresUrl>() {
+                Ok(url) => url.to_string(),
+                Err(refusal) => refusal,
+            };
+            proptest::prop_assert!(!shown.contains("secret"), "{}", shown);
+        }
     }
 
     #[test]
     fn what_is_no_url_is_refused_without_repeating_it() {
         for text in [
             "postgres://ada:secret@host:port/x",
+            "postgres://ada:secret@one,,two/x",
+            "postgres://ada:secret@one,two/x?target_session_attrs=standby",
             "mysql://ada:secret@host/x",
             "postgres://ada:secret@/x?password=secret",
             "postgres://ada:a?secret@host/x",

@@ -19,6 +19,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0010_credentials.sql"),
     include_str!("schema/0011_crowds.sql"),
     include_str!("schema/0012_jobs.sql"),
+    include_str!("schema/0013_retention.sql"),
 ];
 
 /// The schema this program writes.

@@ -8,10 +8,11 @@ use std::{
     time::{Duration, Instant},
 };
 
-use sqlx::{Connection as _, Row, postgres::PgConnectOptions};
+use sqlx::{Connection as _, Row};
 
 use super::{
     failure::WorkError,
+    hosts::Hosts,
     session::{Session, no_answer},
 };
 
@@ -75,7 +76,7 @@ pub(super) fn awaits_standby(error: &std::io::Error) -> bool {
 }
 
 /// Returns once it is clear that the current request of session `name` will not be answered in time.
-pub(super) async fn wait_until_lost(options: &PgConnectOptions, name: &str) -> LostReason {
+pub(super) async fn wait_until_lost(options: &Hosts, name: &str) -> LostReason {
     let begun = Instant::now();
     loop {
         tokio::time::sleep(CHECK_EVERY).await;
@@ -95,7 +96,7 @@ pub(super) async fn wait_until_lost(options: &PgConnectOptions, name: &str) -> L
 }
 
 /// Whether the session waits for the standby; `None` when it is idle or gone.
-async fn session_state(options: &PgConnectOptions, name: &str) -> Result<Option<bool>, sqlx::Error> {
+async fn session_state(options: &Hosts, name: &str) -> Result<Option<bool>, sqlx::Error> {
     let mut session = Session::connect(options, "watch").await?;
     let seen = sqlx::query(SEEN).bind(name).fetch_optional(&mut session.connection).await?;
     // Only closed; an error changes nothing.

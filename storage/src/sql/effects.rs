@@ -138,15 +138,17 @@ fn with_user(statement: Statement, user: &User) -> Statement {
 }
 
 fn put_community(community: &Community) -> Statement {
-    let sql = "INSERT INTO community (id, name, description, owner, public, member_permissions, created_at, avatar) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (id) DO UPDATE SET name = excluded.name, \
+    let sql = "INSERT INTO community (id, name, description, owner, public, member_permissions, created_at, avatar, \
+               retention_days) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) \
+               ON CONFLICT (id) DO UPDATE SET name = excluded.name, \
                description = excluded.description, owner = excluded.owner, public = excluded.public, \
                member_permissions = excluded.member_permissions, created_at = excluded.created_at, \
-               avatar = excluded.avatar";
+               avatar = excluded.avatar, retention_days = excluded.retention_days";
     let statement = Statement::of(sql).bind(community.id.to_sql()).bind(community.name.as_str());
     let statement = statement.bind(community.description.as_str()).bind(community.owner.to_sql());
     let permissions = community.member_permissions.0.cast_signed();
-    statement.bind(community.public).bind(permissions).bind(community.created_at.0).bind(&community.avatar)
+    let statement = statement.bind(community.public).bind(permissions).bind(community.created_at.0);
+    statement.bind(&community.avatar).bind(community.retention_days.map(i64::from))
 }
 
 fn delete_community(community: CommunityId) -> Vec<Statement> {
@@ -216,16 +218,16 @@ fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {
 fn put_room(room: &Room) -> Statement {
     let sql = "INSERT INTO room (id, community_id, kind, name, topic, private, parent_room, parent_seq, category, \
                position, slow_mode_s, archived, created_at, published, overwrites, tags, require_tag, locked, solved, \
-               auto_archive_s, link_previews) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21) \
-               ON CONFLICT (id) DO UPDATE SET \
+               auto_archive_s, link_previews, retention_days) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, \
+               $22) ON CONFLICT (id) DO UPDATE SET \
                community_id = excluded.community_id, kind = excluded.kind, name = excluded.name, \
                topic = excluded.topic, private = excluded.private, parent_room = excluded.parent_room, \
                parent_seq = excluded.parent_seq, category = excluded.category, position = excluded.position, \
                slow_mode_s = excluded.slow_mode_s, archived = excluded.archived, created_at = excluded.created_at, \
                published = excluded.published, tags = excluded.tags, require_tag = excluded.require_tag, \
                locked = excluded.locked, solved = excluded.solved, auto_archive_s = excluded.auto_archive_s, \
-               link_previews = excluded.link_previews";
+               link_previews = excluded.link_previews, retention_days = excluded.retention_days";
     let statement = Statement::of(sql).bind(room.id.to_sql()).bind(room.community.map(CommunityId::to_sql));
     let statement = statement.bind(room.kind.as_str()).bind(room.name.as_str()).bind(room.topic.as_str());
     let statement = statement.bind(room.private).bind(room.parent.map(|parent| parent.room.to_sql()));
@@ -234,7 +236,8 @@ fn put_room(room: &Room) -> Statement {
     let statement =
         statement.bind(room.created_at.0).bind(room.published).bind(&rows::overwrites_text(&room.overwrites));
     let statement = statement.bind(&rows::tags_text(&room.tags)).bind(room.require_tag).bind(room.locked);
-    statement.bind(room.solved).bind(room.auto_archive_s.map(i64::from)).bind(room.link_previews)
+    let statement = statement.bind(room.solved).bind(room.auto_archive_s.map(i64::from));
+    statement.bind(room.link_previews).bind(room.retention_days.map(i64::from))
 }
 
 fn put_invite(invite: &Invite) -> Statement {

@@ -6,7 +6,7 @@
 
 use hubbub_protocol::{
     event::{Event, EventBody},
-    ids::{Seq, UserId},
+    ids::{RoomId, Seq, UserId},
     message::MessageState,
 };
 
@@ -24,6 +24,8 @@ pub(crate) fn deletion(event: &NewEvent) -> Option<Event> {
 /// Selects the rows with text that `deletion` deletes, in order; `None` if the event deletes nothing.
 pub(crate) fn texts_to_redact<D: Database>(deletion: &Event) -> Option<Statement> {
     let (user, from, to) = match deletion.body {
+        // Its rows are deleted right afterwards, without holding up appends.
+        _ if deletion.body.cut().is_some() => return None,
         EventBody::MessageDeleted { target, .. } => (None, target, target),
         EventBody::MessagesPurged { user, from, to } => (user, from, to),
         _ => return None,
@@ -41,16 +43,16 @@ pub(crate) fn texts_to_redact<D: Database>(deletion: &Event) -> Option<Statement
     Some(statement.bind(deletion.seq.to_sql()).bind(user.map_or(0, UserId::to_sql)))
 }
 
-fn event_of(row: &impl Columns) -> Option<Event> {
+pub(super) fn event_of(row: &impl Columns) -> Option<Event> {
     Event::decode(row.bytes(1).get(1..)?).ok()
 }
 
 /// Overwrites these rows without their text.
-pub(crate) fn redact<Row: Columns>(deletion: &Event, rows: &[Row]) -> Vec<Statement> {
+pub(crate) fn redact<Row: Columns>(room: RoomId, rows: &[Row]) -> Vec<Statement> {
     let overwrite = |row: &Row| {
         let update = Statement::of("UPDATE message SET body = $1 WHERE room_id = $2 AND seq = $3");
         let update = update.bind(body_of(&event_of(row)?.redacted().encode()).as_slice());
-        Some(update.bind(deletion.room.to_sql()).bind(Seq::from_sql(row.number(0)).to_sql()))
+        Some(update.bind(room.to_sql()).bind(Seq::from_sql(row.number(0)).to_sql()))
     };
     rows.iter().filter_map(overwrite).collect()
 }
@@ -73,7 +75,7 @@ pub(crate) async fn redact_earlier_deletions<D: Database>(database: &D) -> Resul
                 && let Some(find) = texts_to_redact::<D>(&deletion)
             {
                 let rows = database.read("what was deleted", find).await?;
-                changes.extend(redact(&deletion, &rows));
+                changes.extend(redact(deletion.room, &rows));
                 changes.extend(forget_thread_name(&rows).iter().flat_map(effects::statements));
             }
             let forget = Statement::of("DELETE FROM to_empty WHERE room_id = $1 AND seq = $2");

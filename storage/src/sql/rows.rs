@@ -18,8 +18,7 @@ pub(crate) const USER: &str = "u.id, u.name, u.display, u.email, u.avatar, u.is_
 pub(crate) const SESSION: &str = "id, user_id, device, refresh_hash, previous_hash, previous_at, created_at, used_at, expires_at, ended_at, \
      address, is_token";
 /// Columns of a community, in the order of [`community`].
-pub(crate) const COMMUNITY: &str =
-    "c.id, c.name, c.description, c.owner, c.public, c.member_permissions, c.created_at, c.avatar";
+pub(crate) const COMMUNITY: &str = "c.id, c.name, c.description, c.owner, c.public, c.member_permissions, c.created_at, c.avatar, c.retention_days";
 /// Columns of a membership, in the order of [`member`].
 pub(crate) const MEMBER: &str = "m.community_id, m.user_id, m.extra_permissions, m.joined_at, m.timed_out_until, \
      m.invite, (SELECT string_agg(CAST(held.role_id AS text), ',') FROM member_role held \
@@ -32,9 +31,9 @@ pub(crate) const INVITE: &str = "code, community_id, made_by, max_uses, uses, ex
 /// Columns of a room, in the order of [`room`].
 pub(crate) const ROOM: &str = "r.id, r.community_id, r.kind, r.name, r.topic, r.private, r.parent_room, \
      r.parent_seq, r.category, r.position, r.slow_mode_s, r.archived, r.created_at, r.published, r.overwrites, \
-     r.tags, r.require_tag, r.locked, r.solved, r.auto_archive_s, r.link_previews";
+     r.tags, r.require_tag, r.locked, r.solved, r.auto_archive_s, r.link_previews, r.retention_days";
 /// The number of columns in [`ROOM`].
-pub(crate) const ROOM_COLUMNS: usize = 21;
+pub(crate) const ROOM_COLUMNS: usize = 22;
 
 pub(crate) fn user(row: &impl Columns, at: usize) -> User {
     User {
@@ -87,6 +86,7 @@ pub(crate) fn community(row: &impl Columns) -> Community {
         public: row.flag(4),
         member_permissions: Permissions(row.number(5).cast_unsigned()),
         avatar: row.maybe_text(7),
+        retention_days: row.maybe_number(8).map(small),
         created_at: Timestamp(row.number(6)),
     }
 }
@@ -166,6 +166,7 @@ pub(crate) fn room(row: &impl Columns) -> Room {
         solved: row.flag(18),
         auto_archive_s: row.maybe_number(19).map(small),
         link_previews: row.flag(20),
+        retention_days: row.maybe_number(21).map(small),
     }
 }
 

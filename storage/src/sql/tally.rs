@@ -1,6 +1,6 @@
 //! Counts the messages of a room, starting from the last stored count.
 //!
-//! The log is append-only, so a count up to a seq stays right, and appends need not update it. Deletions are few; they are
+//! A count up to a seq stays right until retention deletes it with the events, and appends need not update it. Deletions are few; they are
 //! counted separately and subtracted. A count is stored again once it covers [`SAVE_AFTER`] more events.
 //!
 //! # Invariants
@@ -59,7 +59,8 @@ pub(crate) async fn counts<D: Database + LogStore>(
             let page = database.messages(*room, Window::Newest, MessagePage::DATED_BY).await?;
             tally.last_ts = tally.last_ts.max(page.last_written_at());
         }
-        if tally.seq.0 - known.seq.0 >= SAVE_AFTER {
+        // After a purge the count is not used, and retention may be deleting what it has counted.
+        if !tally.purged && tally.seq.0 - known.seq.0 >= SAVE_AFTER {
             grown.push(save(*room, tally));
         }
         counts.push(match tally.purged {
@@ -90,7 +91,8 @@ async fn count_from<D: Database>(database: &D, room: RoomId, known: Tally) -> Re
          JOIN message t ON t.room_id = d.room_id AND t.seq = d.target AND t.kind = 1 \
          WHERE d.room_id = $1 AND d.kind = 3 AND d.seq > d.target), (SELECT m.body FROM message m \
          WHERE m.room_id = $1 AND m.kind = 1 AND {} ORDER BY m.seq DESC LIMIT 1), \
-         (SELECT count(*) FROM message AS p{} WHERE p.room_id = $1 AND p.kind IN (4, 7, 8) AND p.kind = 4) \
+         (SELECT count(*) FROM message AS p{} WHERE p.room_id = $1 AND p.kind IN (4, 7, 8) AND p.kind = 4 \
+         AND p.target IS NULL) \
          FROM message WHERE room_id = $1 AND seq > $2",
         D::by_index("message_deleted"),
         newest::not_deleted::<D>("m", "$1"),

@@ -24,6 +24,7 @@ use crate::{
         events::{body_of, refused, resolved},
         newest, redaction, tally,
     },
+    witness::{Position, Witness},
 };
 
 /// Rows per insert, largest first, so that only four statements are prepared whatever the batch size.
@@ -48,7 +49,7 @@ impl AsyncWork<Vec<AppendOutcome>> for Append {
         for deletion in events.iter().filter_map(|(_, event)| redaction::deletion(event)) {
             let Some(find) = redaction::texts_to_redact::<SqliteStore>(&deletion) else { continue };
             let found = database::run(connection, vec![find]).await?;
-            database::run(connection, redaction::redact(&deletion, &found.rows)).await?;
+            database::run(connection, redaction::redact(deletion.room, &found.rows)).await?;
         }
         for part in parts() {
             database::run(connection, SqliteStore::effects(&part.effects)).await?;
@@ -186,6 +187,20 @@ impl LogStore for SqliteStore {
 
     async fn probe_write(&self) -> Result<(), StoreError> {
         self.probe().await
+    }
+
+    fn witness(&self) -> Option<&Witness> {
+        Some(&self.witness)
+    }
+
+    async fn position(&self, _rooms: &[RoomId]) -> Result<Position, StoreError> {
+        let failed = read_failed("fences");
+        let mut connection = self.reader().await.map_err(&failed)?;
+        let rows = sqlx::query("SELECT shard_id, head FROM shard_fence").fetch_all(&mut *connection).await;
+        let rows = rows.map_err(&failed)?;
+        let shards = rows.iter().map(|row| (ShardId(row.get(0)), ShardSeq::from_sql(row.get(1)))).collect();
+        // No other node appends, so no room is ever asked for.
+        Ok(Position { shards, ..Position::default() })
     }
 
     async fn close(&self) {

@@ -90,6 +90,8 @@ impl AsyncWork<WriteResult<SqliteRow>> for Statements {
 impl Database for SqliteStore {
     type Row = SqliteRow;
 
+    const SIZE: &'static str = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size";
+
     const WRITTEN_SINCE: &'static str = "room_author WHERE sender = $1 AND week >= $2 / 604800000";
 
     fn list(parameter: usize, _of: ListOf) -> String {
@@ -118,6 +120,7 @@ impl Database for SqliteStore {
     }
 
     async fn read(&self, what: &'static str, statement: Statement) -> Result<Vec<SqliteRow>, StoreError> {
+        let _span = crate::sql::span("store.read", what);
         let failed = read_failed(what);
         let mut connection = self.reader().await.map_err(&failed)?;
         bound(statement).fetch_all(&mut *connection).await.map_err(&failed)
@@ -128,6 +131,7 @@ impl Database for SqliteStore {
         what: &'static str,
         statements: Vec<Statement>,
     ) -> Result<WriteResult<SqliteRow>, StoreError> {
+        let _span = crate::sql::span("store.write", what);
         SqliteStore::write(self, what, Statements(statements)).await
     }
 }

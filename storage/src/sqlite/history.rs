@@ -136,6 +136,7 @@ impl SqliteStore {
         window: Window,
         limit: usize,
     ) -> Result<MessagePage, StoreError> {
+        let _span = crate::sql::span("store.read", "messages");
         let failed = read_failed("messages");
         let mut connection = self.reader().await.map_err(&failed)?;
         let (before, from) = match window {
@@ -255,7 +256,7 @@ async fn any(
     Ok(row.get::<i64, _>(0) != 0)
 }
 
-/// The seq of the room's first event at `since` or later, by bisection: seqs are dense from 1. Where times go back after
+/// The seq of the room's first event at `since` or later, by bisection: seqs are dense. Where times go back after
 /// one that was too late, it may be one before it.
 async fn first_at(connection: &mut SqliteConnection, room: RoomId, since: Timestamp) -> Result<i64, sqlx::Error> {
     let row = sqlx::query("SELECT max(seq) FROM message WHERE room_id = ?").bind(room.to_sql());
@@ -264,8 +265,9 @@ async fn first_at(connection: &mut SqliteConnection, room: RoomId, since: Timest
     while low < high {
         let middle = low + (high - low) / 2;
         let row = sqlx::query("SELECT ts FROM message WHERE room_id = ? AND seq = ?");
-        let row = row.bind(room.to_sql()).bind(middle).fetch_one(&mut *connection).await?;
-        if row.get::<i64, _>(0) < since.0 { low = middle + 1 } else { high = middle }
+        let row = row.bind(room.to_sql()).bind(middle).fetch_optional(&mut *connection).await?;
+        // Retention has removed what is missing.
+        if row.is_none_or(|row| row.get::<i64, _>(0) < since.0) { low = middle + 1 } else { high = middle }
     }
     Ok(low)
 }
@@ -287,7 +289,8 @@ async fn fold(
     );
     let about = sqlx::query(about).bind(room.to_sql()).bind(seqs);
     let mut later = about.fetch_all(&mut *connection).await.map_err(&failed)?;
-    let purges = select!("INDEXED BY message_mark WHERE room_id = ? AND kind IN (4, 7, 8) AND kind = 4");
+    let purges =
+        select!("INDEXED BY message_mark WHERE room_id = ? AND kind IN (4, 7, 8) AND kind = 4 AND target IS NULL");
     later.extend(sqlx::query(purges).bind(room.to_sql()).fetch_all(&mut *connection).await.map_err(&failed)?);
     let later = later.iter().map(stored_event).collect::<Result<Vec<_>, _>>()?;
     events::apply_events(states, later)

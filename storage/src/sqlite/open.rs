@@ -89,6 +89,7 @@ impl SqliteStore {
             readers,
             checkpoints,
             failed: Arc::default(),
+            witness: Arc::default(),
         };
         redaction::redact_earlier_deletions(&store).await?;
         Ok(store)

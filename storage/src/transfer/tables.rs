@@ -102,6 +102,7 @@ pub(super) const TABLES: &[Table] = &[
             ("member_permissions", Number),
             ("created_at", Number),
             ("avatar", Text),
+            ("retention_days", Number),
         ],
     ),
     table(
@@ -141,6 +142,7 @@ pub(super) const TABLES: &[Table] = &[
             ("auto_archive_s", Number),
             ("active_at", Number),
             ("link_previews", Flag),
+            ("retention_days", Number),
         ],
     ),
     table("room_member", &[("room_id", Number), ("user_id", Number)]),

@@ -5,15 +5,21 @@
 
 #![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
 
-use std::{collections::BTreeMap, path::PathBuf, process::ExitCode, time::Duration};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+    process::ExitCode,
+    time::Duration,
+};
 
 use anyhow::Context as _;
 use clap::Parser;
 use hubbub_tests::chaos::{
+    against::{self, Step},
     measure::{Figure, kill::kill, planned, spread::spread},
     plan::{self, Kind},
     run::{Orders, run},
-    verdict::Verdict,
+    verdict::{Counts, Verdict},
 };
 
 /// Most findings that are printed; one fault can make thousands that are alike.
@@ -48,8 +54,11 @@ struct Arguments {
     #[arg(long, default_value_t = 20)]
     count: usize,
     /// The program under test.
-    #[arg(long, value_name = "PATH")]
-    hubbub: PathBuf,
+    #[arg(long, value_name = "PATH", required_unless_present = "against")]
+    hubbub: Option<PathBuf>,
+    /// Only talk at this address and check the history, while a script breaks things and names its steps on standard input.
+    #[arg(long, value_name = "URL")]
+    against: Option<String>,
     /// Put the nodes on loopback ports even where namespaces are permitted; nothing is cut then.
     #[arg(long)]
     loopback: bool,
@@ -107,9 +116,17 @@ async fn chaos(arguments: Arguments) -> anyhow::Result<ExitCode> {
         Some(folder) => folder.clone(),
         None => tempfile::Builder::new().prefix("hubbub-chaos-").tempdir()?.keep(),
     };
+    let is_kept = arguments.keep.is_some();
+    if let Some(url) = &arguments.against {
+        let (counts, steps, verdict) = against::run(url, seed, &folder, || println!("talking")).await?;
+        for Step { name, sends, longest_wait } in steps {
+            println!("{name}: {sends} sends, longest wait {} ms", longest_wait.as_millis());
+        }
+        return Ok(conclude(&counts, &verdict, seed, &folder, is_kept));
+    }
     let kinds = if arguments.only.is_empty() { Kind::ALL.to_vec() } else { arguments.only };
     let orders = Orders {
-        program: std::path::absolute(&arguments.hubbub).context("--hubbub")?,
+        program: std::path::absolute(arguments.hubbub.context("--hubbub")?).context("--hubbub")?,
         seed,
         length: Duration::from_secs_f64(arguments.minutes * 60.0),
         nodes: usize::from(arguments.nodes),
@@ -136,8 +153,13 @@ async fn chaos(arguments: Arguments) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
     let (counts, verdict) = run(&orders, |line| println!("{line}")).await?;
+    Ok(conclude(&counts, &verdict, seed, &folder, is_kept))
+}
+
+/// Prints the verdict, and removes the folder of a run that has passed.
+fn conclude(counts: &Counts, verdict: &Verdict, seed: u64, folder: &Path, is_kept: bool) -> ExitCode {
     println!("{counts}");
-    let code = match &verdict {
+    let code = match verdict {
         Verdict::Passed => {
             println!("passed");
             0
@@ -156,8 +178,8 @@ async fn chaos(arguments: Arguments) -> anyhow::Result<ExitCode> {
             3
         }
     };
-    if code == 0 && arguments.keep.is_none() {
-        let _ = std::fs::remove_dir_all(&folder);
+    if code == 0 && !is_kept {
+        let _ = std::fs::remove_dir_all(folder);
     }
-    Ok(ExitCode::from(code))
+    ExitCode::from(code)
 }

@@ -76,15 +76,15 @@ pub async fn every_node_serves_every_room(members: &Members, test_community: &Te
 /// # Errors
 /// When a node cannot tell a log, or tells another than the node before.
 pub async fn read_logs(
-    members: &Members,
+    urls: &[String],
     test_community: &TestCommunity,
     shared: &Shared,
 ) -> anyhow::Result<BTreeMap<RoomId, Seq>> {
     let mut heads = BTreeMap::new();
     for room in &test_community.rooms {
         let mut first: Option<Vec<Record>> = None;
-        for node in 0..members.len() {
-            let log = log(&test_community.owner_at(&members.url(node)), node, *room).await?;
+        for (node, url) in urls.iter().enumerate() {
+            let log = log(&test_community.owner_at(url), node, *room).await?;
             log.iter().for_each(|line| shared.recorder.note(line));
             let keys = |log: &[Record]| log.iter().map(|line| (line.seq, line.key.clone())).collect::<Vec<_>>();
             match &first {

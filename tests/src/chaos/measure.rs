@@ -80,7 +80,7 @@ impl Ground {
     /// Never: nobody panics with the list in hand.
     pub async fn complaints(&mut self) -> anyhow::Result<Vec<String>> {
         self.test_community.owner_anew(&self.members.url(0)).await?;
-        ending::read_logs(&self.members, &self.test_community, &self.shared).await?;
+        ending::read_logs(&self.members.urls(), &self.test_community, &self.shared).await?;
         let findings = history::check(&self.shared.recorder.read()?);
         let troubles = std::mem::take(&mut *self.shared.troubles.lock().expect("nobody panics with it in hand"));
         Ok(findings.iter().map(ToString::to_string).chain(troubles).collect())

@@ -186,6 +186,12 @@ impl Members {
         self.numbers[node]
     }
 
+    /// Where clients reach each node.
+    #[must_use]
+    pub fn urls(&self) -> Vec<String> {
+        (0..self.len()).map(|node| self.url(node)).collect()
+    }
+
     /// Where clients reach a node.
     #[must_use]
     pub fn url(&self, node: usize) -> String {

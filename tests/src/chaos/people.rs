@@ -22,7 +22,7 @@ use hubbub_protocol::{
     event::EventBody,
     ids::{MessageKey, RoomId, Seq},
     op::{Mode, Op, Page},
-    rest::Sent,
+    rest::{Sent, SignedIn},
 };
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use serde::Deserialize as _;
@@ -98,8 +98,24 @@ impl Person {
         let load_balancer =
             if moves { Some(LoadBalancer::before(nodes, node, health.clone()).await?) } else { None };
         let url = load_balancer.as_ref().map_or_else(|| members.url(node), LoadBalancer::url);
+        Self::at((&url, load_balancer), signed, test_community, shared, seed ^ (number as u64), over).await
+    }
+
+    /// Connects to `url`, follows every room, and talks until `over`.
+    ///
+    /// # Errors
+    /// What the node refused.
+    pub async fn at(
+        (url, load_balancer): (&str, Option<LoadBalancer>),
+        signed: SignedIn,
+        test_community: &TestCommunity,
+        shared: &Arc<Shared>,
+        seed: u64,
+        over: watch::Receiver<bool>,
+    ) -> anyhow::Result<Self> {
+        let name = signed.user.name.clone();
         let (client, updates) =
-            Client::connect(config(&url, signed)).await.with_context(|| format!("{name} cannot connect"))?;
+            Client::connect(config(url, signed)).await.with_context(|| format!("{name} cannot connect"))?;
         let seen = Seen::default();
         let follows = tokio::spawn(follow(name.clone(), updates, shared.clone(), seen.clone()));
         for room in &test_community.rooms {
@@ -112,7 +128,7 @@ impl Person {
             client: client.clone(),
             rooms: test_community.rooms.clone(),
             shared: shared.clone(),
-            random: StdRng::seed_from_u64(seed ^ (number as u64)),
+            random: StdRng::seed_from_u64(seed),
             load_balancer,
         };
         let talks = Some(tokio::spawn(talker.talk(over)));

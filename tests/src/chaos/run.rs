@@ -138,7 +138,7 @@ async fn end_of(
 ) -> anyhow::Result<()> {
     test_community.owner_anew(&members.url(0)).await.context("the owner cannot sign in at n0")?;
     ending::every_node_serves_every_room(members, test_community).await?;
-    let heads = ending::read_logs(members, test_community, shared).await?;
+    let heads = ending::read_logs(&members.urls(), test_community, shared).await?;
     ending::settle(people, &heads).await;
     Ok(())
 }

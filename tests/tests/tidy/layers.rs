@@ -31,19 +31,28 @@ const RULES: [(&str, Reach, &[&str]); 10] = [
 ];
 
 /// `(crate, the crates of ours that it may name)`. Those of tests and benches are free.
-const OURS: [(&str, &[&str]); 10] = [
+const OURS: [(&str, &[&str]); 11] = [
     ("hubbub-protocol", &[]),
-    ("hubbub-storage", &["hubbub-protocol"]),
-    ("hubbub-jobs", &["hubbub-protocol", "hubbub-storage"]),
-    ("hubbub-search", &["hubbub-protocol", "hubbub-storage"]),
+    ("hubbub-trace", &[]),
+    ("hubbub-storage", &["hubbub-protocol", "hubbub-trace"]),
+    ("hubbub-jobs", &["hubbub-protocol", "hubbub-trace", "hubbub-storage"]),
+    ("hubbub-search", &["hubbub-protocol", "hubbub-trace", "hubbub-storage"]),
     ("hubbub-files", &["hubbub-protocol"]),
     ("hubbub-cluster", &["hubbub-protocol"]),
-    ("hubbub-actors", &["hubbub-protocol", "hubbub-storage", "hubbub-jobs"]),
+    ("hubbub-actors", &["hubbub-protocol", "hubbub-trace", "hubbub-storage", "hubbub-jobs"]),
     ("hubbub-client", &["hubbub-protocol"]),
     ("hubbub-textfile", &[]),
     (
         "hubbub-archive",
-        &["hubbub-protocol", "hubbub-storage", "hubbub-jobs", "hubbub-actors", "hubbub-client", "hubbub-textfile"],
+        &[
+            "hubbub-protocol",
+            "hubbub-trace",
+            "hubbub-storage",
+            "hubbub-jobs",
+            "hubbub-actors",
+            "hubbub-client",
+            "hubbub-textfile",
+        ],
     ),
 ];
 

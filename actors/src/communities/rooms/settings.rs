@@ -6,7 +6,7 @@ use hubbub_protocol::{
     error::Refusal,
     limits::{FORUM_TAGS_MAX, POST_TAGS_MAX, TOPIC_CHARS_MAX},
     names,
-    rest::UpdateRoom,
+    rest::{UpdateRoom, checked_retention},
     room::RoomKind,
     text::optional_line,
 };
@@ -99,6 +99,11 @@ fn apply_to_threads(change: UpdateRoom, room: &mut Room) -> Result<(), Refusal> 
             change.link_previews.is_some() && (is_thread || room.community.is_none()),
             "rooms of communities",
         ),
+        (
+            "retention_days",
+            change.retention_days.is_some() && (is_thread || room.community.is_none()),
+            "rooms of communities",
+        ),
         ("locked", change.locked.is_some() && !is_thread, "threads"),
         ("solved", change.solved.is_some() && !is_thread, "threads"),
         (
@@ -120,6 +125,8 @@ fn apply_to_threads(change: UpdateRoom, room: &mut Room) -> Result<(), Refusal> 
     }
     room.require_tag = change.require_tag.unwrap_or(room.require_tag);
     room.link_previews = change.link_previews.unwrap_or(room.link_previews);
+    room.retention_days =
+        checked_retention("retention_days", change.retention_days.unwrap_or(room.retention_days))?;
     room.locked = change.locked.unwrap_or(room.locked);
     room.solved = change.solved.unwrap_or(room.solved);
     room.auto_archive_s = change.auto_archive_s.or(room.auto_archive_s);
@@ -147,7 +154,7 @@ pub(crate) fn check_post_tags(forum: &Room, tags: &[String], before: &[String]) 
 }
 
 /// What a request can change, by its names there.
-fn fields(room: &Room) -> [(&'static str, Value); 14] {
+fn fields(room: &Room) -> [(&'static str, Value); 15] {
     [
         ("name", room.name.clone().into()),
         ("topic", room.topic.clone().into()),
@@ -163,5 +170,6 @@ fn fields(room: &Room) -> [(&'static str, Value); 14] {
         ("link_previews", room.link_previews.into()),
         ("solved", room.solved.into()),
         ("auto_archive_s", room.auto_archive_s.into()),
+        ("retention_days", room.retention_days.into()),
     ]
 }

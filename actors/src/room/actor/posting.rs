@@ -19,6 +19,7 @@ use hubbub_protocol::{
     words,
 };
 use hubbub_storage::{Effect, NewestMessage};
+use hubbub_trace::{Span, SpanKind};
 
 use super::{InFlight, PendingReply, QueuedRequest, RoomState};
 use crate::{
@@ -134,7 +135,10 @@ impl RoomState {
             append.effects.extend(side_effects.to_store().chain(file_effects(&event)));
             let frame = Arc::new(Frame::event(&event));
             append.events.push((event.clone(), frame.clone()));
-            taken.push((InFlight { event, frame, reply, repeats: Vec::new(), handed_in }, side_effects));
+            let commit = child_span(&reply, "commit");
+            commit.set_id("hubbub.room", self.room);
+            commit.set_number("hubbub.seq", event.seq.0);
+            taken.push((InFlight { event, frame, reply, repeats: Vec::new(), handed_in, commit }, side_effects));
         }
         if appender.hand_in(Box::new(append)).is_err() {
             refuse_all(taken.into_iter().map(|(in_flight, _)| in_flight.reply));
@@ -161,10 +165,12 @@ impl RoomState {
     /// **Committed**: the oldest `events` in flight are on disk, since `at`.
     pub(super) fn committed(&mut self, events: usize, at: Stamp) {
         let mut deliveries = Vec::with_capacity(events);
-        let mut unanswered = Vec::with_capacity(events);
+        let (mut unanswered, mut fan_outs) = (Vec::with_capacity(events), Vec::new());
         let (before, mut newest, mut deletes) = (self.committed, NewestMessage::default(), false);
         for in_flight in self.in_flight.drain(..events.min(self.in_flight.len())) {
-            let InFlight { event, frame, reply, repeats, handed_in } = in_flight;
+            let InFlight { event, frame, reply, repeats, handed_in, commit } = in_flight;
+            drop(commit);
+            fan_outs.extend(Some(child_span(&reply, "fan_out")).filter(|span| !span.is_empty()));
             self.committed = event.seq;
             self.deps.env.meters.append.observe(handed_in, at);
             frame.set_since(at.raw());
@@ -180,6 +186,10 @@ impl RoomState {
         self.cost.committed(deliveries.len());
         self.deps.metadata_cache.heads.committed(Commit::new(self.room, (before, self.committed), newest, deletes));
         self.deliver(deliveries);
+        if let Some(relay) = self.relay.as_ref().filter(|_| !fan_outs.is_empty()) {
+            // A relay that has ended drops them, too.
+            let _ = relay.cast(RelayMessage::EndSpans(fan_outs));
+        }
         unanswered.into_iter().for_each(|event| self.answer(event));
         let meters = &self.deps.env.meters;
         meters.fan_out.observe_many(at, meters.stamp(), events as u64);
@@ -229,6 +239,10 @@ impl RoomState {
             None => answer.give(Ok(RoomReply::Sent { seq, ts, repeat: true })),
         }
     }
+}
+
+fn child_span(reply: &PendingReply, name: &'static str) -> Span {
+    reply.as_ref().map(|(answer, _)| answer.span.child(name, SpanKind::Internal)).unwrap_or_default()
 }
 
 fn refuse_all(replies: impl Iterator<Item = PendingReply>) {

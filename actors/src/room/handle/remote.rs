@@ -7,6 +7,7 @@ use hubbub_protocol::{
     error::Refusal,
     ids::{RoomId, UserId},
 };
+use hubbub_trace::Span;
 
 use super::{PendingRequest, RoomMessage, RoomReply, RoomRequest, Rooms, answered};
 use crate::answer::{Answer, Refused, busy, moving, unavailable};
@@ -18,13 +19,16 @@ impl Rooms {
         &self,
         room: RoomId,
         requests: Vec<RoomRequest>,
+        spans: Vec<Span>,
     ) -> Vec<Result<RoomReply, Refusal>> {
         let (mut judged, mut replies) = (Vec::with_capacity(requests.len()), Vec::with_capacity(requests.len()));
         let mut refused: HashMap<UserId, Refused> = HashMap::new();
+        let mut spans = spans.into_iter();
         for request in requests.into_iter().map(RoomRequest::decoded) {
             let author = request.author();
             let refused = author.map(|author| refused.entry(author).or_default().clone()).unwrap_or_default();
-            let (answer, reply) = Answer::awaited_by_queue(refused);
+            let (mut answer, reply) = Answer::awaited_by_queue(refused);
+            answer.span = spans.next().unwrap_or_default();
             replies.push(answered(reply));
             self.read_names_for(&request).await;
             // By the metadata of this node.

@@ -37,6 +37,7 @@ use hubbub_storage::{
     preferences::{PreferenceLimits, PreferenceStore, StoredPreferences},
     push::{PushStore, PushSubscription},
     read_state::ReadState,
+    retention::{Amount, FileUsage, RetentionStore},
     saved::{Saved, SavedStore},
     scheduled::{Scheduled, ScheduledStore},
     security_log::SecurityEntry,
@@ -89,8 +90,7 @@ part! {
     counts(&[RoomId]) -> Vec<(u64, Option<Timestamp>)>;
 }
 
-part! {
-    AccountStore {}
+part! { AccountStore {}
     written_by(ShardId, UserId, ShardSeq, ShardSeq, bool) -> Vec<StoredEvent>;
     rewrite_events(&[Event]) -> ();
     erase_reasons(UserId) -> ();
@@ -106,8 +106,7 @@ part! {
     replace_user(&User, &User) -> bool;
 }
 
-part! {
-    SessionStore {}
+part! { SessionStore {}
     create_session(&Session) -> ();
     sessions(&[DeviceId]) -> Vec<Session>;
     signed_in(&[DeviceId]) -> Vec<(DeviceId, UserId)>;
@@ -119,16 +118,22 @@ part! {
     end_sessions(UserId, Option<DeviceId>, bool, Timestamp) -> Vec<DeviceId>;
 }
 
-part! {
-    SecretStore {}
+part! { RetentionStore {}
+    remove_events(RoomId, Seq, usize) -> bool;
+    log_usage(ShardId, ShardSeq, ShardSeq) -> Vec<(RoomId, UserId, Amount)>;
+    file_usage() -> FileUsage;
+    size() -> u64;
+}
+
+part! { SecretStore {}
     secret_or(&str, &[u8]) -> Vec<u8>;
     put_secret(&str, &[u8]) -> ();
+    swap_secret(&str, Option<&[u8]>, &[u8]) -> bool;
     secret(&str) -> Option<Vec<u8>>;
     delete_secret(&str) -> bool;
 }
 
-part! {
-    CommunityStore {}
+part! { CommunityStore {}
     communities(&[CommunityId]) -> Vec<Community>;
     community_by_name(&str) -> Option<Community>;
     communities_of(UserId) -> Vec<Community>;
@@ -137,8 +142,7 @@ part! {
     open_communities(Option<CommunityId>, usize) -> Vec<Community>;
 }
 
-part! {
-    MemberStore {}
+part! { MemberStore {}
     member_grants(CommunityId, Option<UserId>, usize) -> Vec<(UserId, Grants)>;
     members_by_name(CommunityId, &str, usize) -> Vec<User>;
     accept_rules(CommunityId, UserId) -> ();
@@ -167,39 +171,34 @@ part! {
     published_rooms(Option<RoomId>, usize) -> Vec<Room>;
 }
 
-part! {
-    InviteStore {}
+part! { InviteStore {}
     invites_by_code(&[String]) -> Vec<Invite>;
     invites(CommunityId, Option<UserId>, Option<(Timestamp, &str)>, usize) -> Vec<Invite>;
     add_invite_uses(&str, u32, Timestamp) -> Option<Invite>;
     give_back_invite(&str) -> ();
 }
 
-part! {
-    ReadStateStore {}
+part! { ReadStateStore {}
     markers_of(&[UserId]) -> HashMap<(UserId, RoomId), Seq>;
     unread_mentions(&[(UserId, RoomId)]) -> HashMap<(UserId, RoomId), Vec<Seq>>;
     put_new_markers(&[(UserId, RoomId, Seq)]) -> ();
     read_states(&[UserId]) -> HashMap<UserId, ReadState>;
 }
 
-part! {
-    ResumeStore {}
+part! { ResumeStore {}
     put_resume_states(&[ResumeState]) -> ();
     resume_states(&[SessionId]) -> Vec<ResumeState>;
     prune_resume_states(Timestamp) -> u64;
 }
 
-part! {
-    ImportStore {}
+part! { ImportStore {}
     imported(CommunityId, ImportKind, &[String]) -> HashMap<String, (u64, Seq)>;
     imported_names(CommunityId, ImportKind, &[u64]) -> HashMap<u64, String>;
     all_imported(CommunityId, ImportKind) -> Vec<(String, u64)>;
     find_imported(&str) -> Vec<(RoomId, Seq)>;
 }
 
-part! {
-    NotificationStore {}
+part! { NotificationStore {}
     notification_levels(UserId, Timestamp, Option<RoomId>, usize) -> Vec<ChosenLevel>;
     levels_of(&[UserId], &[RoomId]) -> Vec<ChosenLevel>;
     pushed_levels(&[RoomId]) -> Vec<ChosenLevel>;
@@ -210,8 +209,7 @@ part! {
     put_notification_settings(UserId, &NotificationSettings, Timestamp) -> ();
 }
 
-part! {
-    ModerationStore {}
+part! { ModerationStore {}
     policies(&[CommunityId]) -> Vec<(CommunityId, Policy)>;
     sanctions_of_all(&[(CommunityId, UserId)]) -> Vec<Sanction>;
     sanctions(CommunityId, SanctionKind, Timestamp, Option<UserId>, usize) -> Vec<Sanction>;
@@ -223,8 +221,7 @@ part! {
     messages_by(RoomId, UserId, Seq, Seq) -> Vec<(Seq, Timestamp)>;
 }
 
-part! {
-    BlockStore {}
+part! { BlockStore {}
     set_block(UserId, UserId, bool) -> ();
     blocked_by(UserId, Option<UserId>, usize) -> Vec<UserId>;
     all_blockers(UserId, usize) -> Vec<UserId>;
@@ -232,15 +229,13 @@ part! {
     has_block(RoomId) -> bool;
 }
 
-part! {
-    EffectStore {}
+part! { EffectStore {}
     apply(&[Effect]) -> ();
 }
 
 impl BackupSource for EndlessStore {}
 
-part! {
-    PreferenceStore {}
+part! { PreferenceStore {}
     room_preferences(UserId, Option<RoomId>, usize) -> Vec<RoomPreference>;
     preferences(&[UserId], Timestamp, PreferenceLimits) -> HashMap<UserId, StoredPreferences>;
     set_favourite(UserId, RoomId, bool) -> ();
@@ -248,16 +243,14 @@ part! {
     set_invisible(UserId, bool) -> ();
 }
 
-part! {
-    ThreadStore {}
+part! { ThreadStore {}
     threads_by_activity(RoomId, &ThreadFilter, ThreadCursor, usize) -> Vec<(Room, Timestamp)>;
     followed_threads(UserId, ThreadCursor, usize) -> Vec<(Room, Timestamp)>;
     follows(&[RoomId], Option<UserId>) -> Vec<Follow>;
     put_follow(Follow) -> ();
 }
 
-part! {
-    SavedStore {}
+part! { SavedStore {}
     saved_messages(UserId) -> Vec<Saved>;
     put_saved(Saved) -> ();
     delete_saved(UserId, RoomId, Seq) -> ();
@@ -265,24 +258,21 @@ part! {
     finish_reminder(Saved) -> ();
 }
 
-part! {
-    ScheduledStore {}
+part! { ScheduledStore {}
     scheduled_messages(UserId) -> Vec<Scheduled>;
     put_scheduled(&Scheduled) -> ();
     delete_scheduled(UserId, MessageKey) -> ();
     lease_scheduled(Lease) -> Vec<Scheduled>;
 }
 
-part! {
-    PushStore {}
+part! { PushStore {}
     push_subscriptions(&[UserId], Timestamp) -> Vec<PushSubscription>;
     push_subscribers(CommunityId) -> Vec<UserId>;
     put_push_subscription(&PushSubscription) -> ();
     delete_push_subscription(DeviceId) -> ();
 }
 
-part! {
-    InboxStore {}
+part! { InboxStore {}
     notification_positions() -> BTreeMap<ShardId, ShardSeq>;
     record_decisions(&Decisions) -> ();
     deferred_events() -> Vec<Deferred>;
@@ -294,8 +284,7 @@ part! {
     prune_notifications(Timestamp, usize) -> u64;
 }
 
-part! {
-    FileStore {}
+part! { FileStore {}
     add_file(&File) -> ();
     file(FileId) -> Option<File>;
     list_files(&FileFilter, Option<FileId>, usize) -> Vec<File>;
@@ -315,8 +304,7 @@ part! {
     note_file_removal(&str, bool) -> ();
 }
 
-part! {
-    ClaimStore {}
+part! { ClaimStore {}
     imported_member_count(CommunityId) -> u64;
     imported_people(CommunityId, &str, Option<UserId>, usize) -> Vec<(String, User)>;
     claim(UserId) -> Option<Claim>;
@@ -329,8 +317,7 @@ part! {
     delete_claim_request(CommunityId, Option<UserId>, EntryId) -> bool;
 }
 
-part! {
-    CredentialStore {}
+part! { CredentialStore {}
     credential(&str, &str) -> Option<Credential>;
     credentials(&str, Option<UserId>, &str, usize) -> Vec<Credential>;
     change_credentials(&[CredentialChange]) -> ();
@@ -339,8 +326,7 @@ part! {
     prune_credentials(Timestamp, usize) -> u64;
 }
 
-part! {
-    JobStore {}
+part! { JobStore {}
     job(EntryId) -> Option<Job>;
     job_by_key(&str, &str) -> Option<Job>;
     jobs(Option<&str>, Option<EntryId>, usize) -> Vec<Job>;
@@ -353,8 +339,7 @@ part! {
     prune_jobs(Timestamp, usize) -> u64;
 }
 
-part! {
-    LockStore {}
+part! { LockStore {}
     try_lock(&str, Timestamp, Timestamp) -> bool;
     unlock(&str) -> ();
     prune_locks(Timestamp, usize) -> u64;
@@ -364,8 +349,7 @@ part! {
     prune_rate_limits(Timestamp, usize) -> u64;
 }
 
-part! {
-    MailStore {}
+part! { MailStore {}
     mail_address(UserId) -> Option<MailAddress>;
     put_mail_address(&MailAddress) -> ();
     set_mail_settings(UserId, Option<bool>, Option<String>) -> ();
@@ -373,15 +357,13 @@ part! {
     set_digested(UserId, Timestamp, Option<&Job>) -> ();
 }
 
-part! {
-    SecurityLogStore {}
+part! { SecurityLogStore {}
     security_entries(u64, usize) -> Vec<SecurityEntry>;
     last_security_entry() -> Option<SecurityEntry>;
     add_security_entries(&[SecurityEntry], u64) -> ();
 }
 
-part! {
-    IntegrationStore {}
+part! { IntegrationStore {}
     integration(EntryId) -> Option<Integration>;
     integrations(CommunityId) -> Vec<Integration>;
     sending_communities() -> BTreeSet<CommunityId>;

@@ -4,6 +4,7 @@ mod backup;
 mod cache;
 mod clocks;
 mod cluster;
+mod continuity;
 mod identity;
 mod jobs;
 mod machine;
@@ -25,6 +26,8 @@ pub fn check(facts: &Facts) -> Vec<Finding> {
         findings.push(proxies::check(facts.shared_address));
     }
     findings.extend(store::check(&facts.store, facts.running && facts.waits_for.is_none()));
+    findings.extend(facts.rollback.and_then(|rollback| continuity::rollback(rollback, facts.now)));
+    findings.extend(facts.region.map(continuity::region));
     findings.extend(facts.cache.iter().map(cache::check));
     findings.extend(facts.backups.iter().map(backup::check));
     findings.extend(facts.search.iter().map(search::check));

@@ -93,6 +93,8 @@ pub async fn running(app: &AppState) -> Facts {
         shared_address: app.proxies.shared_address(),
         store,
         cache,
+        rollback: app.rollback,
+        region: app.region.lag(),
         backups: Some(app.backups.status(app.now())),
         search: Some(app.search.status()),
         uploads: Some(uploads),
@@ -123,6 +125,8 @@ pub async fn starting(startup: &Startup) -> Facts {
         shared_address: None,
         store,
         cache,
+        rollback: None,
+        region: None,
         backups: None,
         search: None,
         uploads: None,
@@ -152,6 +156,8 @@ pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
         shared_address: None,
         store,
         cache: probe_configured_cache(&here.redis, config).await,
+        rollback: None,
+        region: None,
         backups: None,
         search: None,
         uploads: None,
@@ -193,7 +199,8 @@ async fn wrong_store(
     let has_tables = matches!(store, StoreFacts::Reached(reached) if reached.info.schema > 0);
     conflict(async {
         location::check(data_dir, &config.store).await?;
-        if config.store.url != EMBEDDED && has_tables {
+        // A node with the secret joins whichever cluster it finds.
+        if config.store.url != EMBEDDED && has_tables && config.cluster.secret.0.is_empty() {
             store_cluster::check_database(&config.store, member).await?;
         }
         Ok(())

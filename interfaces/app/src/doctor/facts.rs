@@ -5,7 +5,7 @@ use std::time::Duration;
 use hubbub_base::{config::values::Connections, net::proxies::SharedAddress};
 use hubbub_cluster::control::{MemberState, VersionRange};
 use hubbub_jobs::KindStatus;
-use hubbub_operations::backup::status::BackupStatus;
+use hubbub_operations::{backup::status::BackupStatus, continuity::Rollback, regions::Lag};
 use hubbub_protocol::{ids::NodeId, time::Timestamp};
 use hubbub_search_service::SearchStatus;
 use hubbub_storage::StoreInfo;
@@ -33,6 +33,10 @@ pub struct Facts {
     pub shared_address: Option<SharedAddress>,
     /// The store.
     pub store: StoreFacts,
+    /// The last time that the store went back in time, for a running node.
+    pub rollback: Option<Rollback>,
+    /// How far the other region is behind, for a running node that has one.
+    pub region: Option<Lag>,
     /// The cache; `None` if none is configured.
     pub cache: Option<CacheFacts>,
     /// The backup status, for a running node.

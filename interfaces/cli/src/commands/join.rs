@@ -5,11 +5,10 @@
 mod appearance;
 mod next;
 
-use std::{str::FromStr, time::Duration};
+use std::time::Duration;
 
 use clap::Args;
 use hubbub_base::{
-    clock::SystemClock,
     config::{NodeConfig, peer_address::host_port},
     datadir::DataDir,
     failure::Failure,
@@ -18,22 +17,21 @@ use hubbub_base::{
 };
 use hubbub_cluster::{
     control::{NewMember, Role, member::FOUNDER},
-    identity::{Authority, ClusterId},
-    join::{Admission, Applicant, JoinError, JoinRefusal, JoinToken, SealingKey, Welcome, cluster_id, join},
+    identity::ClusterId,
+    join::{Admission, Applicant, JoinError, JoinRefusal, JoinToken, Welcome, cluster_id, join},
 };
 use hubbub_operations::{
     membership,
-    membership::{DirectoryId, FirstToken, FoundingFile, Membership, NewMembership},
+    membership::{DirectoryId, Membership, appearance::apart_from, creating, creating::join_failure},
     store_cluster,
 };
-use hubbub_protocol::ports::Clock as _;
-use hubbub_storage::{LogStore as _, PostgresUrl};
+use hubbub_storage::LogStore as _;
 use serde_json::json;
 use time::OffsetDateTime;
 
 pub use self::{appearance::Appearance, next::NodePaths};
 use self::{
-    appearance::{address_conflict, apart_from},
+    appearance::address_conflict,
     next::{NewCluster, is_free},
 };
 
@@ -43,8 +41,6 @@ const FIRST_TOKEN_TTL: Duration = Duration::from_hours(24);
 const FIRST_TOKEN_USES: u32 = 6;
 /// How many numbered names are tried for a node.
 const NAMES_TRIED: u32 = 20;
-/// The founder's election slot and id slot.
-const FOUNDER_SLOTS: (u8, u16) = (0, 1);
 
 /// Options of `init`.
 #[derive(Debug, Args)]
@@ -91,39 +87,20 @@ impl Init {
         }
         location::check(data_dir, &config.store).await?;
         // All options are checked before anything is created.
-        let others: Vec<String> =
-            PostgresUrl::from_str(&config.store.url).iter().filter_map(PostgresUrl::address).collect();
+        let others = location::database_url(&config.store)?.addresses();
         let about = self.appearance.clone().of(&config.cluster, Role::Voter, &others).await?;
         store_cluster::ensure_unused(&config.store, self.instead_of.as_ref()).await?;
         let data = DataDir::lock(data_dir)?;
         let store = store_cluster::open_database(&config.store).await?;
         let (key, place) = membership::begin(&data)?;
-        let about = NewMember { key_sha256: key.sha256(), data_dir: place.data_dir, ..about };
         let number = store_cluster::number(place.data_dir);
         let taken = store_cluster::claim(&store, &config.store.url, number, self.instead_of.as_ref()).await;
         store.close().await;
         taken?;
-        let failed = |error: &dyn std::fmt::Display| Failure::Failed(error.to_string());
-        let now = OffsetDateTime::now_utc();
-        let authority = Authority::new(cluster_id(number), now).map_err(|error| failed(&error))?;
-        let request = key.request().map_err(|error| failed(&error))?;
-        let certificate = authority.sign_request(FOUNDER, &request, now).map_err(|error| failed(&error))?;
-        let (sealing, token) = (SealingKey::random(), JoinToken::new(authority.pin()));
-        let founding = FoundingFile { ca: sealing.seal_authority(&authority), token: first_token(&token) };
-        NewMembership {
-            node: FOUNDER,
-            cluster: number,
-            about: &about,
-            election_slot: FOUNDER_SLOTS.0,
-            id_slot: FOUNDER_SLOTS.1,
-            shard_bits: config.store.shard_bits,
-            certificate: &certificate,
-            roots: &founding.ca.roots,
-            sealing: Some(&sealing),
-            seeds: &[],
-            founding: Some(&founding),
-        }
-        .write(&data, &place)?;
+        let founded = creating::NewCluster::new(number)?;
+        let token = JoinToken::new(founded.authority.pin());
+        let first_token = creating::for_voters(&token, FIRST_TOKEN_USES, FIRST_TOKEN_TTL);
+        founded.write_founder(&data, (&key, &place), &about, config.store.shard_bits, first_token)?;
         let cluster = cluster_id(number).to_string();
         if self.json {
             return output::json(&json!({
@@ -153,19 +130,6 @@ impl Init {
         ));
         output::line(&token);
         Ok(())
-    }
-}
-
-fn first_token(token: &JoinToken) -> FirstToken {
-    let made_ms = u64::try_from(SystemClock.now().0).unwrap_or(0);
-    let ttl_ms = u64::try_from(FIRST_TOKEN_TTL.as_millis()).unwrap_or(0);
-    FirstToken {
-        id: token.id(),
-        secret_sha256: token.secret_sha256(),
-        role: Role::Voter,
-        uses: FIRST_TOKEN_USES,
-        made_ms,
-        expires_ms: made_ms + ttl_ms,
     }
 }
 
@@ -230,7 +194,7 @@ impl Join {
                     number += 1;
                     applicant.about.name = format!("{machine}-{number}");
                 }
-                admitted => return admitted.map_err(failure),
+                admitted => return admitted.map_err(join_failure),
             }
         }
     }
@@ -246,7 +210,7 @@ impl Join {
     ) -> Result<(), Failure> {
         let cluster = cluster_of_database(data, config).await?;
         let applicant = Applicant { key: member.key()?, about: member.about(), cluster };
-        let admitted = join(token, &self.seed, &applicant).await.map_err(failure)?;
+        let admitted = join(token, &self.seed, &applicant).await.map_err(join_failure)?;
         let welcome = &admitted.welcome;
         if welcome.node != member.node {
             // It was removed while offline, and joins as a new member.
@@ -275,26 +239,12 @@ impl Join {
         admitted: &Admission,
     ) -> Result<(), Failure> {
         let welcome = &admitted.welcome;
-        let about = NewMember { role: welcome.role, ..about.clone() };
-        NewMembership {
-            node: welcome.node,
-            cluster: welcome.cluster,
-            about: &about,
-            election_slot: welcome.election_slot,
-            id_slot: welcome.id_slot,
-            shard_bits: welcome.shard_bits,
-            certificate: &welcome.certificate,
-            roots: &welcome.roots,
-            sealing: admitted.sealing.as_ref(),
-            seeds: &welcome.members,
-            founding: None,
-        }
-        .write(data, place)?;
+        creating::write_admitted(data, place, about, admitted)?;
         let (cluster, node) = (cluster_id(welcome.cluster).to_string(), welcome.node);
         if self.json {
             return output::json(&json!({
                 "cluster": cluster, "node": node, "name": about.name, "addresses": about.addresses,
-                "role": format!("{:?}", about.role).to_lowercase(),
+                "role": format!("{:?}", welcome.role).to_lowercase(),
             }));
         }
         output::line(&format!("joined cluster {cluster} as node {node}, `{}`", about.name));
@@ -309,19 +259,4 @@ async fn cluster_of_database(data: &DataDir, config: &NodeConfig) -> Result<Clus
     let cluster = store_cluster::to_join(&store, &config.store.url).await;
     store.close().await;
     cluster
-}
-
-fn failure(error: JoinError) -> Failure {
-    let sentence = error.to_string();
-    match error {
-        JoinError::Refused(JoinRefusal::Token) | JoinError::OtherCluster { .. } => Failure::Refused(sentence),
-        JoinError::OtherStore { .. } => Failure::Conflict(sentence),
-        JoinError::Refused(JoinRefusal::Name(_) | JoinRefusal::Identity(_)) => Failure::Conflict(sentence),
-        JoinError::Refused(JoinRefusal::Version { .. }) | JoinError::OtherProtocol { .. } => {
-            Failure::Damaged(sentence)
-        }
-        JoinError::Silent { .. } => Failure::NotRunning(sentence),
-        JoinError::NoAddress { .. } => Failure::Usage(sentence),
-        _ => Failure::Failed(sentence),
-    }
 }

@@ -3,7 +3,10 @@
 use std::{net::SocketAddr, path::Path};
 
 use clap::{Args, ValueEnum};
-use hubbub::serve;
+use hubbub::{
+    serve::{self, restart},
+    traces::Traces,
+};
 use hubbub_base::{
     config::{PartialConfig, address, values::Registration},
     failure::Failure,
@@ -62,10 +65,16 @@ impl Serve {
     pub async fn run(self, data_dir: &Path, loaded: PartialConfig) -> Result<(), Failure> {
         let loaded = self.apply_to(loaded);
         let warnings: Vec<String> = loaded.warnings().iter().map(ToString::to_string).collect();
-        let config = loaded.finish()?;
+        let config = restart::with_earlier_ports(loaded.finish()?);
         let levels = logs::begin(&config.log).map_err(|error| Failure::Usage(format!("`log.filter`: {error}")))?;
         warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
-        serve::serve(data_dir, config, levels).await
+        let traces = Traces::start(&config);
+        let served = serve::serve(data_dir, config, levels).await;
+        traces.flush().await;
+        match served? {
+            Some(restart) => Err(restart.execute()),
+            None => Ok(()),
+        }
     }
 
     fn apply_to(self, loaded: PartialConfig) -> PartialConfig {

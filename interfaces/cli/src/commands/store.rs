@@ -14,7 +14,7 @@ use hubbub_base::{
 use hubbub_operations::{backup::restored, store_cluster, store_upgrade, store_upgrade::upgraded_copy};
 use hubbub_protocol::ports::Clock as _;
 use hubbub_storage::{
-    LogStore as _, PostgresStore, PostgresUrl, SecretStore as _, SqliteStore,
+    LogStore as _, PostgresStore, PostgresUrl, SqliteStore,
     transfer::{self, TransferError, TransferSummary, backup::SecretChange},
 };
 use serde_json::json;
@@ -239,19 +239,7 @@ async fn reuse(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), 
 
 async fn change_secrets_of_database(config: &StoreConfig, changes: &[SecretChange]) -> Result<(), Failure> {
     let store = store_cluster::open_database(config).await?;
-    for change in changes {
-        match change {
-            SecretChange::Set(name, bytes) => {
-                store.delete_secret(name).await?;
-                store.secret_or(name, bytes).await?;
-            }
-            SecretChange::Remove(name) => {
-                store.delete_secret(name).await?;
-            }
-            // The database still belongs to its cluster.
-            SecretChange::RemoveUnless(..) => {}
-        }
-    }
+    restored::apply(&store, changes).await?;
     store.close().await;
     Ok(())
 }

@@ -1,12 +1,13 @@
 //! Environment variables that substitute for flags. An empty variable counts as unset, and a flag overrides a
-//! variable that conflicts with it.
+//! variable that conflicts with it. A secret's variable with `_FILE` after its name gives a file that holds the secret.
 
 use std::{
     env,
     ffi::{OsStr, OsString},
 };
 
-use clap::{Command, CommandFactory, FromArgMatches};
+use clap::{Command, CommandFactory, FromArgMatches, error::ErrorKind};
+use hubbub_base::config::given::read_secret;
 
 use crate::commands::Cli;
 
@@ -19,6 +20,7 @@ pub(super) fn command_line() -> Cli {
     let typed: Vec<OsString> = env::args_os().collect();
     let is_empty = |name: &OsStr| env::var_os(name).is_some_and(|value| value.is_empty());
     let command = without_variables(Cli::command(), &|name| is_empty(name) || gives_way(name, &typed));
+    let command = with_secret_files(command);
     let read = Cli::from_arg_matches_mut(&mut command.get_matches_from(typed));
     read.unwrap_or_else(|error| error.format(&mut Cli::command()).exit())
 }
@@ -30,6 +32,22 @@ fn without_variables(command: Command, ignored: &dyn Fn(&OsStr) -> bool) -> Comm
         false => argument,
     });
     command.mut_subcommands(|command| without_variables(command, ignored))
+}
+
+/// Returns `command` with the secrets in files as defaults.
+fn with_secret_files(command: Command) -> Command {
+    let command = command.mut_args(|argument| {
+        let variable = argument.get_env().filter(|_| argument.is_hide_env_values_set());
+        let name = variable.map(|name| format!("{}_FILE", name.display()));
+        let Some(file) = name.as_ref().and_then(env::var_os).filter(|file| !file.is_empty()) else {
+            return argument;
+        };
+        match read_secret(file.as_ref()) {
+            Ok(secret) => argument.required(false).default_value(&*secret.leak()).hide_default_value(true),
+            Err(why) => Cli::command().error(ErrorKind::Io, format!("{}: {why}", name.unwrap_or_default())).exit(),
+        }
+    });
+    command.mut_subcommands(with_secret_files)
 }
 
 fn gives_way(variable: &OsStr, typed: &[OsString]) -> bool {

@@ -27,7 +27,7 @@ async fn founder(folder: &std::path::Path) -> Member {
         .expect("a pristine directory");
     let data = DataDir::lock(folder).expect("nobody holds it");
     let membership = membership::Membership::load(&data).expect("whole").expect("a member's");
-    Member::start(membership, &config.cluster, Arc::new(SystemClock)).await.expect("it starts")
+    Member::start(membership, &config, Arc::new(SystemClock)).await.expect("it starts")
 }
 
 #[tokio::test(flavor = "multi_thread")]

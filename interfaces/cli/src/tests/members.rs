@@ -96,7 +96,7 @@ impl TestNode {
         let mut faults = std::collections::BTreeSet::new();
         let member = loop {
             let membership = Membership::load(&data).expect("whole").expect("a member's");
-            match Member::start(membership, &config.cluster, Arc::new(SystemClock)).await {
+            match Member::start(membership, &config, Arc::new(SystemClock)).await {
                 Ok(member) => break member,
                 // Tasks from the previous run in this process hold the port until they end.
                 Err(failure) => {

@@ -77,7 +77,7 @@ fn asset(name: &str, read: impl Fn(&str) -> Option<Bytes>) -> Option<Asset> {
 }
 
 /// Whether the client may have a view there: it has none whose name ends as those of files do.
-fn is_address(name: &str) -> bool {
+pub(super) fn is_address(name: &str) -> bool {
     let mut parts = name.split('/');
     let is_file = name.rsplit('/').next().is_some_and(|last| last.contains('.'));
     !is_file && parts.next().is_none_or(|first| !NO_PAGES.contains(&first))

@@ -2,7 +2,7 @@
 
 use std::{
     fmt, fs,
-    io::ErrorKind,
+    io::{ErrorKind, Read as _},
     path::{Path, PathBuf},
 };
 
@@ -17,6 +17,8 @@ use super::keys::PREFIX;
 
 /// The parser's marker for a date or time, which TOML writes without quotes.
 const BARE_TIME: &str = "$__toml_private_datetime";
+/// The largest file with a secret.
+const SECRET_BYTES_MAX: u64 = 64 << 10;
 
 /// Where a value comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -97,6 +99,33 @@ pub fn of_file(path: &Path) -> Result<Vec<RawValue>, Problem> {
         flatten("", dict, &mut |key, value| values.push(RawValue { key, value, origin: origin.clone() }));
     }
     Ok(values)
+}
+
+/// The secret in a file, without the blanks around it.
+///
+/// # Errors
+/// What is wrong with the file, with the remedy.
+pub fn read_secret(path: &Path) -> Result<String, String> {
+    let file = path.display();
+    let mut bytes = Vec::new();
+    let read = fs::File::open(path).and_then(|opened| opened.take(SECRET_BYTES_MAX + 1).read_to_end(&mut bytes));
+    read.map_err(|error| format!("cannot read {file}: name a file that this user may read ({error})"))?;
+    let text = textfile::decode(&bytes).ok().filter(|_| bytes.len() as u64 <= SECRET_BYTES_MAX);
+    let secret = text.map(|text| text.trim().to_owned()).filter(|secret| !secret.is_empty());
+    secret.ok_or_else(|| format!("{file} is empty, too long or no text: it must hold the value and nothing else"))
+}
+
+/// The value of the key `name`, from the file that `given` names; `None` if it names none.
+pub(super) fn from_secret_file(name: &str, given: &RawValue) -> Result<Option<RawValue>, Problem> {
+    let problem = |message| Problem { key: Some(given.key.clone()), origin: given.origin.clone(), message };
+    match given.value.as_str() {
+        Some("") => Ok(None),
+        Some(path) => {
+            let value = read_secret(Path::new(path)).map_err(problem)?.into();
+            Ok(Some(RawValue { key: name.to_owned(), value, origin: given.origin.clone() }))
+        }
+        None => Err(problem(format!("`{}` must be the path of a file", given.key))),
+    }
 }
 
 /// Flattens tables into dotted keys; an empty table is a value too.

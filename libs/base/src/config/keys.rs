@@ -199,11 +199,13 @@ keys! {
     /// Where everything is kept.
     store: StoreConfig {
         /// The store: the embedded one, in the data directory, or a PostgreSQL database.
+        /// Of several hosts, as HOST:PORT,HOST:PORT, the primary is used.
         /// A URL with a password is best set by the environment: a command line is seen by all users of a machine.
         url: String = "sqlite".to_owned(),
             Rule::Where(
                 "\"sqlite\", or a URL as postgres://USER:PASSWORD@HOST:PORT/DATABASE, with %23 for a # in the password, %2F \
-                 for a / and %3F for a ?, and no parameters but sslmode, sslrootcert, sslcert, sslkey and options",
+                 for a / and %3F for a ?, and no parameters but sslmode, sslrootcert, sslcert, sslkey, options and \
+                 target_session_attrs=read-write",
                 |url| urls::is_store_url(url)
             );
         /// Connections to PostgreSQL that append messages, each for its share of the shards.
@@ -315,8 +317,10 @@ keys! {
         );
     }
 
-    /// How the node is one of a cluster. Without `hubbub init` or `hubbub join` none of it is used.
+    /// How the node is one of a cluster. Without `cluster.secret`, `hubbub init` or `hubbub join` none of it is used.
     cluster: ClusterSettings {
+        /// Nodes with the same secret and the same database form a cluster by themselves. Use 32 random characters.
+        secret: Password = Password::default(), Rule::Any("a text");
         /// Where other nodes, and nodes that join, connect: UDP.
         /// `"auto"` is the port that they are told, on all addresses of this machine; on that address alone when it
         /// leads to this machine from here only, such as 127.0.0.1. Only nodes with a certificate get further.
@@ -329,14 +333,19 @@ keys! {
                 "empty, or a host and a port, such as \"chat-1.internal:7400\"",
                 |text| text.is_empty() || host_port(text).is_ok()
             );
-        /// The node's name among the members, for `init` and `join`. Empty is the name of the machine.
+        /// The name with which the node joins. Empty is the name of the machine.
         name: String = String::new(), Rule::Where(LABEL, |text| text.len() <= 64);
-        /// What fails together: a rack, a zone. Voters are spread over zones. For `init` and `join`.
+        /// What fails together: a rack, a zone. Voters are spread over zones. Read when the node joins.
         zone: String = String::new(), Rule::Where(LABEL, |text| text.len() <= 64);
-        /// Where the zone is. For `init` and `join`.
+        /// Where the zone is. With `cluster.other_region`, only the nodes of the active region serve.
         region: String = String::new(), Rule::Where(LABEL, |text| text.len() <= 64);
-        /// Shares of the work that the node takes: a node of 2 gets twice the shards of a node of 1. For `init` and
-        /// `join`.
+        /// The database of the other region, if there are two. See docs/regions.md.
+        other_region: String = String::new(), Rule::Where(
+            "empty, or a URL like that of `store.url`",
+            |url| url.is_empty() || url != urls::EMBEDDED && urls::is_store_url(url)
+        );
+        /// Shares of the work that the node takes: a node of 2 gets twice the shards of a node of 1. Read when the node
+        /// joins.
         capacity: u8 = 1, Rule::Within("a number", 1, 250, "1");
     }
 

@@ -127,6 +127,12 @@ pub fn role_rule(rule: &str) -> Option<(&str, CommunityId, Option<&str>)> {
     })
 }
 
+/// Whether `name` has the form `oidc.NAME.KEY`.
+pub(super) fn is_key(name: &str) -> bool {
+    let key = name.strip_prefix("oidc.").and_then(|path| path.split_once('.'));
+    key.is_some_and(|(_, key)| PROVIDER_KEYS.iter().any(|known| known.name == key))
+}
+
 /// Sets `path`, which is `NAME.KEY`.
 ///
 /// # Errors

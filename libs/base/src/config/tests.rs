@@ -189,3 +189,33 @@ fn providers_and_a_domain_are_read_from_variables_in_either_spelling() {
     let ports = (config.listen.public.port(), config.listen.http_address().map(|address| address.port()));
     assert_eq!((ports, config.listen.public_url().as_deref()), ((443, Some(80)), Some("https://chat.example")));
 }
+
+#[test]
+fn any_key_is_read_from_the_file_that_its_name_with_file_gives() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let file = |name: &str, bytes: &[u8]| {
+        std::fs::write(folder.path().join(name), bytes).expect("a file");
+        folder.path().join(name).display().to_string()
+    };
+    let read = |all: &[(&str, String)]| {
+        let all = all.iter().map(|(name, value)| ((*name).to_owned(), value.clone()));
+        PartialConfig::of(None, variables::of_variables(all)).finish().map_err(|failure| failure.to_string())
+    };
+    let config = read(&[
+        ("HUBBUB__STORE__URL_FILE", file("url", b"postgres://ada:secret@one,two/chat\n")),
+        ("HUBBUB_CLUSTER_SECRET_FILE", file("secret", b"\xEF\xBB\xBF007\r\n")),
+        ("HUBBUB_OIDC_WORK_CLIENT_SECRET_FILE", file("client", b"[not a list]")),
+        ("HUBBUB__MAIL__CA_FILE", "/roots.pem".to_owned()),
+        ("HUBBUB__REDIS__URL_FILE", String::new()),
+    ]);
+    let config = config.expect("a configuration");
+    assert_eq!(config.store.url, "postgres://ada:secret@one,two/chat");
+    assert_eq!((&*config.cluster.secret.0, &*config.mail.ca_file), ("007", "/roots.pem"));
+    assert_eq!(config.oidc["work"].client_secret.0, "[not a list]");
+
+    let refusal = |all: &[(&str, String)]| read(all).expect_err("a refusal");
+    assert!(refusal(&[("HUBBUB__CLUSTER__SECRET_FILE", "/none".to_owned())]).contains("cannot read /none"));
+    assert!(refusal(&[("HUBBUB__CLUSTER__SECRET_FILE", file("empty", b"\n"))]).contains("is empty"));
+    let both = [("HUBBUB__CLUSTER__SECRET", "a".to_owned()), ("HUBBUB__CLUSTER__SECRET_FILE", file("b", b"b"))];
+    assert!(refusal(&both).contains("keep one"));
+}

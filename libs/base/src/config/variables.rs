@@ -59,14 +59,15 @@ fn key_of(name: &str, value: &str) -> Option<String> {
     if let Some(words) = words.strip_prefix('_') {
         return Some(words.replace("__", "."));
     }
-    if FLAGS.contains(&words) || is_of_containers(words, value) {
+    if FLAGS.contains(&words.strip_suffix("_file").unwrap_or(words)) || is_of_containers(words, value) {
         return None;
     }
     if let Some(path) = words.strip_prefix("oidc_") {
-        let of_key = |key: &ProviderKey| {
-            Some(format!("oidc.{}.{}", path.strip_suffix(key.name)?.strip_suffix('_')?.trim_matches('_'), key.name))
+        let of_key = |key: &ProviderKey, ending: &str| {
+            let provider = path.strip_suffix(ending)?.strip_suffix(key.name)?.strip_suffix('_')?.trim_matches('_');
+            Some(format!("oidc.{provider}.{}{ending}", key.name))
         };
-        return PROVIDER_KEYS.iter().find_map(of_key);
+        return PROVIDER_KEYS.iter().find_map(|key| of_key(key, "").or_else(|| of_key(key, "_file")));
     }
     let within = |table: &str| Some(words.strip_prefix(table)?.strip_prefix('_')?.trim_start_matches('_'));
     let key = TABLES.iter().find_map(|(table, _)| Some(format!("{table}.{}", within(table)?)));

@@ -42,6 +42,8 @@ struct Effects {
     touched: BTreeSet<Key>,
     /// Ranges of messages that were deleted together.
     purged: Vec<(RoomId, Seq, Seq)>,
+    /// Where retention has cut rooms. Their messages may have left the store already.
+    cuts: Vec<(RoomId, Seq)>,
     /// Rooms with another name.
     renamed: Vec<RoomId>,
 }
@@ -71,7 +73,10 @@ impl Effects {
                     .values_mut()
                     .filter(|message| message.room == room)
                     .for_each(|message| message.apply(event));
-                self.purged.push((room, *from, *to));
+                match event.body.cut() {
+                    Some(to) => self.cuts.push((room, to)),
+                    None => self.purged.push((room, *from, *to)),
+                }
             }
             EventBody::RoomUpdated { changed }
                 if ["name", RETITLED].into_iter().any(|key| changed.contains_key(key)) =>
@@ -99,6 +104,7 @@ impl Follower {
     ) -> Result<(Vec<Changed>, Vec<RoomId>), StoreError> {
         let mut effects = self.compute(move || Effects::of(&events)).await?;
         let renamed = std::mem::take(&mut effects.renamed);
+        self.cuts.lock().extend(std::mem::take(&mut effects.cuts));
         Ok((self.changed_by(effects).await?, renamed))
     }
 

@@ -11,6 +11,7 @@ use std::{
     time::Duration,
 };
 
+use hubbub_protocol::ids::Seq;
 use hubbub_protocol::{
     ids::{RoomId, ShardSeq},
     shard::{ShardBits, ShardId},
@@ -76,6 +77,8 @@ pub(crate) struct Follower {
     pub(super) stale: Mutex<BTreeMap<Key, ShardSeq>>,
     /// Rooms that the last sweep did not find in the store; the next commit removes them.
     pub(super) deleted_rooms: Mutex<BTreeSet<RoomId>>,
+    /// Rooms whose messages up to a seq leave the index with the next commit.
+    pub(super) cuts: Mutex<BTreeSet<(RoomId, Seq)>>,
     /// How many rooms that sweep checked.
     pub(super) rooms_swept: AtomicU32,
 }
@@ -106,6 +109,7 @@ impl Follower {
             failure: Mutex::new(None),
             renamed: Mutex::default(),
             deleted_rooms: Mutex::default(),
+            cuts: Mutex::default(),
             stale: Mutex::default(),
             rooms_swept: AtomicU32::new(0),
         });

@@ -137,6 +137,7 @@ impl Follower {
         let has_changed = tail.len() > 0 || shards.have_dropped();
         tail.len() >= enough
             || !self.deleted_rooms.lock().is_empty()
+            || !self.cuts.lock().is_empty()
             || has_changed && since >= self.commit_every * self.unless_searched(at_rest)
             || shards.have_changed() && since >= NOTE_EVERY
     }
@@ -159,7 +160,8 @@ impl Follower {
         let (dropped, watermarks) = shards.commit();
         // Should the commit fail, the next sweep finds these again.
         let deleted_rooms = std::mem::take(&mut *self.deleted_rooms.lock());
-        Batch { dropped, changes: self.view.lock().tail.changes(), deleted_rooms, watermarks }
+        let cuts = self.cuts.lock().clone();
+        Batch { dropped, changes: self.view.lock().tail.changes(), deleted_rooms, cuts, watermarks }
     }
 
     async fn commit(&self) {
@@ -185,6 +187,7 @@ impl Follower {
         match outcome {
             Ok(segments) => {
                 Arc::make_mut(&mut view.tail).committed(&batch.changes);
+                self.cuts.lock().retain(|cut| !batch.cuts.contains(cut));
                 *self.failure.lock() = None;
                 view.segments.replace(Arc::new(segments))
             }

@@ -1,6 +1,10 @@
 //! What the index holds of a message, field by field. The text itself is not among it: it is read from the log.
 
+use std::ops::Bound;
+
+use hubbub_protocol::ids::Seq;
 use hubbub_protocol::{ids::RoomId, shard::ShardId};
+use tantivy::query::{BooleanQuery, Query, RangeQuery, TermQuery};
 use tantivy::{
     TantivyDocument, Term,
     schema::{BytesOptions, Field, IndexRecordOption, NumericOptions, Schema, TextFieldIndexing, TextOptions},
@@ -90,6 +94,13 @@ impl Fields {
     /// What finds all messages of `room` and of its threads.
     pub(super) fn of_room(&self, room: RoomId) -> [Term; 2] {
         [self.room, self.scope].map(|field| Term::from_field_u64(field, room.raw()))
+    }
+
+    /// What finds the messages of `room` up to `to`.
+    pub(super) fn up_to(&self, room: RoomId, to: Seq) -> Box<dyn Query> {
+        let room = TermQuery::new(Term::from_field_u64(self.room, room.raw()), IndexRecordOption::Basic);
+        let seqs = RangeQuery::new(Bound::Unbounded, Bound::Included(Term::from_field_u64(self.seq, to.0)));
+        Box::new(BooleanQuery::intersection(vec![Box::new(room), Box::new(seqs)]))
     }
 
     /// The form in which `document` is added.

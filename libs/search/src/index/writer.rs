@@ -92,6 +92,9 @@ impl Writer {
         for term in batch.deleted_rooms.iter().flat_map(|room| self.fields.of_room(*room)) {
             self.writer.delete_term(term);
         }
+        for (room, to) in &batch.cuts {
+            self.writer.delete_query(self.fields.up_to(*room, *to))?;
+        }
         let watermarks: Vec<_> = batch.watermarks.iter().collect();
         let unwritten = |error: serde_json::Error| TantivyError::InternalError(error.to_string());
         let payload = serde_json::to_string(&watermarks).map_err(unwritten)?;

@@ -56,7 +56,7 @@ impl Importer {
         let picture = line.avatar.as_ref().filter(|_| avatar.is_none());
         let avatar = self.files.picture(picture, owner, id.raw(), &**self.hub.store()).await?;
         let description = Some(line.description).filter(|text| description.is_empty() && !text.is_empty());
-        let change = UpdateCommunity { name: None, description, public: None, avatar };
+        let change = UpdateCommunity { name: None, description, public: None, avatar, retention_days: None };
         self.hub.communities().update(Caller::without_device(owner), id, change).await.map(drop)
     }
 }

@@ -54,6 +54,25 @@ pub fn free_port(address: IpAddr, first: u16) -> u16 {
     (first..first.saturating_add(PORTS_TRIED)).find(free).unwrap_or(first)
 }
 
+/// The local address that this machine would use to reach the first of `others`, as HOST:PORT, that it has a route to.
+pub async fn towards_any(others: &[String]) -> Option<IpAddr> {
+    for other in others {
+        let found = tokio::net::lookup_host(other).await.ok().and_then(|mut found| found.next());
+        if let Some(local) = found.and_then(address_towards) {
+            return Some(local);
+        }
+    }
+    None
+}
+
+/// This machine's address towards `others`, with the port of `advertised`, if that is a name for other machines. After a
+/// restart at another address, peers find the node by it while DNS still gives the old one.
+pub async fn behind_name(advertised: &str, others: &[String]) -> Option<String> {
+    let (_, port) = advertised.rsplit_once(':').filter(|(host, _)| literal(host).is_none())?;
+    let local = towards_any(others).await.filter(|local| local.is_ipv4() && !local.is_loopback())?;
+    Some(SocketAddr::new(local, port.parse().ok()?).to_string())
+}
+
 #[cfg(test)]
 mod tests {
     use hubbub_base::config::peer_address::{PeerListen, host_port};

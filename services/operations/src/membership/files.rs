@@ -1,6 +1,6 @@
 //! The files of a membership: what is said when one fails, PEM and hexadecimal.
 
-use std::{fs, io, path::Path};
+use std::{fs, io, os::unix::fs::PermissionsExt as _, path::Path};
 
 use hubbub_base::failure::Failure;
 use hubbub_cluster::disk;
@@ -37,6 +37,16 @@ pub(super) fn read_text(path: &Path) -> Result<Option<String>, Failure> {
 /// Replaces `path` whole. On disk when this returns.
 pub(super) fn write_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
     disk::replace(path, bytes).map(drop)
+}
+
+/// Takes away others' access to these files, which Kubernetes grants when it mounts a volume.
+pub(super) fn keep_private(directory: &Path, names: &[&str]) {
+    for path in names.iter().map(|name| directory.join(name)) {
+        let is_open = fs::metadata(&path).is_ok_and(|file| file.permissions().mode() & 0o077 != 0);
+        if is_open && let Err(error) = fs::set_permissions(&path, fs::Permissions::from_mode(0o600)) {
+            tracing::warn!(%error, "other users can read {}: set its mode to 600", path.display());
+        }
+    }
 }
 
 /// The sections of `label` in a PEM file.

@@ -2,9 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use hubbub_cluster::control::Role;
+use hubbub_cluster::control::{Role, VersionRange};
 use hubbub_protocol::ids::NodeId;
 use serde::{Deserialize, Serialize};
+
+/// The inter-node format versions that this program supports.
+pub const FORMATS: VersionRange = VersionRange { min: 1, max: 1 };
 
 /// The format version of `node.json`.
 pub(super) const FORM: u32 = 1;

@@ -5,7 +5,7 @@ use std::{fs, os::unix::fs::PermissionsExt};
 use hubbub_cluster::identity::Authority;
 use time::OffsetDateTime;
 
-use super::*;
+use super::{creating::NewMembership, *};
 
 fn about() -> NewMember {
     NewMember {

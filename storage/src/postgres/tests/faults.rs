@@ -117,7 +117,7 @@ async fn a_store_rides_out_restarts_and_crashes_of_its_server() {
 async fn a_server_that_turns_read_only_is_said_to_be_and_serves_again_after() {
     let (store, database) = ours(PostgresConfig::default()).await;
     store.append(&messages(0, 1)).await.expect("the store appends");
-    let name = database.url.options().get_database().expect("a name").to_owned();
+    let name = database.url.options().first().get_database().expect("a name").to_owned();
     let set = |on: &str| format!("ALTER DATABASE {name} SET default_transaction_read_only = {on}");
     let mut admin = PgConnection::connect(&database.text).await.expect("plain PostgreSQL");
     let run = async |sql: String, admin: &mut PgConnection| {

@@ -27,7 +27,7 @@ enum Fate {
 
 /// A cable to the server of `database`, and a store that uses it, in which `SHARD` is ours.
 async fn store_by_cable(database: &Database) -> (broadcast::Sender<Fate>, PostgresStore) {
-    let (server, ours) = (database.url.options().get_port(), hubbub_tests::free_port());
+    let (server, ours) = (database.url.options().first().get_port(), hubbub_tests::free_port());
     let listener = TcpListener::bind(("127.0.0.1", ours)).await.expect("a free port");
     let (fate, _) = broadcast::channel(1);
     let fates = fate.clone();

@@ -235,6 +235,7 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
                 "rules_pending",
                 "link_previews",
                 "invisible",
+                "retention_days",
             ];
             let is_community = table["name"] == "community";
             let columns = table["columns"].as_array_mut().expect("columns");

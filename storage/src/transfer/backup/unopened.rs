@@ -5,7 +5,7 @@
 
 use std::{collections::HashSet, path::Path};
 
-use sqlx::{ConnectOptions as _, Connection as _, PgConnection, Row as _, sqlite::SqliteConnectOptions};
+use sqlx::{ConnectOptions as _, Row as _, sqlite::SqliteConnectOptions};
 
 use super::{Snapshot, header::Schemas};
 use crate::{
@@ -51,7 +51,7 @@ impl Snapshot {
         // Reports the remedy if the server is unreachable or refuses the connection.
         PostgresStore::inspect(url).await?;
         let read = async {
-            let mut connection = StoreConnection::Postgres(PgConnection::connect_with(url.options()).await?);
+            let mut connection = StoreConnection::Postgres(url.options().connect().await?);
             connection.run(NO_TIMEOUT).await?;
             Self::as_it_is(connection).await
         };

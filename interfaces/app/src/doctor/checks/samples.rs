@@ -31,6 +31,8 @@ pub(super) fn alone() -> Facts {
         shared_address: None,
         store: StoreFacts::Reached(Box::new(sqlite())),
         cache: None,
+        rollback: None,
+        region: None,
         backups: None,
         search: None,
         uploads: None,

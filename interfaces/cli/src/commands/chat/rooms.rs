@@ -112,6 +112,7 @@ mod tests {
             locked: false,
             solved: false,
             auto_archive_s: None,
+            retention_days: None,
         };
         (community.to_owned(), room)
     }

@@ -34,7 +34,7 @@ async fn a_node_that_was_off_too_long_is_told_to_join_again_and_keeps_its_number
     let data = DataDir::lock(&bob.data()).expect("nobody holds it");
     let membership = Membership::load(&data).expect("whole").expect("a member's");
     let ended = membership.expired_at(OffsetDateTime::now_utc()).expect("it has ended").date();
-    let refused = Member::start(membership, &bob.config().cluster, Arc::new(SystemClock)).await;
+    let refused = Member::start(membership, &bob.config(), Arc::new(SystemClock)).await;
     let refused = refused.expect_err("no member lets it in");
     let sentence = format!(
         "this node's certificate ended on {ended}, and no member lets it in: if this machine's clock is right, make a \

@@ -1,0 +1,150 @@
+//! Exports spans over OTLP/HTTP, as the standard `OTEL_*` variables say. Without an endpoint, traces are off.
+//!
+//! # Failure
+//!
+//! Spans wait in a bounded queue for a thread of their own. While the collector is away they are dropped, and the log says so
+//! once.
+
+use std::{
+    env,
+    sync::atomic::{AtomicBool, Ordering},
+    time::Duration,
+};
+
+use hubbub_base::config::NodeConfig;
+use opentelemetry::{
+    Key, KeyValue,
+    global::{self, BoxedTracer},
+    trace::TracerProvider as _,
+};
+use opentelemetry_otlp::SpanExporter;
+use opentelemetry_sdk::{
+    Resource,
+    error::OTelSdkResult,
+    propagation::TraceContextPropagator,
+    resource::EnvResourceDetector,
+    trace::{self, SdkTracerProvider, SpanData},
+};
+
+/// How long a stopping node waits for the collector to take its last spans.
+const FLUSH_WITHIN: Duration = Duration::from_secs(2);
+
+/// The export of this process's spans.
+#[derive(Debug)]
+pub struct Traces(Option<SdkTracerProvider>);
+
+/// Whether the variables ask for traces, or why they cannot be had.
+fn is_wanted(variable: impl Fn(&str) -> Option<String>) -> Result<bool, String> {
+    let value =
+        |name: &str| variable(name).map(|value| value.trim().to_lowercase()).filter(|value| !value.is_empty());
+    let of_traces = |name: &str| {
+        value(&format!("OTEL_EXPORTER_OTLP_TRACES_{name}")).or_else(|| value(&format!("OTEL_EXPORTER_OTLP_{name}")))
+    };
+    let is_chosen = value("OTEL_TRACES_EXPORTER").map(|all| all.split(',').any(|name| name.trim() == "otlp"));
+    if value("OTEL_SDK_DISABLED").as_deref() == Some("true")
+        || !is_chosen.unwrap_or(of_traces("ENDPOINT").is_some())
+    {
+        return Ok(false);
+    }
+    match of_traces("PROTOCOL").filter(|protocol| protocol != "http/protobuf") {
+        Some(protocol) => Err(format!(
+            "`{protocol}` is not supported: set OTEL_EXPORTER_OTLP_PROTOCOL to http/protobuf, with the collector's HTTP \
+             port, usually 4318"
+        )),
+        None => Ok(true),
+    }
+}
+
+/// What tells this node's spans from others. The variables override it.
+fn resource(config: &NodeConfig) -> Resource {
+    let name = Key::from_static_str("service.name");
+    let given = Resource::builder_empty().with_detector(Box::new(EnvResourceDetector::new())).build();
+    let service = env::var("OTEL_SERVICE_NAME").ok().filter(|service| !service.is_empty());
+    let service = service.or_else(|| given.get(&name).map(|service| service.to_string()));
+    let instance = Some(config.cluster.name.clone()).filter(|name| !name.is_empty());
+    let ours = [
+        KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
+        KeyValue::new("service.instance.id", instance.unwrap_or_else(|| format!("{:016x}", rand::random::<u64>()))),
+    ];
+    let resource = Resource::builder().with_attributes(ours).with_detector(Box::new(EnvResourceDetector::new()));
+    resource.with_service_name(service.unwrap_or_else(|| "hubbub".to_owned())).build()
+}
+
+impl Traces {
+    /// Starts the export, if it is wanted. Wrong variables are no reason not to serve: they are logged.
+    #[must_use]
+    pub fn start(config: &NodeConfig) -> Self {
+        let exporter = is_wanted(|name| env::var(name).ok()).and_then(|is_wanted| {
+            is_wanted
+                .then(|| SpanExporter::builder().with_http().build())
+                .transpose()
+                .map_err(|error| error.to_string())
+        });
+        let exporter = exporter.inspect_err(|why| tracing::error!("traces are off: {why}")).ok().flatten();
+        Self(exporter.map(|exporter| {
+            let exporter = Reporting { exporter, is_failing: AtomicBool::new(false) };
+            let provider =
+                SdkTracerProvider::builder().with_resource(resource(config)).with_batch_exporter(exporter).build();
+            global::set_text_map_propagator(TraceContextPropagator::new());
+            hubbub_trace::install(BoxedTracer::new(Box::new(provider.tracer("hubbub"))));
+            tracing::info!("traces are exported over OTLP/HTTP");
+            provider
+        }))
+    }
+
+    /// Sends the spans that wait.
+    pub async fn flush(self) {
+        if let Some(provider) = self.0 {
+            // A collector that is away has been reported already.
+            drop(tokio::task::spawn_blocking(move || provider.shutdown_with_timeout(FLUSH_WITHIN)).await);
+        }
+    }
+}
+
+/// Logs when exports begin and cease to fail.
+#[derive(Debug)]
+struct Reporting {
+    exporter: SpanExporter,
+    is_failing: AtomicBool,
+}
+
+impl trace::SpanExporter for Reporting {
+    async fn export(&self, batch: Vec<SpanData>) -> OTelSdkResult {
+        let exported = self.exporter.export(batch).await;
+        // Without the error's text, which may quote an endpoint with a key in it.
+        match (self.is_failing.swap(exported.is_err(), Ordering::Relaxed), exported.is_err()) {
+            (false, true) => tracing::warn!(
+                "spans are dropped, since the collector does not take them: start it, or correct OTEL_EXPORTER_OTLP_ENDPOINT"
+            ),
+            (true, false) => tracing::info!("the collector takes spans again"),
+            _ => {}
+        }
+        exported
+    }
+
+    fn set_resource(&mut self, resource: &Resource) {
+        self.exporter.set_resource(resource);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with(variables: &[(&str, &str)]) -> Result<bool, String> {
+        is_wanted(|name| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned()))
+    }
+
+    #[test]
+    fn traces_are_on_only_with_an_endpoint_or_the_exporter_named() {
+        let endpoint = ("OTEL_EXPORTER_OTLP_ENDPOINT", "http://collector:4318");
+        assert_eq!(with(&[]), Ok(false));
+        assert_eq!(with(&[("OTEL_SERVICE_NAME", "chat"), ("OTEL_EXPORTER_OTLP_ENDPOINT", " ")]), Ok(false));
+        assert_eq!(with(&[endpoint]), Ok(true));
+        assert_eq!(with(&[("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://collector/v1/traces")]), Ok(true));
+        assert_eq!(with(&[("OTEL_TRACES_EXPORTER", "console, otlp")]), Ok(true));
+        assert_eq!(with(&[endpoint, ("OTEL_SDK_DISABLED", "TRUE")]), Ok(false));
+        assert_eq!(with(&[endpoint, ("OTEL_TRACES_EXPORTER", "none")]), Ok(false));
+        assert!(with(&[endpoint, ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc")]).is_err_and(|why| why.contains("4318")));
+    }
+}

@@ -1,0 +1,209 @@
+//! Makes a store that has gone back in time look like a restored one to everybody.
+//!
+//! The store's [`Witness`](hubbub_storage::witness::Witness) stops the node's writes, and the node restarts. What the
+//! witness knew is kept in the data directory, so one check at each start covers both a node that was running and one that
+//! was not. That check marks the store as restored; the other nodes see the mark, and restart too.
+//!
+//! # Invariants
+//!
+//! * A rollback is marked once, however many nodes notice it.
+//! * Where a node cannot know whether events were lost, it assumes so. That costs clients one reload.
+
+mod saved;
+mod verdict;
+
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+
+use hubbub_base::{clock::SystemClock, store::restored::restored_at};
+use hubbub_protocol::{ports::Clock as _, time::Timestamp};
+use hubbub_storage::{Store, StoreError, witness::Witness};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+use self::{
+    saved::Saved,
+    verdict::{Evidence, Verdict},
+};
+use crate::{backup::restored, records};
+
+/// How often a running node checks its store.
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// The lock under which a rollback is marked, how long it lasts, and how often it is asked for.
+const LOCK: &str = "mark a rollback";
+const LOCK_MS: i64 = 15_000;
+const LOCK_EVERY: Duration = Duration::from_millis(100);
+/// How long after a rollback `doctor` warns.
+const RECENT_MS: u64 = 24 * 3_600 * 1_000;
+
+/// A rollback that was marked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rollback {
+    /// When.
+    pub at: Timestamp,
+    /// How many acknowledged events are known to be lost. With 0, nobody could tell.
+    pub lost: u64,
+    /// When the store was last known to be whole.
+    pub whole_at: Option<Timestamp>,
+}
+
+impl Rollback {
+    /// Whether operators are still told of it at `now`.
+    #[must_use]
+    pub fn is_recent(&self, now: Timestamp) -> bool {
+        now.ms_since(self.at) < RECENT_MS
+    }
+}
+
+impl std::fmt::Display for Rollback {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Self { at, lost, whole_at } = self;
+        match lost {
+            0 => write!(
+                f,
+                "the store may have gone back in time (noticed at {at}), and no node knows what was lost"
+            )?,
+            _ => write!(
+                f,
+                "the store has gone back in time (noticed at {at}): at least {lost} acknowledged events were lost"
+            )?,
+        }
+        whole_at.map_or(Ok(()), |whole_at| write!(f, "; it was last seen whole at {whole_at}"))
+    }
+}
+
+/// Marks `store` as restored, unless that has happened since it was restored at `before`.
+///
+/// # Errors
+/// [`StoreError`].
+pub async fn mark_rollback(
+    store: &dyn Store,
+    before: Option<Timestamp>,
+    lost: u64,
+    whole_at: Option<Timestamp>,
+) -> Result<(), StoreError> {
+    while !store.try_lock(LOCK, SystemClock.now(), SystemClock.now().plus_ms(LOCK_MS)).await? {
+        tokio::time::sleep(LOCK_EVERY).await;
+    }
+    if restored_at(store).await? <= before {
+        let at = SystemClock.now().max(before.map_or(Timestamp(0), |before| before.plus_ms(1)));
+        let rollback = Rollback { at, lost, whole_at };
+        store.put_secret(records::ROLLBACK, &records::encode(&rollback)).await?;
+        restored::apply(store, &restored::for_clients(at)).await?;
+        tracing::error!(lost, "{rollback}. Clients are told as after a restore: see docs/backups.md");
+    }
+    store.unlock(LOCK).await
+}
+
+/// Records that the store's present lineage is accounted for.
+///
+/// # Errors
+/// [`StoreError`].
+pub async fn accept_lineage(store: &dyn Store) -> Result<(), StoreError> {
+    let lineage = store.position(&[]).await?.lineage;
+    store.put_secret(records::LINEAGE, &records::encode(&lineage)).await
+}
+
+/// One node's watch over its store.
+#[derive(Debug)]
+pub struct Continuity {
+    store: Arc<dyn Store>,
+    data_dir: PathBuf,
+    saved: Mutex<Saved>,
+    /// The last rollback, as of this node's start.
+    pub rollback: Option<Rollback>,
+}
+
+impl Continuity {
+    /// Checks `store` against what the node in `data_dir` knew, and marks a rollback. To be called before anything else
+    /// is read. `is_alone`: no other node can have watched this store.
+    ///
+    /// # Errors
+    /// [`StoreError`].
+    pub async fn begin(store: Arc<dyn Store>, data_dir: &Path, is_alone: bool) -> Result<Self, StoreError> {
+        let before = Saved::read(data_dir);
+        let mut marked = restored_at(&*store).await?;
+        let recorded = records::read(&*store, records::LINEAGE).await?;
+        let rooms = before.as_ref().map(|saved| saved.seen.rooms()).unwrap_or_default();
+        let position = store.position(&rooms).await?;
+        let evidence =
+            Evidence { saved: before.as_ref(), restored_at: marked, recorded, position: &position, is_alone };
+        let verdict = evidence.verdict();
+        if let Verdict::RolledBack { lost } = verdict {
+            let latest = marked.max(before.as_ref().and_then(|saved| saved.restored_at));
+            mark_rollback(&*store, latest, lost, before.as_ref().map(|saved| saved.whole_at)).await?;
+            marked = restored_at(&*store).await?;
+        }
+        let position = store.check_continuity().await?;
+        let seen = store.witness().map(Witness::seen).unwrap_or_default();
+        let saved = Saved::new(seen, &position, marked, SystemClock.now());
+        saved.write(data_dir, true);
+        if verdict != Verdict::Unknown && recorded != Some(position.lineage) {
+            store.put_secret(records::LINEAGE, &records::encode(&position.lineage)).await?;
+        }
+        let rollback = records::read(&*store, records::ROLLBACK).await?;
+        Ok(Self { store, data_dir: data_dir.to_owned(), saved: Mutex::new(saved), rollback })
+    }
+
+    /// Returns once the store has gone back in time.
+    pub async fn watch(self: &Arc<Self>) {
+        let Some(witness) = self.store.witness() else { return std::future::pending().await };
+        let check = async {
+            loop {
+                tokio::time::sleep(CHECK_EVERY).await;
+                // Requests and `/readyz` report a store that does not answer.
+                drop(self.check(witness).await);
+                self.save_if_changed(witness).await;
+            }
+        };
+        tokio::select! {
+            () = witness.rolled_back() => {}
+            () = check => {}
+        }
+    }
+
+    async fn check(&self, witness: &Witness) -> Result<(), StoreError> {
+        let position = self.store.check_continuity().await?;
+        let (marked, lineage) = (self.saved.lock().restored_at, self.saved.lock().lineage);
+        if restored_at(&*self.store).await? != marked {
+            witness.report_rollback(0);
+            return Ok(());
+        }
+        if position.lineage != lineage {
+            accept_lineage(&*self.store).await?;
+            tracing::warn!(
+                "the database has failed over or was replaced, and has all events that this node knows of"
+            );
+        }
+        let mut saved = self.saved.lock();
+        saved.is_written &= (saved.lineage, saved.is_synchronous) == (position.lineage, position.is_synchronous);
+        (saved.lineage, saved.is_synchronous) = (position.lineage, position.is_synchronous);
+        saved.whole_at = SystemClock.now();
+        Ok(())
+    }
+
+    async fn save_if_changed(self: &Arc<Self>, witness: &Witness) {
+        let seen = witness.seen();
+        let this = self.clone();
+        let write = move || {
+            let mut saved = this.saved.lock();
+            if !saved.is_complete && (!saved.is_written || saved.seen != seen) {
+                (saved.seen, saved.is_written) = (seen, true);
+                saved.write(&this.data_dir, false);
+            }
+        };
+        // It fails only when the runtime stops.
+        drop(tokio::task::spawn_blocking(write).await);
+    }
+
+    /// Keeps all that the witness knows. To be called once nothing is appended any more.
+    pub fn end(&self) {
+        let Some(witness) = self.store.witness() else { return };
+        let mut saved = self.saved.lock();
+        (saved.seen, saved.lost, saved.is_complete) = (witness.seen(), witness.lost().unwrap_or(0), true);
+        saved.write(&self.data_dir, true);
+    }
+}

@@ -1,0 +1,155 @@
+//! What a running member with the secret does for its cluster: it renews the directory and removes absent members if it
+//! leads, and notices when its own membership has ended.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use hubbub_base::{
+    clock::{SystemClock, millis},
+    config::{ClusterSettings, NodeConfig},
+    failure::Failure,
+};
+use hubbub_cluster::{
+    control::{Command, MemberState},
+    join::pin_of,
+    runtime::{ClusterStatus, MemberStatus},
+};
+use hubbub_protocol::{ids::NodeId, ports::Clock as _};
+use hubbub_storage::{LogStore as _, Store};
+use tokio::time::{Instant, sleep};
+
+use super::directory::{Directory, Entry, RENEW_EVERY, Renewals, Stored, TOKEN_TTL};
+use crate::{member::Member, startup::Startup, store_cluster};
+
+/// How long a member may be down before it is removed. One that comes back later joins anew, which takes a few seconds.
+const REMOVED_AFTER: Duration = Duration::from_secs(30);
+/// The token is replaced when it has fewer uses left.
+const USES_MIN: u32 = 100;
+
+/// Does the upkeep from the moment that the node takes part in its cluster. Returns why it must restart and join anew.
+pub async fn keep_up(startup: &Startup) -> String {
+    let (member, store) = loop {
+        if let Some(member) = startup.member()
+            && let Ok(store) = store_cluster::open_database(&startup.config.store).await
+        {
+            break (member, store);
+        }
+        sleep(RENEW_EVERY / 10).await;
+    };
+    let NodeConfig { cluster: config, .. } = &startup.config;
+    let mut upkeep = Upkeep { member, config, store: &store, renewals: Renewals::default(), down: BTreeMap::new() };
+    loop {
+        match upkeep.step().await {
+            Ok(Some(ended)) => {
+                store.close().await;
+                return ended.to_owned();
+            }
+            Ok(None) => {}
+            // Without the database no leader could renew the directory either.
+            Err(_) => upkeep.renewals = Renewals::default(),
+        }
+        sleep(RENEW_EVERY).await;
+    }
+}
+
+struct Upkeep<'a> {
+    member: &'a Member,
+    config: &'a ClusterSettings,
+    store: &'a dyn Store,
+    renewals: Renewals,
+    /// Since when this leader has seen members down.
+    down: BTreeMap<NodeId, Instant>,
+}
+
+impl Upkeep<'_> {
+    /// Returns why the membership has ended, if it has.
+    async fn step(&mut self) -> Result<Option<&'static str>, Failure> {
+        let (cluster, me) = (self.member.membership.cluster, self.member.membership.node);
+        let (owner, stored) = (store_cluster::of(self.store).await?, Stored::read(self.store).await?);
+        if owner != Some(cluster)
+            || stored.directory.as_ref().is_some_and(|directory| !directory.keeps(cluster, me))
+        {
+            return Ok(Some("its cluster has gone on without it"));
+        }
+        let status = self.member.cluster.status();
+        let has_leader = status.leader.is_some() && !status.coasting;
+        let leads = has_leader && status.leader == Some(me);
+        let first = || self.first_directory().filter(|_| leads);
+        let Some(mut next) = stored.directory.clone().or_else(first) else { return Ok(None) };
+        self.renewals.observe(&next);
+        if !next.with_secret.contains(&me) {
+            next.with_secret.push(me);
+        }
+        if leads {
+            self.keep_token(&next).await;
+            self.list_members(&mut next, &status);
+        } else {
+            self.down.clear();
+        }
+        next.is_abandoned = !has_leader && self.renewals.is_abandoned() && next.may_be_replaced();
+        if leads || next.is_abandoned {
+            next.renew();
+        }
+        if stored.directory.as_ref() == Some(&next) || !stored.replace(self.store, &next).await? {
+            return Ok(None);
+        }
+        if leads {
+            self.remove_departed(&next, &status).await;
+        }
+        Ok(next.is_abandoned.then_some("its cluster has lost the majority of its voters, and is replaced"))
+    }
+
+    /// For a cluster that `init` has founded, or whose database was restored.
+    fn first_directory(&self) -> Option<Directory> {
+        let membership = &self.member.membership;
+        let pin = pin_of(membership.roots.last()?)?;
+        Some(Directory::new(membership.cluster, pin, &self.config.secret.0, &self.config.region))
+    }
+
+    /// Makes sure that the cluster accepts the token for this node's secret.
+    async fn keep_token(&self, directory: &Directory) {
+        let (cluster, wanted) = (&self.member.cluster, directory.kept_token(&self.config.secret.0));
+        let soon = u64::try_from(SystemClock.now().0).unwrap_or(0) + millis(TOKEN_TTL / 2);
+        let kept = cluster.facts(|control| control.tokens.get(&wanted.id).cloned());
+        if kept.is_some_and(|kept| {
+            kept.secret_sha256 == wanted.secret_sha256 && kept.uses_left >= USES_MIN && kept.admits(soon)
+        }) {
+            return;
+        }
+        for command in [Command::DropToken { id: wanted.id }, wanted.command()] {
+            if let Err(error) = cluster.propose(command).await {
+                return tracing::warn!(%error, "the token for `cluster.secret` is not renewed yet");
+            }
+        }
+    }
+
+    fn list_members(&mut self, directory: &mut Directory, status: &ClusterStatus) {
+        let entry = |known: &MemberStatus| Entry {
+            node: known.node,
+            name: known.member.about.name.clone(),
+            addresses: known.member.about.addresses.clone(),
+            is_voter: status.voters.contains(&known.node),
+            is_down: known.member.state == MemberState::Down,
+        };
+        let members: Vec<Entry> = status.members.iter().map(entry).collect();
+        let since = |entry: &Entry| (entry.node, self.down.get(&entry.node).copied().unwrap_or_else(Instant::now));
+        self.down = members.iter().filter(|entry| entry.is_down).map(since).collect();
+        for (node, since) in &self.down {
+            if since.elapsed() >= REMOVED_AFTER && directory.with_secret.contains(node) {
+                directory.add_departed(*node);
+            }
+        }
+        let map = self.member.cluster.map();
+        directory.with_secret.retain(|node| !map.revoked.contains(node));
+        directory.set_secret(&self.config.secret.0);
+        directory.region.clone_from(&self.config.region);
+        directory.members = members;
+    }
+
+    async fn remove_departed(&self, directory: &Directory, status: &ClusterStatus) {
+        for known in status.members.iter().filter(|known| directory.departed.contains(&known.node)) {
+            tracing::info!(node.id = %known.node, "removing node {}, which has left or was replaced", known.node);
+            // It goes on in the background, and is asked for again until it is done.
+            drop(self.member.cluster.remove(known.node, Duration::ZERO).await);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! Which region is active, as a database records it.
+
+use std::{fs, path::Path, str::FromStr as _};
+
+use hubbub_base::{config::NodeConfig, failure::Failure, store::database_url};
+use hubbub_cluster::disk;
+use hubbub_protocol::time::Timestamp;
+use hubbub_storage::{PostgresUrl, StoreError, postgres::Server};
+use serde::{Deserialize, Serialize};
+
+use crate::{formation::directory::Directory, records};
+
+/// The file in which a waiting node keeps what it last saw of the active region.
+const FILE: &str = "other-region";
+
+/// The record.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Active {
+    /// The region's name.
+    pub region: String,
+    /// Counts the switches.
+    pub generation: u64,
+    /// The events that its database had when it became active.
+    pub events: u64,
+}
+
+/// What a region's database showed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Observation {
+    /// Whether it is a standby.
+    pub is_standby: bool,
+    /// Whether it refuses writes.
+    pub is_read_only: bool,
+    /// The events of all rooms.
+    pub events: u64,
+    /// The region that it names.
+    pub active: Option<Active>,
+    /// The time of the last sign of life that it has from a cluster.
+    pub current_to: Option<Timestamp>,
+}
+
+impl Observation {
+    /// Reads it from `server`.
+    ///
+    /// # Errors
+    /// [`StoreError::Open`].
+    pub async fn of(server: &mut Server) -> Result<Self, StoreError> {
+        let state = server.state(&[records::REGION, records::DIRECTORY]).await?;
+        let secret = |at: usize| state.secrets.get(at).and_then(Option::as_deref);
+        Ok(Self {
+            is_standby: state.is_standby,
+            is_read_only: state.is_read_only,
+            events: state.events,
+            active: records::decode(secret(0)),
+            current_to: records::decode(secret(1)).map(|directory: Directory| directory.renewed_at),
+        })
+    }
+
+    pub(super) fn generation(&self) -> u64 {
+        self.active.as_ref().map_or(0, |active| active.generation)
+    }
+
+    pub(super) fn names(&self, region: &str) -> bool {
+        self.active.as_ref().is_some_and(|active| active.region == region)
+    }
+
+    /// The other region's record, if it has taken over from the database that showed `self`.
+    pub(super) fn superseded_by<'a>(&self, other: &'a Self) -> Option<&'a Active> {
+        other.active.as_ref().filter(|active| active.generation > self.generation())
+    }
+
+    pub(super) fn save(&self, data_dir: &Path) {
+        // It only makes the report after a disaster more exact.
+        let _ = disk::replace(&data_dir.join(FILE), &records::encode(self));
+    }
+
+    pub(super) fn saved(data_dir: &Path) -> Option<Self> {
+        records::decode(fs::read(data_dir.join(FILE)).ok().as_deref())
+    }
+}
+
+/// The two regions, as seen from one of them.
+#[derive(Debug, Clone)]
+pub struct Regions {
+    /// This region's name.
+    pub name: String,
+    /// Its database.
+    pub own: PostgresUrl,
+    /// The other region's.
+    pub other: PostgresUrl,
+}
+
+impl Regions {
+    /// The regions that `config` describes; `None` if there is one only.
+    ///
+    /// # Errors
+    /// [`Failure::Usage`] for an incomplete description.
+    pub fn of(config: &NodeConfig) -> Result<Option<Self>, Failure> {
+        let cluster = &config.cluster;
+        if cluster.other_region.is_empty() {
+            return Ok(None);
+        }
+        if cluster.region.is_empty() {
+            return Err(Failure::Usage(
+                "`cluster.other_region` needs `cluster.region`: name this region".to_owned(),
+            ));
+        }
+        let other = PostgresUrl::from_str(&cluster.other_region).map_err(Failure::Usage)?;
+        Ok(Some(Self { name: cluster.region.clone(), own: database_url(&config.store)?, other }))
+    }
+}
+
+/// A database that is asked again and again, over one connection while that lasts.
+#[derive(Debug)]
+pub(super) struct Observer {
+    url: PostgresUrl,
+    server: Option<Server>,
+}
+
+impl Observer {
+    pub(super) fn of(url: &PostgresUrl) -> Self {
+        Self { url: url.clone(), server: None }
+    }
+
+    pub(super) async fn observe(&mut self) -> Option<Observation> {
+        let mut server = match self.server.take() {
+            Some(server) => server,
+            None => Server::connect(&self.url).await.ok()?,
+        };
+        let observation = Observation::of(&mut server).await.ok()?;
+        // Among several hosts, another may have become the primary.
+        self.server = (!observation.is_read_only || self.url.addresses().len() == 1).then_some(server);
+        Some(observation)
+    }
+}

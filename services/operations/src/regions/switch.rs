@@ -1,0 +1,231 @@
+//! Makes this region the active one.
+//!
+//! # Order of effects
+//!
+//! Fence the old database, wait until the standby has all of it, promote the standby, and record the switch. Nodes wait for
+//! that record, so an interrupted switch leaves nobody serving, and can be run again.
+
+use std::{path::Path, process::Stdio, time::Duration};
+
+use hubbub_base::{config::NodeConfig, failure::Failure, store::restored::restored_at};
+use hubbub_protocol::time::Timestamp;
+use hubbub_storage::{LogStore as _, PostgresUrl, Store, postgres::Server};
+use serde::Serialize;
+use tokio::time::{Instant, sleep};
+
+use super::active::{Active, Observation, Regions};
+use crate::{continuity, formation::directory::Stored, records, store_cluster};
+
+/// How long the standby may take to catch up, during which nobody can write.
+const CATCH_UP_WITHIN: Duration = Duration::from_secs(20);
+/// How long a promotion by a command may take.
+const PROMOTED_WITHIN: Duration = Duration::from_secs(120);
+/// How long the standby must receive nothing for the old region to count as stopped. A running cluster writes every second.
+const SILENCE: Duration = Duration::from_secs(3);
+const POLL_EVERY: Duration = Duration::from_millis(100);
+
+/// The operator's part in a switch.
+#[derive(Debug, Clone, Copy)]
+pub struct Switch<'a> {
+    /// The operator has made sure that the other region's database accepts no writes.
+    pub is_fenced: bool,
+    /// A shell command that promotes this region's standby, instead of `pg_promote`.
+    pub promote_command: Option<&'a str>,
+    /// The data directory of a waiting node, which may have seen more than the standby has.
+    pub data_dir: &'a Path,
+}
+
+/// What a switch has done.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(tag = "outcome", rename_all = "snake_case")]
+pub enum Switched {
+    /// The region was active already.
+    AlreadyActive,
+    /// Nothing was lost.
+    Planned,
+    /// The old region was out of reach.
+    Disaster {
+        /// The events that are known to be lost.
+        lost_events: u64,
+        /// What was acknowledged after this time may be lost.
+        complete_until: Option<Timestamp>,
+    },
+}
+
+pub(super) async fn reach(url: &PostgresUrl) -> Result<(Server, Observation), Failure> {
+    let mut server = Server::connect(url).await.map_err(|refusal| refusal.error)?;
+    let observation = Observation::of(&mut server).await?;
+    Ok((server, observation))
+}
+
+/// Runs an operator's shell command, with its output on standard error.
+pub(super) async fn run_shell(flag: &str, command: &str) -> Result<(), Failure> {
+    let mut shell = tokio::process::Command::new("sh");
+    match shell.args(["-c", command]).stdin(Stdio::null()).stdout(std::io::stderr()).status().await {
+        Ok(status) if status.success() => Ok(()),
+        Ok(status) => Err(Failure::Failed(format!("{flag} has failed ({status}): correct it, and run this again"))),
+        Err(error) => Err(Failure::Failed(format!("cannot run {flag}: {error}"))),
+    }
+}
+
+impl Switch<'_> {
+    /// Switches.
+    ///
+    /// # Errors
+    /// [`Failure::Refused`] if both regions might accept writes afterwards; otherwise a sentence with the remedy.
+    pub async fn run(self, regions: &Regions, config: &NodeConfig) -> Result<Switched, Failure> {
+        let (own, other) = tokio::join!(reach(&regions.own), Server::connect(&regions.other));
+        let (mut server, own) = own?;
+        if own.active.is_none() {
+            return Err(Failure::Conflict(format!(
+                "{} names no active region: set `cluster.other_region` on the nodes that serve, and restart them",
+                regions.own
+            )));
+        }
+        let mut old = match other {
+            Ok(mut old) => Some((Observation::of(&mut old).await?, old)),
+            Err(away) if away.is_away => None,
+            Err(refusal) => return Err(refusal.error.into()),
+        };
+        let old_state = old.as_ref().map(|(state, _)| state.clone());
+        let generation = own.generation().max(old_state.as_ref().map_or(0, Observation::generation)) + 1;
+        let next = Active { region: regions.name.clone(), generation, events: own.events };
+        let is_superseded = old_state.as_ref().is_some_and(|old| own.superseded_by(old).is_some());
+        if !own.is_read_only && own.names(&regions.name) && !is_superseded {
+            if self.is_fenced {
+                with_store(config, async |store| vouch(store).await).await?;
+            }
+            return Ok(Switched::AlreadyActive);
+        }
+        if own.is_standby && self.promote_command.is_none() && !server.may_promote().await? {
+            return Err(Failure::Refused(
+                "this user may not promote the standby: on the primary, run `GRANT EXECUTE ON FUNCTION pg_promote TO` \
+                 the user, or pass --promote-command"
+                    .to_owned(),
+            ));
+        }
+        // Standbys alone do not tell where their primary is.
+        let is_planned = match old.as_mut().filter(|(state, _)| !state.is_standby) {
+            Some((state, old)) => {
+                hand_over(regions, (old, state), (&mut server, &own), &next).await.map(|()| true)?
+            }
+            None => self.check_fenced(regions, &mut server, &own).await.map(|()| false)?,
+        };
+        if own.is_standby {
+            self.promote(regions, &mut server).await?;
+        }
+        let (mut server, promoted) = reach(&regions.own).await?;
+        let seen = Observation::saved(self.data_dir).filter(|seen| seen.generation() == own.generation());
+        let lost_events = seen.map_or(0, |seen| seen.events.saturating_sub(promoted.events));
+        let complete_until = promoted.current_to;
+        server.lift_fence().await?;
+        with_store(config, async |store| {
+            if !is_planned {
+                continuity::mark_rollback(store, restored_at(store).await?, lost_events, complete_until).await?;
+            }
+            continuity::accept_lineage(store).await?;
+            vouch(store).await?;
+            let active = Active { generation: generation + 1, events: promoted.events, ..next };
+            Ok(store.put_secret(records::REGION, &records::encode(&active)).await?)
+        })
+        .await?;
+        Ok(if is_planned { Switched::Planned } else { Switched::Disaster { lost_events, complete_until } })
+    }
+
+    /// Refuses unless the old region is known not to accept writes.
+    async fn check_fenced(&self, regions: &Regions, server: &mut Server, own: &Observation) -> Result<(), Failure> {
+        if !self.is_fenced {
+            return Err(Failure::Refused(format!(
+                "no primary answers at {}, and it may still accept writes: switch off that database or all of that \
+                 region's nodes, then run this again with --fenced",
+                regions.other
+            )));
+        }
+        let before = server.wal_position().await?;
+        sleep(SILENCE).await;
+        if own.is_standby && server.wal_position().await? != before {
+            return Err(Failure::Refused(
+                "the other region is not fenced: this region's standby still receives its writes. Correct \
+                 `cluster.other_region`, and switch without --fenced"
+                    .to_owned(),
+            ));
+        }
+        Ok(())
+    }
+
+    async fn promote(&self, regions: &Regions, server: &mut Server) -> Result<(), Failure> {
+        match self.promote_command {
+            Some(command) => run_shell("--promote-command", command).await?,
+            None => server.promote().await?,
+        }
+        let deadline = Instant::now() + PROMOTED_WITHIN;
+        while !reach(&regions.own).await.is_ok_and(|(_, own)| !own.is_standby) {
+            if Instant::now() >= deadline {
+                let url = &regions.own;
+                return Err(Failure::Failed(format!("{url} is still a standby: see its log, then run this again")));
+            }
+            sleep(POLL_EVERY).await;
+        }
+        Ok(())
+    }
+}
+
+/// Fences the old primary, and waits until this region has all that it wrote.
+async fn hand_over(
+    regions: &Regions,
+    (old, old_state): (&mut Server, &Observation),
+    (server, own): (&mut Server, &Observation),
+    next: &Active,
+) -> Result<(), Failure> {
+    if !own.is_standby {
+        // An earlier run got as far as the promotion, if both have the record of its fence.
+        let is_resumed = old_state.is_read_only && old_state.names(&regions.name) && old_state.active == own.active;
+        return is_resumed.then_some(()).ok_or_else(|| {
+            Failure::Refused(format!(
+                "{} is no standby of {}: make it one with `hubbub region rejoin`; or switch the other region off, and run \
+                 this with --fenced to give up what only it has",
+                regions.own, regions.other
+            ))
+        });
+    }
+    old.fence(records::REGION, &records::encode(next)).await?;
+    let (end, deadline) = (old.wal_position().await?, Instant::now() + CATCH_UP_WITHIN);
+    while server.wal_position().await? < end || Observation::of(server).await?.active.as_ref() != Some(next) {
+        if Instant::now() >= deadline {
+            if let Some(before) = old_state.active.as_ref().filter(|before| before.region != regions.name) {
+                // With a later generation, or the standby's copy of the fence would supersede it.
+                let back = Active { generation: next.generation + 1, ..before.clone() };
+                old.fence(records::REGION, &records::encode(&back)).await?;
+                old.lift_fence().await?;
+            }
+            return Err(Failure::Failed(format!(
+                "{} has not caught up in {} s, so nothing was switched: repair its replication, and run this again",
+                regions.own,
+                CATCH_UP_WITHIN.as_secs()
+            )));
+        }
+        sleep(POLL_EVERY).await;
+    }
+    Ok(())
+}
+
+async fn with_store(
+    config: &NodeConfig,
+    work: impl AsyncFnOnce(&dyn Store) -> Result<(), Failure>,
+) -> Result<(), Failure> {
+    let store = store_cluster::open_database(&config.store).await?;
+    let done = work(&store).await;
+    store.close().await;
+    done
+}
+
+/// Lets waiting nodes start without asking the other region.
+async fn vouch(store: &dyn Store) -> Result<(), Failure> {
+    let stored = Stored::read(store).await?;
+    if let Some(mut directory) = stored.directory.clone() {
+        directory.renew();
+        // If another has changed it, that has renewed it too.
+        stored.replace(store, &directory).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,177 @@
+//! A node's part: it waits while its database is away or its region stands by, and stops serving when the other region has
+//! taken over.
+
+use std::time::Duration;
+
+use hubbub_base::{
+    clock::{SystemClock, millis},
+    failure::Failure,
+    store::database_url,
+};
+use hubbub_protocol::ports::Clock as _;
+use hubbub_storage::{Store, postgres::Server};
+use parking_lot::Mutex;
+use tokio::{
+    sync::watch,
+    time::{Instant, sleep},
+};
+
+use super::active::{Active, Observation, Observer, Regions};
+use crate::{formation::directory::ABANDONED_AFTER, records, startup::Startup};
+
+/// The pause between two looks at a database.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// How long a node serves without its own database before it leaves its clients to the other region. Longer than a
+/// failover within the region takes.
+const CUT_OFF_AFTER: Duration = Duration::from_secs(30);
+
+/// The last look at the other region's database; `None` before the first, `Some(None)` after one that failed.
+type Latest = watch::Sender<Option<Option<Observation>>>;
+
+/// Keeps `latest` current, for ever. A region that does not answer takes seconds, and must not hold up the looks at our own.
+async fn observe_other(regions: Option<&Regions>, latest: &Latest) {
+    let Some(regions) = regions else { return std::future::pending().await };
+    let mut observer = Observer::of(&regions.other);
+    loop {
+        latest.send_replace(Some(observer.observe().await));
+        sleep(LOOK_EVERY).await;
+    }
+}
+
+/// Returns once the node's database takes writes and, with two regions, this one is active.
+///
+/// # Errors
+/// The database refuses the node.
+pub async fn wait_until_usable(startup: &Startup) -> Result<(), Failure> {
+    let (url, regions) = (database_url(&startup.config.store)?, Regions::of(&startup.config)?);
+    let latest = Latest::new(None);
+    let wait = async {
+        loop {
+            let obstacle = match Server::connect(&url).await {
+                Ok(mut server) => obstacle(&mut server, startup, regions.as_ref(), &latest).await,
+                Err(refusal) if !refusal.is_away => return Err(refusal.error.into()),
+                Err(away) => Err(away.error.into()),
+            };
+            let obstacle = obstacle.unwrap_or_else(|failure| Some(format!("its database: {failure}")));
+            let is_usable = obstacle.is_none();
+            startup.wait_for(obstacle);
+            if is_usable {
+                return Ok(());
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    };
+    tokio::select! {
+        usable = wait => usable,
+        () = observe_other(regions.as_ref(), &latest) => Ok(()),
+    }
+}
+
+/// What keeps the node from using the database at `server`.
+async fn obstacle(
+    server: &mut Server,
+    startup: &Startup,
+    regions: Option<&Regions>,
+    latest: &Latest,
+) -> Result<Option<String>, Failure> {
+    let own = Observation::of(server).await?;
+    let read_only = || own.is_read_only.then(|| "its database, which is read-only, as a standby is".to_owned());
+    let (Some(regions), Some(active)) = (regions, &own.active) else { return Ok(read_only()) };
+    // The sender outlives this call.
+    let other = latest.subscribe().wait_for(Option::is_some).await.ok().and_then(|other| other.clone()).flatten();
+    if let Some(other) = other.as_ref().filter(|other| !other.is_read_only) {
+        other.save(&startup.data_dir);
+    }
+    let successor = other.as_ref().and_then(|other| own.superseded_by(other));
+    if let Some(successor) = successor.filter(|_| !own.is_standby) {
+        fence(server, successor).await?;
+    }
+    let Active { region, .. } = successor.unwrap_or(active);
+    if *region != regions.name || successor.is_some() {
+        return Ok(Some(format!(
+            "its region to become active: `{region}` is, until `hubbub region switch` is run here"
+        )));
+    }
+    let was_down = own.current_to.is_some_and(|at| SystemClock.now().ms_since(at) >= millis(ABANDONED_AFTER));
+    Ok(read_only().or_else(|| {
+        (was_down && other.is_none()).then(|| {
+            format!(
+                "the other region, which may have taken over meanwhile: {} does not answer; if that region is off, run \
+                 `hubbub region switch --fenced` here",
+                regions.other
+            )
+        })
+    }))
+}
+
+async fn fence(server: &mut Server, successor: &Active) -> Result<(), Failure> {
+    tracing::error!("the region `{}` has taken over: this region's database is made read-only", successor.region);
+    Ok(server.fence(records::REGION, &records::encode(successor)).await?)
+}
+
+/// What a disaster would cost now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Lag {
+    /// Whether the other region's database answered the last time it was asked, as a standby.
+    pub is_standby: bool,
+    /// The events that it lacked when it last answered, with all since; `None` if it has not since this node started.
+    pub events: Option<u64>,
+    /// How far behind it is, in seconds.
+    pub seconds: Option<u64>,
+}
+
+/// A serving node's watch over both regions.
+#[derive(Debug, Default)]
+pub struct RegionWatch {
+    lag: Mutex<Option<Lag>>,
+}
+
+impl RegionWatch {
+    /// The lag of the other region; `None` without one.
+    #[must_use]
+    pub fn lag(&self) -> Option<Lag> {
+        *self.lag.lock()
+    }
+
+    /// Returns why this node must stop serving.
+    pub async fn run(&self, regions: &Regions, store: &dyn Store) -> String {
+        let latest = Latest::new(None);
+        tokio::select! {
+            why = self.watch(regions, store, &latest) => why,
+            () = observe_other(Some(regions), &latest) => String::new(),
+        }
+    }
+
+    async fn watch(&self, regions: &Regions, store: &dyn Store, latest: &Latest) -> String {
+        let (mut observer, mut answered, mut standby) = (Observer::of(&regions.own), Instant::now(), None);
+        loop {
+            let (own, other) = (observer.observe().await, latest.borrow().clone().flatten());
+            match &own {
+                Some(own) if own.active.is_none() => {
+                    let first = Active { region: regions.name.clone(), generation: 1, events: own.events };
+                    // Tried again at the next look.
+                    drop(store.secret_or(records::REGION, &records::encode(&first)).await);
+                }
+                Some(own) if !own.names(&regions.name) => return "its region is no longer active".to_owned(),
+                Some(own) if other.as_ref().is_some_and(|other| own.superseded_by(other).is_some()) => {
+                    return "the other region has taken over".to_owned();
+                }
+                Some(_) => answered = Instant::now(),
+                None if answered.elapsed() >= CUT_OFF_AFTER => return "its region's database is away".to_owned(),
+                None => {}
+            }
+            let is_standby = other.as_ref().is_some_and(|other| other.is_standby);
+            standby = other.filter(|_| is_standby).or(standby);
+            if let Some(own) = own {
+                *self.lag.lock() = Some(lag(&own, standby.as_ref(), is_standby));
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+}
+
+fn lag(own: &Observation, standby: Option<&Observation>, is_standby: bool) -> Lag {
+    let seconds = |standby: &Observation| Some(own.current_to?.ms_since(standby.current_to?) / 1_000);
+    let events = standby.map(|standby| own.events.saturating_sub(standby.events));
+    Lag { is_standby, events, seconds: standby.and_then(seconds) }
+}

@@ -1,0 +1,131 @@
+//! The servers that a URL names, and the search for the primary among them.
+
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
+
+use futures_util::{StreamExt as _, stream::FuturesUnordered};
+use sqlx::{ConnectOptions as _, Connection as _, PgConnection, Row as _, postgres::PgConnectOptions};
+use tokio::time::{Instant, timeout, timeout_at};
+
+/// How long the last primary is tried alone, and how long a better server is waited for once one has answered.
+const HEAD_START: Duration = Duration::from_secs(1);
+/// Stands for "no server has been found yet".
+const NONE: usize = usize::MAX;
+
+/// The timeline of a primary; 0 on a standby. `pg_control_checkpoint()` lags behind a promotion.
+const TIMELINE: &str = "SELECT CASE WHEN pg_is_in_recovery() THEN 0 \
+     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint END";
+const ROLE: &str = "SELECT NOT pg_is_in_recovery(), current_setting('transaction_read_only') = 'off'";
+
+/// The error for several servers of which only standbys answer.
+#[derive(Debug, thiserror::Error)]
+#[error("none of the servers that answer is a primary")]
+struct NoPrimary;
+
+/// How well a server suits a store; the greatest is chosen. After a failover, an old primary that has come back has the
+/// lower timeline.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    is_writable: bool,
+    is_primary: bool,
+    timeline: u32,
+}
+
+/// One or more servers with the same database. Clones share which of them answered last.
+#[derive(Debug, Clone)]
+pub(crate) struct Hosts {
+    all: Arc<[PgConnectOptions]>,
+    last: Arc<AtomicUsize>,
+}
+
+impl Hosts {
+    pub(super) fn new(first: PgConnectOptions, others: Vec<PgConnectOptions>) -> Self {
+        Self { all: [first].into_iter().chain(others).collect(), last: Arc::new(AtomicUsize::new(NONE)) }
+    }
+
+    pub(crate) fn all(&self) -> &[PgConnectOptions] {
+        &self.all
+    }
+
+    pub(crate) fn first(&self) -> &PgConnectOptions {
+        &self.all[0]
+    }
+
+    pub(super) fn without_logging(&self) -> Self {
+        let all = self.all.iter().cloned().map(PgConnectOptions::disable_statement_logging).collect();
+        Self { all, last: self.last.clone() }
+    }
+
+    /// Connects to the only server, or to the primary among several.
+    pub(crate) async fn connect(&self) -> Result<PgConnection, sqlx::Error> {
+        match self.connect_to_best().await? {
+            (connection, true) => Ok(connection),
+            (_, false) => Err(sqlx::Error::Io(std::io::Error::other(NoPrimary))),
+        }
+    }
+
+    /// The same, but settles for a standby. Says whether the server is the only one or a primary.
+    pub(super) async fn connect_to_best(&self) -> Result<(PgConnection, bool), sqlx::Error> {
+        if let [only] = &*self.all {
+            return Ok((PgConnection::connect_with(only).await?, true));
+        }
+        if let Some(last) = self.all.get(self.last.load(Ordering::Relaxed))
+            && let Ok(Ok((rank, connection))) = timeout(HEAD_START, ranked(last)).await
+            && rank.is_writable
+        {
+            return Ok((connection, true));
+        }
+        let ask = async |(at, options)| (at, ranked(options).await);
+        let mut answers: FuturesUnordered<_> = self.all.iter().enumerate().map(ask).collect();
+        let (mut best, mut failure, mut deadline) = (None::<(Rank, usize, PgConnection)>, None, None);
+        loop {
+            let answer = match deadline {
+                Some(deadline) => timeout_at(deadline, answers.next()).await.unwrap_or(None),
+                None => answers.next().await,
+            };
+            match answer {
+                Some((at, Ok((rank, connection)))) => {
+                    deadline.get_or_insert(Instant::now() + HEAD_START);
+                    if best.as_ref().is_none_or(|(best, ..)| rank > *best) {
+                        best = Some((rank, at, connection));
+                    }
+                }
+                // A server's refusal says more than another's silence.
+                Some((_, Err(error))) if !matches!(failure, Some(sqlx::Error::Database(_))) => {
+                    failure = Some(error)
+                }
+                Some(_) => {}
+                None => break,
+            }
+        }
+        let (rank, at, connection) = best.ok_or_else(|| failure.unwrap_or(sqlx::Error::PoolClosed))?;
+        self.last.store(at, Ordering::Relaxed);
+        Ok((connection, rank.is_primary))
+    }
+}
+
+async fn ranked(options: &PgConnectOptions) -> Result<(Rank, PgConnection), sqlx::Error> {
+    let mut connection = PgConnection::connect_with(options).await?;
+    let role = sqlx::query(ROLE).fetch_one(&mut connection).await?;
+    let timeline = timeline(&mut connection).await?;
+    Ok((Rank { is_primary: role.get(0), is_writable: role.get(1), timeline }, connection))
+}
+
+/// The server's timeline; 0 on a standby, and on a managed server that does not tell.
+pub(super) async fn timeline(connection: &mut PgConnection) -> Result<u32, sqlx::Error> {
+    match sqlx::query(TIMELINE).fetch_one(connection).await {
+        Ok(row) => Ok(u32::try_from(row.get::<i64, _>(0)).unwrap_or(0)),
+        // The function is forbidden, missing or unsupported.
+        Err(sqlx::Error::Database(error))
+            if matches!(error.code().as_deref(), Some("42501" | "42883" | "0A000")) =>
+        {
+            Ok(0)
+        }
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,45 @@
+//! Reads how far the logs go, for the [`Witness`].
+
+use hubbub_protocol::ids::{RoomId, Seq, ShardSeq};
+use sqlx::{PgConnection, Row as _};
+
+use super::{append::shard_from_sql, failure::WorkError, history::HEADS, hosts::timeline};
+use crate::witness::{Lineage, Position, Witness};
+
+const SERVER: &str = "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names') <> '', \
+     (SELECT oid::bigint FROM pg_database WHERE datname = current_database()), 'shard_fence'::regclass::oid::bigint";
+const SHARDS: &str = "SELECT shard_id, head FROM shard_fence";
+
+/// The position of a primary, with the heads of `rooms`; `None` on a standby.
+pub(super) async fn read(connection: &mut PgConnection, rooms: &[RoomId]) -> Result<Option<Position>, sqlx::Error> {
+    // First, since a server does not become a standby while a connection lasts.
+    let server = sqlx::query(SERVER).fetch_one(&mut *connection).await?;
+    if server.get(0) {
+        return Ok(None);
+    }
+    let id = |column| u32::try_from(server.get::<i64, _>(column)).unwrap_or(0);
+    let lineage = Lineage { timeline: timeline(connection).await?, objects: (id(2), id(3)) };
+    let shards = sqlx::query(SHARDS).fetch_all(&mut *connection).await?;
+    let shards = shards.iter().map(|row| (shard_from_sql(row.get(0)), ShardSeq::from_sql(row.get(1)))).collect();
+    let mut position = Position { lineage, is_synchronous: server.get(1), shards, ..Position::default() };
+    if !rooms.is_empty() {
+        let ids: Vec<i64> = rooms.iter().map(|room| room.to_sql()).collect();
+        let heads = sqlx::query(HEADS).bind(ids).fetch_all(connection).await?;
+        position.rooms = rooms.iter().copied().zip(heads.iter().map(|row| Seq::from_sql(row.get(0)))).collect();
+    }
+    Ok(Some(position))
+}
+
+/// Checks a new connection before it writes, so that no read marker or follower's position from before a rollback
+/// reaches the store.
+pub(super) async fn check(connection: &mut PgConnection, witness: &Witness) -> Result<(), WorkError> {
+    let seen = witness.seen();
+    if seen == Default::default() {
+        return Ok(());
+    }
+    match read(connection, &seen.rooms()).await? {
+        Some(position) => Ok(witness.check(&seen, &position)?),
+        // The write fails, and takes the connection with it.
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,190 @@
+//! One server of a replicated database: what role it has, and the steps of a switch between regions.
+
+use std::time::Duration;
+
+use sqlx::{AssertSqlSafe, Executor as _, PgConnection, Row as _};
+use tokio::time::{sleep, timeout};
+
+use super::{
+    PostgresUrl,
+    failure::{is_transient, open_failed},
+    session::{CONNECT_TIMEOUT, no_answer},
+};
+use crate::error::StoreError;
+
+/// How long a statement may take, other than a promotion.
+const STATEMENT_WITHIN: Duration = Duration::from_secs(5);
+/// How long a promotion may take, as in `pg_promote`.
+const PROMOTION_WITHIN: Duration = Duration::from_secs(60);
+/// How often, and with what pause, sessions that began before a fence are looked for.
+const SWEEPS_MAX: u32 = 50;
+const SWEEP_PAUSE: Duration = Duration::from_millis(100);
+
+const ROLE: &str = "SELECT pg_is_in_recovery(), current_setting('transaction_read_only') = 'on', \
+     to_regclass('secret') IS NOT NULL";
+const EVENTS: &str = "SELECT coalesce(sum(head), 0)::bigint FROM shard_fence";
+const SECRET: &str = "SELECT bytes FROM secret WHERE name = $1";
+const PUT_SECRET: &str =
+    "INSERT INTO secret (name, bytes) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET bytes = $2";
+const WAL: &str = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() \
+     ELSE pg_current_wal_flush_lsn() END - '0/0')::bigint";
+const MAY_PROMOTE: &str = "SELECT has_function_privilege('pg_promote(boolean, integer)', 'execute')";
+const DATABASE: &str = "SELECT quote_ident(current_database())";
+const NOW: &str = "SELECT clock_timestamp()::text";
+/// Ends this user's other sessions that began before `$1`.
+const END_OLDER: &str = "WITH older AS MATERIALIZED (SELECT pid FROM pg_stat_activity \
+     WHERE datname = current_database() AND usename = current_user AND backend_type = 'client backend' \
+     AND pid <> pg_backend_pid() AND backend_start < $1::timestamptz) \
+     SELECT count(pg_terminate_backend(pid)) FROM older";
+
+/// Why there is no connection to a server.
+#[derive(Debug, thiserror::Error)]
+#[error("{error}")]
+pub struct ConnectError {
+    /// What is wrong, with the remedy.
+    pub error: StoreError,
+    /// Whether the server is down or out of reach. Otherwise it has answered with a refusal.
+    pub is_away: bool,
+}
+
+/// The role of a server, and how much of the store it has.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ServerState {
+    /// Whether it replays another server's log.
+    pub is_standby: bool,
+    /// Whether new sessions cannot write.
+    pub is_read_only: bool,
+    /// The events of all rooms.
+    pub events: u64,
+    /// The secrets that were asked for, in that order.
+    pub secrets: Vec<Option<Vec<u8>>>,
+}
+
+/// A connection to the primary that a URL names, or else to a standby. Every method fails with
+/// [`StoreError::Open`], whose sentence names the server.
+#[derive(Debug)]
+pub struct Server {
+    url: PostgresUrl,
+    connection: PgConnection,
+}
+
+async fn within<T>(
+    limit: Duration,
+    url: &PostgresUrl,
+    work: impl Future<Output = Result<T, sqlx::Error>>,
+) -> Result<T, StoreError> {
+    timeout(limit, work).await.unwrap_or_else(|_| Err(no_answer())).map_err(|error| open_failed(url, &error))
+}
+
+impl Server {
+    /// Connects.
+    ///
+    /// # Errors
+    /// [`ConnectError`].
+    pub async fn connect(url: &PostgresUrl) -> Result<Self, ConnectError> {
+        let hosts = url.options().without_logging();
+        match timeout(CONNECT_TIMEOUT, Box::pin(hosts.connect_to_best())).await.unwrap_or_else(|_| Err(no_answer()))
+        {
+            Ok((connection, _)) => Ok(Self { url: url.clone(), connection }),
+            Err(error) => Err(ConnectError { error: open_failed(url, &error), is_away: is_transient(&error) }),
+        }
+    }
+
+    /// Its state, with the values of `secrets`.
+    ///
+    /// # Errors
+    /// See the type.
+    pub async fn state(&mut self, secrets: &[&str]) -> Result<ServerState, StoreError> {
+        let connection = &mut self.connection;
+        let read = async {
+            let role = sqlx::query(ROLE).fetch_one(&mut *connection).await?;
+            let (is_standby, is_read_only) = (role.get(0), role.get(1));
+            let mut state = ServerState { is_standby, is_read_only, events: 0, secrets: vec![None; secrets.len()] };
+            if role.get(2) {
+                state.events =
+                    sqlx::query(EVENTS).fetch_one(&mut *connection).await?.get::<i64, _>(0).cast_unsigned();
+                for (name, value) in secrets.iter().zip(&mut state.secrets) {
+                    *value = sqlx::query(SECRET)
+                        .bind(name)
+                        .fetch_optional(&mut *connection)
+                        .await?
+                        .map(|row| row.get(0));
+                }
+            }
+            Ok(state)
+        };
+        within(STATEMENT_WITHIN, &self.url, read).await
+    }
+
+    /// How many bytes of the write-ahead log it has written, or as a standby replayed.
+    ///
+    /// # Errors
+    /// See the type.
+    pub async fn wal_position(&mut self) -> Result<u64, StoreError> {
+        let row = within(STATEMENT_WITHIN, &self.url, sqlx::query(WAL).fetch_one(&mut self.connection)).await?;
+        Ok(row.get::<Option<i64>, _>(0).unwrap_or(0).cast_unsigned())
+    }
+
+    /// Whether this user may call [`Server::promote`].
+    ///
+    /// # Errors
+    /// See the type.
+    pub async fn may_promote(&mut self) -> Result<bool, StoreError> {
+        let row = within(STATEMENT_WITHIN, &self.url, sqlx::query(MAY_PROMOTE).fetch_one(&mut self.connection));
+        Ok(row.await?.get(0))
+    }
+
+    /// Makes a standby the primary, and waits for that.
+    ///
+    /// # Errors
+    /// See the type.
+    pub async fn promote(&mut self) -> Result<(), StoreError> {
+        within(PROMOTION_WITHIN, &self.url, self.connection.execute("SELECT pg_promote()")).await.map(drop)
+    }
+
+    /// Makes the database read-only, sets a secret in the same transaction, and ends this user's earlier sessions. The
+    /// setting is part of the database, so it survives restarts and failovers.
+    ///
+    /// # Errors
+    /// See the type.
+    pub async fn fence(&mut self, secret: &str, value: &[u8]) -> Result<(), StoreError> {
+        self.alter("SET default_transaction_read_only = on", Some((secret, value))).await?;
+        let connection = &mut self.connection;
+        let sweep = async {
+            // A session that is starting may not be listed yet, and may have read the old setting.
+            sleep(SWEEP_PAUSE).await;
+            let fenced_at: String = sqlx::query(NOW).fetch_one(&mut *connection).await?.get(0);
+            for _ in 0..SWEEPS_MAX {
+                if sqlx::query(END_OLDER).bind(&fenced_at).fetch_one(&mut *connection).await?.get::<i64, _>(0) == 0
+                {
+                    return Ok(());
+                }
+                sleep(SWEEP_PAUSE).await;
+            }
+            Err(no_answer())
+        };
+        within(STATEMENT_WITHIN + SWEEP_PAUSE * SWEEPS_MAX, &self.url, sweep).await
+    }
+
+    /// Lets new sessions write again.
+    ///
+    /// # Errors
+    /// See the type.
+    pub async fn lift_fence(&mut self) -> Result<(), StoreError> {
+        self.alter("RESET default_transaction_read_only", None).await
+    }
+
+    async fn alter(&mut self, change: &str, secret: Option<(&str, &[u8])>) -> Result<(), StoreError> {
+        let connection = &mut self.connection;
+        let alter = async {
+            let database: String = sqlx::query(DATABASE).fetch_one(&mut *connection).await?.get(0);
+            connection.execute("BEGIN READ WRITE").await?;
+            connection.execute(AssertSqlSafe(format!("ALTER DATABASE {database} {change}"))).await?;
+            if let Some((name, value)) = secret {
+                sqlx::query(PUT_SECRET).bind(name).bind(value).execute(&mut *connection).await?;
+            }
+            connection.execute("COMMIT").await.map(drop)
+        };
+        within(STATEMENT_WITHIN, &self.url, alter).await
+    }
+}

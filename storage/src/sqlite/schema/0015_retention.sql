@@ -1,0 +1,3 @@
+-- Days after which messages are removed. A room without a value follows its community.
+ALTER TABLE community ADD COLUMN retention_days INTEGER;
+ALTER TABLE room ADD COLUMN retention_days INTEGER;

@@ -1,0 +1,155 @@
+//! Nodes that have only a database and a secret.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use futures_util::future::join_all;
+use hubbub_protocol::ids::{MessageKey, RoomId};
+use hubbub_tests::{Node, Person, free_port, postgres::Server};
+use tempfile::TempDir;
+use tokio::time::{Instant, sleep};
+use uuid::Uuid;
+
+use crate::backup::json;
+
+const SECRET: &str = "a secret of the test's own, long enough";
+
+/// Where a node runs, and how it is set.
+#[derive(Clone)]
+pub(crate) struct Place {
+    pub(crate) folder: PathBuf,
+    pub(crate) port: u16,
+    pub(crate) variables: Vec<(&'static str, String)>,
+}
+
+impl Place {
+    pub(crate) fn new(parent: &Path, store: &str) -> Self {
+        let port = free_port();
+        let variables = vec![
+            ("HUBBUB__STORE__URL", store.to_owned()),
+            ("HUBBUB__CLUSTER__SECRET", SECRET.to_owned()),
+            ("HUBBUB__CLUSTER__ADVERTISE", format!("127.0.0.1:{}", free_port())),
+        ];
+        Self { folder: parent.join(port.to_string()), port, variables }
+    }
+
+    pub(crate) fn with(mut self, name: &'static str, value: &str) -> Self {
+        self.variables.push((name, value.to_owned()));
+        self
+    }
+
+    pub(crate) fn start(&self) -> Node {
+        Node::launched(&self.folder, self.port, &self.variables)
+    }
+}
+
+/// Starts all at once, and waits until they are ready.
+pub(crate) async fn start_all(places: &[Place]) -> Vec<Node> {
+    let nodes: Vec<Node> = places.iter().map(Place::start).collect();
+    join_all(nodes.iter().map(Node::ready)).await;
+    nodes
+}
+
+/// Waits until `check` gives a value.
+pub(crate) async fn eventually<T>(what: &str, mut check: impl AsyncFnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + Duration::from_secs(120);
+    loop {
+        if let Some(value) = check().await {
+            return value;
+        }
+        assert!(Instant::now() < deadline, "never: {what}");
+        sleep(Duration::from_millis(200)).await;
+    }
+}
+
+/// An account with a community, and its first room.
+pub(crate) async fn founder(node: &Node) -> (Person, RoomId) {
+    let ada = node.person("ada").await;
+    let community = ada.rest.create_community("Lab", true).await.expect("anyone may");
+    let room = ada.rest.rooms(community.id).await.expect("one's own")[0].id;
+    (ada, room)
+}
+
+/// Sends through `node` until that succeeds; returns the seq.
+pub(crate) async fn say(node: &Node, by: &Person, room: RoomId, text: &str) -> u64 {
+    let (rest, key) = (node.rest().with_token(&by.signed.access_token), MessageKey(Uuid::now_v7()));
+    eventually(text, async || rest.send_message(room, key, text).await.ok()).await.seq.0
+}
+
+/// The numbers of the members, and how many of them vote.
+fn members(node: &Node) -> (Vec<u64>, usize) {
+    let listed = json(node.folder(), &["node", "list", "--json"]);
+    let listed = listed.as_array().expect("a list");
+    let voters = listed.iter().filter(|member| member["votes"] == true).count();
+    (listed.iter().filter_map(|member| member["node"].as_u64()).collect(), voters)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn three_nodes_form_a_cluster_and_go_on_after_a_lost_disk_and_a_lost_majority() {
+    let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
+    let places: Vec<Place> = (0..3).map(|_| Place::new(folder.path(), server.url())).collect();
+    let mut nodes = start_all(&places).await;
+    eventually("three voters", async || (members(&nodes[0]).1 == 3).then_some(())).await;
+    let (ada, room) = founder(&nodes[0]).await;
+    let first = say(&nodes[1], &ada, room, "formed").await;
+
+    let mut stranger = Place::new(folder.path(), server.url()).with("HUBBUB__CLUSTER__SECRET", "another").start();
+    assert_eq!(stranger.ended().await, Some(4));
+    stranger.log_with(&["is not the secret of the cluster"]).await;
+
+    let before = members(&nodes[0]).0;
+    nodes[2].kill();
+    fs::remove_dir_all(&places[2].folder).expect("our own folder");
+    nodes[2] = places[2].start();
+    nodes[2].ready().await;
+    let (after, voters) = members(&nodes[2]);
+    assert!(
+        after.len() == 3 && after != before && voters == 3,
+        "{before:?} became {after:?}, with {voters} voters"
+    );
+    assert_eq!(say(&nodes[2], &ada, room, "replaced").await, first + 1);
+
+    nodes[1..].iter_mut().for_each(Node::kill);
+    eventually("a successor", async || nodes[0].log().contains("the node restarts").then_some(())).await;
+    nodes[0].ready().await;
+    assert_eq!(members(&nodes[0]).0.len(), 1);
+    assert_eq!(say(&nodes[0], &ada, room, "alone").await, first + 2);
+
+    nodes[1] = places[1].start();
+    nodes[1].ready().await;
+    assert_eq!(members(&nodes[1]).0.len(), 2, "its old membership is given up");
+    assert_eq!(say(&nodes[1], &ada, room, "again").await, first + 3);
+    assert!(nodes.iter().all(|node| !node.log().contains("gone back in time")));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_its_database_a_node_waits_and_serves_a_page_that_says_so() {
+    let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
+    server.stop();
+    let secret = folder.path().join("secret");
+    fs::write(&secret, format!("{SECRET}\n")).expect("our own folder");
+    let mut place =
+        Place::new(folder.path(), server.url()).with("HUBBUB__CLUSTER__SECRET_FILE", crate::backup::text(&secret));
+    place.variables.retain(|(name, _)| *name != "HUBBUB__CLUSTER__SECRET");
+    let node = place.start();
+    let get = async |path: &str| {
+        let answer = reqwest::get(format!("{}{path}", node.url())).await.expect("it listens");
+        (answer.status().as_u16(), answer.text().await.expect("a body"))
+    };
+    node.log_with(&["waiting for its database"]).await;
+    let (page, unready) = (get("/").await, get("/readyz?exclude=store").await);
+    assert!(page.0 == 200 && page.1.contains("waiting for its database"), "{page:?}");
+    assert!(unready.0 == 503 && unready.1.contains("cannot reach"), "{unready:?}");
+    assert_eq!(get("/v1/users/@me").await.0, 503);
+
+    server.start_again();
+    node.ready().await;
+    server.stop();
+    assert_eq!(
+        (get("/readyz").await.0, get("/readyz?exclude=store").await.0, get("/first/").await.0),
+        (503, 200, 200)
+    );
+}

@@ -1,0 +1,84 @@
+//! Traces, as a real collector receives them.
+
+use hubbub_protocol::op::Mode;
+use hubbub_tests::{
+    collector::{Collected, Collector},
+    free_port,
+    postgres::Server,
+};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::{
+    erasure::call,
+    formation::{Place, eventually, founder, say, start_all},
+};
+
+const WORDS: &str = "zqprivate";
+const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
+
+fn named<'a>(trace: &'a [Collected], name: &str) -> &'a Collected {
+    trace.iter().find(|one| one.span.name == name).expect("it was waited for")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_trace_follows_a_send_across_nodes_and_no_span_holds_a_secret() {
+    let (folder, server, port) = (TempDir::new().expect("a temporary folder"), Server::start(), free_port());
+    let place = |_| {
+        let place = Place::new(folder.path(), server.url()).with("OTEL_BSP_SCHEDULE_DELAY", "100");
+        place.with("OTEL_EXPORTER_OTLP_ENDPOINT", &format!("http://127.0.0.1:{port}"))
+    };
+    let nodes = start_all(&[0, 1].map(place)).await;
+    let (ada, room) = founder(&nodes[0]).await;
+    say(&nodes[0], &ada, room, "the collector is away").await;
+    eventually("a warning", async || nodes[0].log().contains("spans are dropped").then_some(())).await;
+
+    let collector = Collector::start(port).await;
+    let mut clients = Vec::new();
+    for node in &nodes {
+        let (client, updates) = node.signs_in("ada").await.connects().await;
+        client.subscribe(room, None, Mode::Live).await.expect("a member may");
+        client.send(room, WORDS, None).await.expect("a member may");
+        clients.push((client, updates));
+    }
+    let trace = collector.trace_with(&["send", "forward", "room", "commit", "fan_out"]).await;
+    for (child, parent) in [("forward", "send"), ("room", "forward"), ("commit", "room"), ("fan_out", "room")] {
+        assert_eq!(named(&trace, child).span.parent_span_id, named(&trace, parent).span.span_id, "{child}");
+    }
+    assert_ne!(named(&trace, "send").instance, named(&trace, "commit").instance);
+
+    let get = async |path: &str| {
+        let request =
+            reqwest::Client::new().get(format!("{}{path}", nodes[0].url())).bearer_auth(&ada.signed.access_token);
+        request.header("traceparent", format!("00-{TRACE}-00f067aa0ba902b7-01")).send().await.expect("an answer")
+    };
+    assert_eq!(get(&format!("/v1/search?q={WORDS}")).await.headers()["x-trace-id"], TRACE);
+    assert_eq!(collector.trace_with(&["GET /v1/search", "search"]).await[0].trace_id(), TRACE);
+    let refused: Value = get(&format!("/v1/invites/{WORDS}")).await.json().await.expect("JSON");
+    assert_eq!(refused["error"]["trace_id"], TRACE, "{refused}");
+
+    call(&ada, &format!("PATCH /v1/rooms/{room}"), json!({"retention_days": 30})).await;
+    collector.trace_with(&["apply_retention", "store.read"]).await;
+    let all = format!("{:?}", collector.spans());
+    for secret in [WORDS, &ada.signed.access_token, "127.0.0.1", "\"ada\""] {
+        assert!(!all.contains(secret), "a span holds {secret}");
+    }
+    assert_eq!(nodes[0].log().matches("spans are dropped").count(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_log_line_carries_the_trace_id_of_its_request_even_if_that_is_not_sampled() {
+    let folder = TempDir::new().expect("a temporary folder");
+    let variables = [
+        ("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://127.0.0.1:{}", free_port())),
+        ("OTEL_TRACES_SAMPLER", "always_off".to_owned()),
+        ("HUBBUB__LOG__FILTER", "info,hubbub_api=debug".to_owned()),
+    ];
+    let mut node = hubbub_tests::Node::launched(&folder.path().join("data"), free_port(), &variables);
+    node.ready().await;
+    let refused: Value =
+        reqwest::get(format!("{}/v1/users/@me", node.url())).await.expect("an answer").json().await.expect("JSON");
+    let id = refused["error"]["trace_id"].as_str().expect("an id");
+    node.log_with(&[&format!("trace_id={id}")]).await;
+    assert_eq!(node.stop(), Some(0));
+}
