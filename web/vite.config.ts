@@ -4,6 +4,7 @@ import { minify } from "terser";
 import { defineConfig, type Plugin } from "vite";
 import { chunkOf } from "./tools/chunks.ts";
 import { coreTextsOnly } from "./tools/core-texts.ts";
+import { countLines } from "./tools/count-lines.ts";
 import { privateNames } from "./tools/private-names.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
@@ -107,7 +108,9 @@ function shortClassName(name: string, file: string): string {
 }
 
 export default defineConfig(({ command, mode }) => ({
-    plugins: [coreTextsOnly, privateNames, bareIcons, preload, shrinkFirst, compileAhead, listParts],
+    plugins: process.env.HUBBUB_WEB_COVERAGE
+        ? [countLines, bareIcons, preload, listParts]
+        : [coreTextsOnly, privateNames, bareIcons, preload, shrinkFirst, compileAhead, listParts],
     resolve: {
         alias: [
             // Preact is a fifth of React's size. Without these lines, and with react installed, the client runs on React.
@@ -166,5 +169,11 @@ export default defineConfig(({ command, mode }) => ({
         // Tests that start a node have their own command: `npm run test:node`.
         include: mode === "node" ? [NODE_TESTS] : ["src/**/*.test.{ts,tsx}", "packages/*/test/**/*.test.ts"],
         exclude: mode === "node" ? [] : [NODE_TESTS],
+        coverage: {
+            provider: "istanbul",
+            include: ["src/**/*.{ts,tsx}", "packages/sdk/src/**/*.ts"],
+            reporter: ["lcovonly"],
+            reportOnFailure: true,
+        },
     },
 }));

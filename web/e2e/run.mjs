@@ -44,6 +44,7 @@ const SHORT = [
     "open-communities",
     "roles",
     "sanctions",
+    "retention",
     "accessible",
 ];
 /** Only these are told `isShort`. They leave steps out then, so the heavy set has them too. */

@@ -1,6 +1,7 @@
 /** Chromium, by Playwright. */
 
 import { chromium } from "playwright-core";
+import { collectCoverage } from "../coverage.mjs";
 
 /** A cut connection and a refused request belong to the story; browsers log both as errors. */
 const EXPECTED = /net::ERR_|Failed to load resource|WebSocket connection|when fetching the script/;
@@ -24,6 +25,7 @@ export async function launch() {
             const size = phone ? { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } : {};
             const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...size, ...options });
             context.setDefaultTimeout(waitMs);
+            await collectCoverage(context);
             const page = await context.newPage();
             listen(page, url, note);
             return page;

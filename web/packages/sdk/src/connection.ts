@@ -18,7 +18,11 @@ import { asRefusal, type ErrorBody, Refusal } from "./refusal.ts";
 import { plainTimers, type Timer } from "./timers.ts";
 import type { AnswerOf, FieldsOf, Op, Push, Synced } from "./types.ts";
 
-/** The longest wait from starting to connect until the server's `hello`. */
+/**
+ * The wait from starting to connect until the server's `hello`. It is short, since a balancer may have chosen a dead
+ * node, and grows with each attempt, since the network may be slow.
+ */
+const HELLO_MS = 5_000;
 const HELLO_MS_MAX = 20_000;
 /** The longest wait for `close` after a socket error. */
 const ERROR_MS = 500;
@@ -149,7 +153,7 @@ export class Connection {
             return;
         }
         this.socket = mine;
-        this.set("hello", () => this.drop(mine), HELLO_MS_MAX);
+        this.set("hello", () => this.drop(mine), Math.min(HELLO_MS_MAX, HELLO_MS * (this.attempt || 1)));
         mine.onmessage = ({ data }) => {
             if (mine === this.socket) this.hear(String(data));
         };

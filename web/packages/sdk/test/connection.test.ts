@@ -263,3 +263,13 @@ test("backoff doubles up to 30 s, and close codes have their next step", () => {
     expect([4008, 4009, 4012, 1006].map(afterClose)).toEqual([{}, {}, {}, {}]);
     expect(afterClose(4005)).toEqual({ renewToken: true });
 });
+
+test("a node that stays silent is given up after 5 s, and later attempts wait longer", async () => {
+    const { timers, sockets } = world();
+    await timers.pass(6_000);
+    expect(sockets).toHaveLength(2);
+    await timers.pass(6_000);
+    expect(sockets).toHaveLength(3);
+    await timers.pass(8_000);
+    expect(sockets).toHaveLength(3);
+});

@@ -17,6 +17,7 @@ import { SaveBar } from "@/ui/save-bar.tsx";
 import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
+import { CommunityRetention } from "./retention.tsx";
 import type { SectionProps } from "./section-props.ts";
 
 const ABOUT_CHARS_MAX = 1_024;
@@ -38,6 +39,7 @@ export function Overview({ id, permissions }: SectionProps) {
                     save={(avatar) => updateCommunity(client.api, id, { avatar })}
                 />
             )}
+            {permissions.may("manageCommunity") && <CommunityRetention community={community} />}
             {community.public && (
                 <Panel title={text("community.url")} hint={text("community.urlHint")} isForm>
                     <CopyField label={text("community.url")} value={location.origin + routes.community(id)} />

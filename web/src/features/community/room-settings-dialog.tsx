@@ -16,6 +16,7 @@ import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
 import { PreviewField, previewChanges } from "./preview-field.tsx";
+import { RoomRetention, retentionChanges } from "./retention.tsx";
 import { ThreadFields, threadChanges } from "./thread-fields.tsx";
 
 /** The choices for slow mode, in seconds between a member's messages. */
@@ -62,6 +63,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                 slow_mode_s: Number(slow),
                 ...threadChanges(rest),
                 ...previewChanges(rest),
+                ...retentionChanges(rest),
                 private: rest.private === "on",
                 archived: rest.archived === "on",
                 ...(isOwner ? { published: rest.published === "on" && rest.private !== "on" } : {}),
@@ -138,6 +140,7 @@ function RoomForm({ room, onDelete, onClose }: { room: RoomEntry; onDelete: () =
                         ))}
                 </Select>
                 <ThreadFields room={room.id} errors={form.errors} />
+                <RoomRetention room={room.id} />
                 <PreviewField room={room.id} />
                 <Switch
                     name="private"

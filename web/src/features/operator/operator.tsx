@@ -1,4 +1,13 @@
-import { DatabaseBackup, FolderInput, Gauge, LayoutGrid, ListChecks, Server, UsersRound } from "lucide-react";
+import {
+    DatabaseBackup,
+    FolderInput,
+    Gauge,
+    HardDrive,
+    LayoutGrid,
+    ListChecks,
+    Server,
+    UsersRound,
+} from "lucide-react";
 import { type ComponentType, type ReactNode, useRef } from "react";
 import { useMe } from "@/lib/client.ts";
 import { errorMessage } from "@/lib/error-message.ts";
@@ -15,6 +24,7 @@ import { NodeList } from "./node-list.tsx";
 import css from "./operator.module.css";
 import { Overview } from "./overview.tsx";
 import { Rooms } from "./rooms.tsx";
+import { Storage } from "./storage.tsx";
 import { type NodesNow, useNodes } from "./use-nodes.ts";
 
 const SECTIONS = {
@@ -23,6 +33,7 @@ const SECTIONS = {
     rooms: { view: Rooms, icon: <LayoutGrid /> },
     accounts: { view: Accounts, icon: <UsersRound /> },
     jobs: { view: Jobs, icon: <ListChecks /> },
+    storage: { view: Storage, icon: <HardDrive /> },
     backups: { view: Backups, icon: <DatabaseBackup /> },
     import: { view: Import, icon: <FolderInput /> },
 } satisfies Record<string, { view: ComponentType<{ now: NodesNow }>; icon: ReactNode }>;

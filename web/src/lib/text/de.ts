@@ -1086,6 +1086,8 @@ const german: Record<Key, string> = {
     "operator.import": "Import",
     "operator.importLead":
         "Importiere eine Community aus Slack, Discord, Mattermost, Zulip, Rocket.Chat, Gitter, Matrix, Telegram oder IRC.",
+    "operator.storage": "Speicherplatz",
+    "operator.storageLead": "Wer und was den Speicherplatz belegt.",
 
     "ownership.handOver": "Community übertragen",
     "ownership.handOverHint": "Der neue Eigentümer erhält die volle Kontrolle. Du wirst ein normales Mitglied.",
@@ -1326,6 +1328,21 @@ const german: Record<Key, string> = {
     "reset.noLink": "Öffne diese Seite mit dem ganzen Link, den du bekommen hast.",
     "reset.over":
         "Dieser Link wurde schon benutzt oder ist zu alt. Melde dich mit dem Passwort an, das du gewählt hast, oder bitte um einen neuen Link.",
+
+    "retention.title": "Aufbewahrung von Nachrichten",
+    "retention.keep": "Nachrichten aufbewahren",
+    "retention.hint": "Ältere Nachrichten werden endgültig gelöscht, auch angeheftete und ihre Dateien.",
+    "retention.forever": "Unbegrenzt",
+    "retention.inherited": "Wie die Community ({time})",
+    "retention.unlimited": "Nachrichten bleiben unbegrenzt erhalten. Räume können eine eigene Frist haben.",
+    "retention.limited": "Nachrichten bleiben {time} erhalten. Räume können eine eigene Frist haben.",
+    "retention.change": "Aufbewahrung ändern",
+    "retention.counting": "Zähle die Nachrichten, die gelöscht würden …",
+    "retention.nothing": "Noch ist keine Nachricht so alt.",
+    "retention.removes":
+        "Beim Speichern werden {messages|one:# Nachricht|other:# Nachrichten} und {files|one:# Datei|other:# Dateien} von vor dem {date} endgültig gelöscht.",
+    "retention.removesMore":
+        "Beim Speichern werden mindestens {messages|one:# Nachricht|other:# Nachrichten} und {files|one:# Datei|other:# Dateien} von vor dem {date} endgültig gelöscht.",
 
     "permission.view": "Räume sehen",
     "permission.viewHint": "Einen Raum, seine Mitglieder und neue Nachrichten sehen.",
@@ -1670,6 +1687,22 @@ const german: Record<Key, string> = {
     "signIn.forgottenHelp": "Bitte die Administration des Servers um einen Link zum Zurücksetzen deines Passworts.",
     "signIn.new": "Neu hier?",
     "signIn.toRegister": "Konto anlegen",
+
+    "storage.database": "Datenbank",
+    "storage.files": "Dateien",
+    "storage.messageCount": "{count|one:# Nachricht|other:# Nachrichten}",
+    "storage.fileCount": "{count|one:# Datei|other:# Dateien}",
+    "storage.conversations": "Unterhaltungen",
+    "storage.conversationsHint": "Direkt- und Gruppennachrichten",
+    "storage.deleted": "Gelöschte Räume",
+    "storage.deletedHint": "Noch in der Datenbank",
+    "storage.communities": "Größte Communitys",
+    "storage.rooms": "Größte Räume",
+    "storage.people": "Personen mit den meisten Daten",
+    "storage.name": "Name",
+    "storage.size": "Größe",
+    "storage.messages": "Nachrichten",
+    "storage.inFiles": "Größe der Dateien",
 
     "status.online": "Online",
     "status.idle": "Abwesend",

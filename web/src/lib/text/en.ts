@@ -1031,6 +1031,8 @@ export const english = {
     "operator.import": "Import",
     "operator.importLead":
         "Import a community from Slack, Discord, Mattermost, Zulip, Rocket.Chat, Gitter, Matrix, Telegram or IRC.",
+    "operator.storage": "Storage",
+    "operator.storageLead": "Who and what fills the disk.",
 
     "ownership.handOver": "Transfer ownership",
     "ownership.handOverHint": "The new owner gets full control. You become a regular member.",
@@ -1264,6 +1266,21 @@ export const english = {
     "reset.noLink": "Open this page with the whole link that you were given.",
     "reset.over":
         "This link has expired or was already used. Sign in with the password that you chose, or ask for a new link.",
+
+    "retention.title": "Message retention",
+    "retention.keep": "Keep messages for",
+    "retention.hint": "Older messages are deleted permanently, with their files and pins.",
+    "retention.forever": "Forever",
+    "retention.inherited": "Same as the community ({time})",
+    "retention.unlimited": "Messages are kept forever. Rooms can have their own limit.",
+    "retention.limited": "Messages are kept for {time}. Rooms can have their own limit.",
+    "retention.change": "Change retention",
+    "retention.counting": "Counting the messages that would be deleted…",
+    "retention.nothing": "No message is that old yet.",
+    "retention.removes":
+        "Saving permanently deletes {messages|one:# message|other:# messages} and {files|one:# file|other:# files} from before {date}.",
+    "retention.removesMore":
+        "Saving permanently deletes at least {messages|one:# message|other:# messages} and {files|one:# file|other:# files} from before {date}.",
 
     "permission.view": "View rooms",
     "permission.viewHint": "See a room, its members and new messages.",
@@ -1585,6 +1602,22 @@ export const english = {
     "signIn.forgottenHelp": "Ask the server’s administrator for a link to reset your password.",
     "signIn.new": "New here?",
     "signIn.toRegister": "Create an account",
+
+    "storage.database": "Database",
+    "storage.files": "Files",
+    "storage.messageCount": "{count|one:# message|other:# messages}",
+    "storage.fileCount": "{count|one:# file|other:# files}",
+    "storage.conversations": "Conversations",
+    "storage.conversationsHint": "Direct and group messages",
+    "storage.deleted": "Deleted rooms",
+    "storage.deletedHint": "Still in the database",
+    "storage.communities": "Largest communities",
+    "storage.rooms": "Largest rooms",
+    "storage.people": "People who store the most",
+    "storage.name": "Name",
+    "storage.size": "Size",
+    "storage.messages": "Messages",
+    "storage.inFiles": "Size of files",
 
     "switcher.title": "Jump to",
     "switcher.placeholder": "Search rooms, people and actions",

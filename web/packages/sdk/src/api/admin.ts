@@ -18,6 +18,7 @@ import type {
     RoomId,
     ServerSettings,
     Shard,
+    StorageReport,
     Supervisors,
 } from "../types.ts";
 import { query } from "./query.ts";
@@ -56,6 +57,10 @@ export const listBackups = (api: Api): Promise<BackupFiles> => api.call("GET", "
 
 /** Has the node that answers make one; `readBackups` tells how far it is. */
 export const startBackup = (api: Api): Promise<BackupStanding> => api.call("POST", "/v1/admin/backups/run");
+
+/** The communities, rooms and people that take the most space. The node reads all logs for it. */
+export const readStorage = (api: Api, limit = 20): Promise<StorageReport> =>
+    api.call("GET", `/v1/admin/storage${query({ limit })}`, undefined, { signal: AbortSignal.timeout(600_000) });
 
 /** What waits and what fails, for each kind of background work. */
 export const readJobKinds = async (api: Api): Promise<JobKind[]> =>

@@ -11,6 +11,7 @@ import type {
     Joined,
     Member,
     Page,
+    RetentionPreview,
     RoomEvent,
     RoomId,
     Seq,
@@ -29,6 +30,10 @@ export const readCommunity = (api: Api, id: CommunityId): Promise<Community> =>
 
 export const updateCommunity = (api: Api, id: CommunityId, changes: UpdateCommunity): Promise<Community> =>
     api.call("PATCH", `/v1/communities/${id}`, changes);
+
+/** What `retention_days` would remove now from the rooms that have none of their own. */
+export const previewCommunityRetention = (api: Api, id: CommunityId, days: number): Promise<RetentionPreview> =>
+    api.call("GET", `/v1/communities/${id}/retention${query({ days })}`);
 
 export const deleteCommunity = (api: Api, id: CommunityId): Promise<null> =>
     api.call("DELETE", `/v1/communities/${id}`);

@@ -10,6 +10,7 @@ import type {
     MentionSuggestions,
     NotificationLevel,
     Page,
+    RetentionPreview,
     Room,
     RoomId,
     RoomNotificationLevel,
@@ -27,6 +28,10 @@ export const readRoom = (api: Api, room: RoomId): Promise<Room> => api.call("GET
 /** An empty `category` takes the room out of its category. */
 export const updateRoom = (api: Api, room: RoomId, changes: UpdateRoom): Promise<Room> =>
     api.call("PATCH", `/v1/rooms/${room}`, changes);
+
+/** What `retention_days` would remove from a room and its threads now. */
+export const previewRoomRetention = (api: Api, room: RoomId, days: number): Promise<RetentionPreview> =>
+    api.call("GET", `/v1/rooms/${room}/retention${query({ days })}`);
 
 export const deleteRoom = (api: Api, room: RoomId): Promise<null> => api.call("DELETE", `/v1/rooms/${room}`);
 
