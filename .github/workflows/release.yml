@@ -46,4 +46,8 @@ jobs:
       - run: deploy/image --tag "${IMAGE,,}:${GITHUB_REF_NAME#v}" target/package/hubbub-*.tar.gz
       - run: echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
       - run: docker push "${IMAGE,,}:${GITHUB_REF_NAME#v}"
+      - uses: azure/setup-helm@v4
+      - run: deploy/chart "${IMAGE,,}" "${GITHUB_REF_NAME#v}" target/package
+      - run: echo "$GH_TOKEN" | helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+      - run: helm push target/package/hubbub-*.tgz "oci://${IMAGE,,}/charts"
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes target/package/*

@@ -98,3 +98,23 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no link to node {{ $labels.peer }}"
           remedy: "`hubbub status` says why"
+      - alert: HubbubStoreRolledBack
+        expr: time() - max by (job) (hubbub_store_rollback_timestamp_seconds) < 3600
+        labels: {severity: page}
+        annotations:
+          summary: "the store has gone back in time, and acknowledged messages may be lost"
+          remedy: "`hubbub doctor` says how many; repeat bans and erasures of that time"
+      - alert: HubbubRegionBehind
+        expr: max by (job) (hubbub_region_lag_seconds) > 60
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "losing this region now would lose {{ $value | humanizeDuration }} of messages"
+          remedy: "`hubbub region status` counts them; repair the replication to the other region"
+      - alert: HubbubRegionWithoutStandby
+        expr: max by (job) (hubbub_region_standby_up) == 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "the other region's database does not answer as a standby"
+          remedy: "start it, or run `hubbub region rejoin` there"
