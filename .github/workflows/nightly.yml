@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [journeys, browsers, api, fuzz, deps]
+        part: [journeys, browsers, api, fuzz, deps, artillery]
     # The script installs what it needs from Debian's packages, as root, and `tests/api` creates a network namespace.
     container:
       image: rust:1.95-trixie
@@ -31,3 +31,24 @@ jobs:
           name: pictures-${{ matrix.part }}
           path: /tmp/journey-*
           if-no-files-found: ignore
+
+  suites:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [tests/kubernetes/run, tests/regions/run, tests/coverage]
+    # Containers inside this one need a folder that is not on its overlay file system.
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --volume /tmp
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: apt-get update && apt-get install -y --no-install-recommends python3-pip
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@v2
+      - run: ${{ matrix.command }}

@@ -24,4 +24,5 @@ jobs:
       - uses: actions/checkout@v4
       # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: azure/setup-helm@v4
       - run: .ci/run
