@@ -4,7 +4,7 @@
 
 url=http://chat.test
 PATH="$RIG/bin:$(find /usr/lib/postgresql -name bin | sort -V | tail -n 1):/usr/sbin:/usr/bin:/sbin:/bin"
-export HOME="$RIG/state" LANG=C.UTF-8
+export PATH HOME="$RIG/state" LANG=C.UTF-8
 cd "$RIG/state" || exit
 ip link set lo up
 echo "127.0.0.1 localhost chat.test" >hosts
@@ -30,9 +30,9 @@ spawn() {
   disown
 }
 
-# eventually COMMAND...: repeats it until it succeeds, for three minutes at most.
+# eventually COMMAND...: repeats it until it succeeds, for 150 s at most.
 eventually() {
-  local said deadline=$((SECONDS + 180))
+  local said deadline=$((SECONDS + 150))
   until said="$("$@" 2>&1)"; do
     [ "$SECONDS" -lt "$deadline" ] || fail "$*: $said"
     sleep 0.3

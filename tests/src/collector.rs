@@ -55,7 +55,7 @@ impl Collector {
             .args(["start", "--otlp-http-endpoint", &format!("127.0.0.1:{port}")])
             .args(["--otlp-grpc-endpoint", &format!("127.0.0.1:{}", free_port())])
             .args(["--otlp-exporter-endpoint", &format!("http://{}", sink.local_addr().expect("an address"))])
-            .args(["--otlp-exporter-protocol", "http", "--otlp-exporter-compression", "none"])
+            .args(["--otlp-exporter-protocol", "http", "--otlp-exporter-compression", "gzip"])
             .stdout(Stdio::null())
             .spawn();
         let collector = Self { child: child.expect("it is installed"), spans: Spans::default() };
@@ -128,7 +128,9 @@ async fn receive(stream: TcpStream, spans: Spans) -> std::io::Result<()> {
         }
         let mut body = vec![0; length];
         stream.read_exact(&mut body).await?;
-        keep(&body, &spans);
+        let mut unpacked = Vec::new();
+        std::io::copy(&mut flate2::read::GzDecoder::new(&*body), &mut unpacked)?;
+        keep(&unpacked, &spans);
         stream
             .write_all(b"HTTP/1.1 200 OK\r\ncontent-type: application/x-protobuf\r\ncontent-length: 0\r\n\r\n")
             .await?;

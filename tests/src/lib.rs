@@ -142,8 +142,8 @@ impl Node {
     /// When that takes too long.
     pub async fn ready(&self) {
         let begun = Instant::now();
-        while !reqwest::get(format!("{}/readyz", self.url())).await.is_ok_and(|answer| answer.status().is_success())
-        {
+        let rest = self.rest();
+        while rest.get::<serde_json::Value>("/readyz").await.is_err() {
             assert!(begun.elapsed() < READY_WITHIN, "the node is not ready: {}", self.log());
             tokio::time::sleep(Duration::from_millis(100)).await;
         }

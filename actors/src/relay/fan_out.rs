@@ -1,9 +1,9 @@
 //! From the room's owner to the followers: events in order, without a hole.
 
-use hubbub_protocol::ids::Seq;
 use hubbub_protocol::{
     event::{EventKind, Head, Imported},
     frame::Format,
+    ids::Seq,
 };
 use hubbub_storage::{ErrorChain, StoreError, StoredEvent};
 use std::time::{Duration, Instant};

@@ -87,7 +87,7 @@ pub enum Command {
     #[command(after_help = examples::DOCTOR)]
     Doctor(form::Form),
     /// Check whether the node is serving: exit code 0 if it is, otherwise the reason is printed.
-    Health(form::Form),
+    Health(health::HealthCheck),
     /// List, drain and remove members.
     Node(at::At<cluster::NodeCommand>),
     /// List shards, and move one.
@@ -202,7 +202,7 @@ impl Cli {
             Command::Join(options) => options.run(paths, &loaded().finish()?).await,
             Command::Status(options) => options.run(&self.data_dir).await,
             Command::Top(top) => Box::pin(top.run(&self.data_dir)).await,
-            Command::Health(form) => health::run(&self.data_dir, form).await,
+            Command::Health(check) => health::run(&self.data_dir, check).await,
             Command::Doctor(form) => doctor::run(&self.data_dir, loaded, form).await,
             Command::Node(command) => command.run(&self.data_dir).await,
             Command::Shard(command) => command.run(&self.data_dir).await,

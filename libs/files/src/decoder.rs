@@ -72,6 +72,8 @@ async fn in_process(program: &Path, job: Job, input: File, output: File) -> Resu
     command.arg(worker::ARGUMENT).arg(serde_json::json!(job).to_string());
     // The node's environment has secrets. By default the allocator would reserve the whole memory limit at once.
     command.env_clear().env("MIMALLOC_ARENA_RESERVE", "64MiB");
+    // Tells a build for `tests/coverage` where to count.
+    command.envs(std::env::vars_os().filter(|(name, _)| name == "LLVM_PROFILE_FILE"));
     let mut child = command.stdin(input).stdout(output).stderr(Stdio::piped()).kill_on_drop(true).spawn()?;
     let mut report = Vec::new();
     if let Some(stderr) = child.stderr.take() {

@@ -167,7 +167,7 @@ impl Continuity {
 
     async fn check(&self, witness: &Witness) -> Result<(), StoreError> {
         let position = self.store.check_continuity().await?;
-        let (marked, lineage) = (self.saved.lock().restored_at, self.saved.lock().lineage);
+        let Saved { restored_at: marked, lineage, .. } = *self.saved.lock();
         if restored_at(&*self.store).await? != marked {
             witness.report_rollback(0);
             return Ok(());

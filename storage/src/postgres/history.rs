@@ -10,7 +10,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{PostgresStore, append::shard_to_sql};
+use super::{PostgresStore, append::shard_to_sql, position::HEADS};
 use crate::{
     error::StoreError,
     log::{MessagePage, RecentKey, StoredEvent, Window},
@@ -87,8 +87,6 @@ const EDITS: &str = select_redacted!(
 /// Pins and unpins. Purges are left in, so that the partial index says the same.
 const MARKS: &str = select_redacted!("$1", "WHERE room_id = $1 AND kind IN (4, 7, 8) ORDER BY seq");
 const HEAD: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = $1 ORDER BY seq DESC LIMIT 1), 0)";
-pub(super) const HEADS: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = wanted.value ORDER BY seq DESC LIMIT 1), 0) \
-                     FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted(value, at) ORDER BY wanted.at";
 const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
 /// `max` takes no UUID, so it compares their text. The upper half of a UUID's seventh byte is its version.
 const LATEST_KEYS: &str = from_first_at!(

@@ -10,10 +10,15 @@ use std::{
 
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use sqlx::{ConnectOptions as _, Connection as _, PgConnection, Row as _, postgres::PgConnectOptions};
-use tokio::time::{Instant, timeout, timeout_at};
+use tokio::{
+    sync::SetOnce,
+    time::{Instant, timeout, timeout_at},
+};
 
-/// How long the last primary is tried alone, and how long a better server is waited for once one has answered.
+/// How long the last primary is tried alone, and how long a later one is waited for once a primary has answered.
 const HEAD_START: Duration = Duration::from_secs(1);
+/// How long a primary is looked for before a standby is settled for. Less than the timeout of a connection.
+const PRIMARY_WITHIN: Duration = Duration::from_secs(3);
 /// Stands for "no server has been found yet".
 const NONE: usize = usize::MAX;
 
@@ -74,13 +79,14 @@ impl Hosts {
         if let [only] = &*self.all {
             return Ok((PgConnection::connect_with(only).await?, true));
         }
-        if let Some(last) = self.all.get(self.last.load(Ordering::Relaxed))
-            && let Ok(Ok((rank, connection))) = timeout(HEAD_START, ranked(last)).await
-            && rank.is_writable
-        {
-            return Ok((connection, true));
-        }
-        let ask = async |(at, options)| (at, ranked(options).await);
+        let (begun, last) = (Instant::now(), self.last.load(Ordering::Relaxed));
+        let last_has_answered = SetOnce::new_with((last == NONE).then_some(()));
+        let ask = async |(at, options)| {
+            if at != last {
+                let _ = timeout(HEAD_START, last_has_answered.wait()).await;
+            }
+            (at, ranked(options).await)
+        };
         let mut answers: FuturesUnordered<_> = self.all.iter().enumerate().map(ask).collect();
         let (mut best, mut failure, mut deadline) = (None::<(Rank, usize, PgConnection)>, None, None);
         loop {
@@ -88,16 +94,21 @@ impl Hosts {
                 Some(deadline) => timeout_at(deadline, answers.next()).await.unwrap_or(None),
                 None => answers.next().await,
             };
+            let _ = last_has_answered.set(());
             match answer {
                 Some((at, Ok((rank, connection)))) => {
-                    deadline.get_or_insert(Instant::now() + HEAD_START);
                     if best.as_ref().is_none_or(|(best, ..)| rank > *best) {
                         best = Some((rank, at, connection));
+                        if at == last && rank.is_writable {
+                            break;
+                        }
+                        let wait = if rank.is_primary { begun.elapsed() + HEAD_START } else { PRIMARY_WITHIN };
+                        deadline = Some(begun + wait.min(PRIMARY_WITHIN));
                     }
                 }
                 // A server's refusal says more than another's silence.
                 Some((_, Err(error))) if !matches!(failure, Some(sqlx::Error::Database(_))) => {
-                    failure = Some(error)
+                    failure = Some(error);
                 }
                 Some(_) => {}
                 None => break,

@@ -1,14 +1,19 @@
 //! Reads how far the logs go, for the [`Witness`].
 
-use hubbub_protocol::ids::{RoomId, Seq, ShardSeq};
+use hubbub_protocol::{
+    ids::{RoomId, Seq, ShardSeq},
+    shard::ShardId,
+};
 use sqlx::{PgConnection, Row as _};
 
-use super::{append::shard_from_sql, failure::WorkError, history::HEADS, hosts::timeline};
+use super::{failure::WorkError, hosts::timeline};
 use crate::witness::{Lineage, Position, Witness};
 
 const SERVER: &str = "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names') <> '', \
      (SELECT oid::bigint FROM pg_database WHERE datname = current_database()), 'shard_fence'::regclass::oid::bigint";
 const SHARDS: &str = "SELECT shard_id, head FROM shard_fence";
+pub(super) const HEADS: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = wanted.value ORDER BY seq DESC LIMIT 1), 0) \
+                     FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted(value, at) ORDER BY wanted.at";
 
 /// The position of a primary, with the heads of `rooms`; `None` on a standby.
 pub(super) async fn read(connection: &mut PgConnection, rooms: &[RoomId]) -> Result<Option<Position>, sqlx::Error> {
@@ -20,7 +25,10 @@ pub(super) async fn read(connection: &mut PgConnection, rooms: &[RoomId]) -> Res
     let id = |column| u32::try_from(server.get::<i64, _>(column)).unwrap_or(0);
     let lineage = Lineage { timeline: timeline(connection).await?, objects: (id(2), id(3)) };
     let shards = sqlx::query(SHARDS).fetch_all(&mut *connection).await?;
-    let shards = shards.iter().map(|row| (shard_from_sql(row.get(0)), ShardSeq::from_sql(row.get(1)))).collect();
+    let shards = shards
+        .iter()
+        .map(|row| (ShardId(row.get::<i32, _>(0).cast_unsigned()), ShardSeq::from_sql(row.get(1))))
+        .collect();
     let mut position = Position { lineage, is_synchronous: server.get(1), shards, ..Position::default() };
     if !rooms.is_empty() {
         let ids: Vec<i64> = rooms.iter().map(|room| room.to_sql()).collect();

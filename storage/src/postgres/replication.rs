@@ -29,6 +29,8 @@ const PUT_SECRET: &str =
 const WAL: &str = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() \
      ELSE pg_current_wal_flush_lsn() END - '0/0')::bigint";
 const MAY_PROMOTE: &str = "SELECT has_function_privilege('pg_promote(boolean, integer)', 'execute')";
+const LACKS_STANDBY: &str =
+    "SELECT current_setting('synchronous_standby_names') <> '' AND NOT EXISTS (SELECT FROM pg_stat_replication)";
 const DATABASE: &str = "SELECT quote_ident(current_database())";
 const NOW: &str = "SELECT clock_timestamp()::text";
 /// Ends this user's other sessions that began before `$1`.
@@ -130,8 +132,19 @@ impl Server {
     /// # Errors
     /// See the type.
     pub async fn may_promote(&mut self) -> Result<bool, StoreError> {
-        let row = within(STATEMENT_WITHIN, &self.url, sqlx::query(MAY_PROMOTE).fetch_one(&mut self.connection));
-        Ok(row.await?.get(0))
+        self.ask(MAY_PROMOTE).await
+    }
+
+    /// Whether its commits would wait for a synchronous standby, although none follows it.
+    ///
+    /// # Errors
+    /// See the type.
+    pub async fn lacks_standby(&mut self) -> Result<bool, StoreError> {
+        self.ask(LACKS_STANDBY).await
+    }
+
+    async fn ask(&mut self, question: &'static str) -> Result<bool, StoreError> {
+        Ok(within(STATEMENT_WITHIN, &self.url, sqlx::query(question).fetch_one(&mut self.connection)).await?.get(0))
     }
 
     /// Makes a standby the primary, and waits for that.

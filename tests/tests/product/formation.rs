@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-use crate::backup::json;
+use crate::backup::{hubbub, json};
 
 const SECRET: &str = "a secret of the test's own, long enough";
 
@@ -135,6 +135,8 @@ async fn without_its_database_a_node_waits_and_serves_a_page_that_says_so() {
         Place::new(folder.path(), server.url()).with("HUBBUB__CLUSTER__SECRET_FILE", crate::backup::text(&secret));
     place.variables.retain(|(name, _)| *name != "HUBBUB__CLUSTER__SECRET");
     let node = place.start();
+    // Creating a client installs the TLS provider that reqwest needs.
+    drop(node.rest());
     let get = async |path: &str| {
         let answer = reqwest::get(format!("{}{path}", node.url())).await.expect("it listens");
         (answer.status().as_u16(), answer.text().await.expect("a body"))
@@ -145,8 +147,12 @@ async fn without_its_database_a_node_waits_and_serves_a_page_that_says_so() {
     assert!(unready.0 == 503 && unready.1.contains("cannot reach"), "{unready:?}");
     assert_eq!(get("/v1/users/@me").await.0, 503);
 
+    let health = || hubbub(folder.path(), &["health", "--url", &node.url()]).status.code();
+    assert_eq!(health(), Some(1));
+
     server.start_again();
     node.ready().await;
+    assert_eq!(health(), Some(0));
     server.stop();
     assert_eq!(
         (get("/readyz").await.0, get("/readyz?exclude=store").await.0, get("/first/").await.0),

@@ -45,6 +45,15 @@ async fn regions_switch_as_planned_and_after_a_disaster_and_never_both_write() {
     let (ada, room) = founder(&east).await;
     let first = say(&east, &ada, room, "in the east").await;
 
+    let wait_for = |standbys: &str| {
+        west_store.sql(&format!("ALTER SYSTEM SET synchronous_standby_names = '{standbys}'"));
+        west_store.sql("SELECT pg_reload_conf()");
+    };
+    wait_for("*");
+    let (code, refusal) = region(&west_place, &["switch"]);
+    assert!(code == 4 && refusal.to_string().contains("synchronous_standby_names"), "{refusal}");
+    wait_for("");
+
     let (code, switched) = region(&west_place, &["switch"]);
     assert_eq!((code, switched["outcome"].as_str()), (0, Some("planned")), "{switched}");
     assert_eq!(east_store.sql("SHOW transaction_read_only"), "on");

@@ -161,7 +161,7 @@ impl NodeTarget {
 }
 
 /// Parses a node's address as users type it.
-fn parse_url(text: &str) -> Result<String, String> {
+pub(super) fn parse_url(text: &str) -> Result<String, String> {
     let url = hubbub_client::address::url(text);
     let host = url.split_once("://").and_then(|(_, rest)| rest.split([':', '/']).next()).unwrap_or_default();
     // A bare port would parse as a 32-bit address, and `http:/host` as a host called `http`.
@@ -202,7 +202,7 @@ struct Listening {
     tls: bool,
 }
 
-fn client() -> Result<Box<reqwest::Client>, Failure> {
+pub(super) fn client() -> Result<Box<reqwest::Client>, Failure> {
     let client = hubbub_client::trust::http().build();
     client.map(Box::new).map_err(|error| Failure::Failed(format!("TLS cannot be set up: {error}")))
 }

@@ -19,7 +19,8 @@ use crate::{
 /// Whether an operator's command targets the node in the data directory.
 fn is_for_data_dir(command: &Command) -> bool {
     let reach = match command {
-        Command::Doctor(_) | Command::Health(_) | Command::Backup(_) => return true,
+        Command::Doctor(_) | Command::Backup(_) => return true,
+        Command::Health(check) => return check.url.is_none(),
         Command::Status(command) => &command.reach,
         Command::Top(command) => &command.reach,
         Command::Node(command) => &command.reach,

@@ -97,12 +97,8 @@ impl Switch<'_> {
             }
             return Ok(Switched::AlreadyActive);
         }
-        if own.is_standby && self.promote_command.is_none() && !server.may_promote().await? {
-            return Err(Failure::Refused(
-                "this user may not promote the standby: on the primary, run `GRANT EXECUTE ON FUNCTION pg_promote TO` \
-                 the user, or pass --promote-command"
-                    .to_owned(),
-            ));
+        if own.is_standby && self.promote_command.is_none() {
+            check_promotable(&mut server).await?;
         }
         // Standbys alone do not tell where their primary is.
         let is_planned = match old.as_mut().filter(|(state, _)| !state.is_standby) {
@@ -168,6 +164,20 @@ impl Switch<'_> {
         }
         Ok(())
     }
+}
+
+/// Finds what would fail only after the old region has been fenced.
+async fn check_promotable(standby: &mut Server) -> Result<(), Failure> {
+    let obstacle = if !standby.may_promote().await? {
+        "this user may not promote the standby: on the primary, run `GRANT EXECUTE ON FUNCTION pg_promote TO` the user, \
+         or pass --promote-command"
+    } else if standby.lacks_standby().await? {
+        "once promoted, this region's database would wait for a synchronous standby that it does not have: start one, \
+         or empty its `synchronous_standby_names`"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::Refused(obstacle.to_owned()))
 }
 
 /// Fences the old primary, and waits until this region has all that it wrote.

@@ -459,6 +459,8 @@ export type Community = {
     permissions?: string;
     /** Whether anyone may join. */
     public: boolean;
+    /** Days after which messages are removed, unless a room has its own; absent for never. */
+    retention_days?: number;
 };
 
 /** A community as one of its members sees it. */
@@ -1326,6 +1328,8 @@ export type ListedRoom = {
     require_tag?: boolean;
     /** Whether an overwrite hides it from members without a role. */
     restricted?: boolean;
+    /** Days after which its messages are removed, 0 for never; as in the community when absent. */
+    retention_days?: number;
     /** Seconds a member waits between two sends; 0 for none. */
     slow_mode_s: number;
     /** The tags that a forum offers. */
@@ -1637,6 +1641,16 @@ export type NamedRoom = {
     name: string;
     /** The room. */
     room: RoomId;
+};
+
+/** A community, a room with its threads, or a person. */
+export type NamedUsage = Usage & {
+    /** The name of a room's community. */
+    community?: string;
+    /** Its id. */
+    id: string;
+    /** Its name. */
+    name: string;
 };
 
 /** A line to send, with its names resolved. */
@@ -2177,6 +2191,8 @@ export type Refusal = {
     retry_after_ms?: number;
     /** Whether the same request may succeed later. */
     retryable: boolean;
+    /** The id of the request's trace, if the node exports traces. */
+    trace_id?: string;
 };
 
 /** `POST /v1/auth/register`. */
@@ -2315,6 +2331,20 @@ export type ResumedRoom = {
     replay?: number;
 };
 
+/** What a retention would remove now. */
+export type RetentionPreview = {
+    /** Messages from before this time would go. */
+    before: Timestamp;
+    /** False if counting took too long: then there are more. */
+    complete: boolean;
+    /** The size of these files. */
+    file_bytes: number;
+    /** The files in them. */
+    files: number;
+    /** How many. */
+    messages: number;
+};
+
 /** Whether a user has one right, and why. */
 export type RightDecision = {
     /** Whether the user has it. */
@@ -2390,6 +2420,8 @@ export type Room = {
     require_tag?: boolean;
     /** Whether an overwrite hides it from members without a role. */
     restricted?: boolean;
+    /** Days after which its messages are removed, 0 for never; as in the community when absent. */
+    retention_days?: number;
     /** Seconds a member waits between two sends; 0 for none. */
     slow_mode_s: number;
     /** Whether this thread's question has been answered. */
@@ -2919,6 +2951,24 @@ export type State = "ok" | "warning" | "fault";
 /** A user's presence status. */
 export type Status = "online" | "idle" | "dnd" | "invisible" | "offline";
 
+/** Who and what fills the disk. Each list starts with the largest. */
+export type StorageReport = {
+    /** Communities. */
+    communities: NamedUsage[];
+    /** All direct and group conversations together. */
+    conversations: Usage;
+    /** The logs of deleted rooms and communities. */
+    deleted_rooms: Usage;
+    /** People, with all files that they have uploaded. */
+    people: NamedUsage[];
+    /** Rooms of communities. */
+    rooms: NamedUsage[];
+    /** The size of the database, with indexes and free space inside it. */
+    store_bytes: number;
+    /** All messages and all files. */
+    total: Usage;
+};
+
 /** An opaque id: 13 characters of Crockford base32. */
 export type SubjectId = string;
 
@@ -3065,6 +3115,8 @@ export type UpdateCommunity = {
     name?: string | undefined;
     /** Whether anyone may join. */
     public?: boolean | undefined;
+    /** Days after which messages are removed, unless a room has its own; 0 or `null` for never. */
+    retention_days?: number | undefined;
 };
 
 /** `PATCH /v1/files/{id}`. */
@@ -3139,6 +3191,8 @@ export type UpdateRoom = {
     published?: boolean | undefined;
     /** Whether a forum's posts need a tag. */
     require_tag?: boolean | undefined;
+    /** Days after which its messages and those of its threads are removed; 0 for never, `null` for as in the community. */
+    retention_days?: number | undefined;
     /** Seconds a member waits between two sends, at most 21,600; 0 for none. */
     slow_mode_s?: number | undefined;
     /** Whether this thread's question has been answered. */
@@ -3181,6 +3235,18 @@ export type UploadSlot = {
     parts?: UploadPart[];
     /** The request that takes the whole file. */
     upload: SignedRequest;
+};
+
+/** What something takes. */
+export type Usage = {
+    /** Their bytes as uploaded. Equal files are stored once, and count each time. */
+    file_bytes: number;
+    /** Files. */
+    files: number;
+    /** The bytes of all events, without indexes. */
+    message_bytes: number;
+    /** Messages in the store, deleted ones included. */
+    messages: number;
 };
 
 /** An account as others see it. */
@@ -3313,7 +3379,7 @@ export type EventData = {
         reason?: string | undefined;
         target: Seq;
     };
-    /** Many messages were deleted at once. */
+    /** Many messages were deleted at once. Without `user` and from 0, retention has cut the log. */
     "messages.purged": {
         from: Seq;
         to: Seq;
