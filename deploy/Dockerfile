@@ -5,6 +5,8 @@ FROM ${BASE}
 
 COPY hubbub /usr/bin/hubbub
 COPY doc/ /usr/share/doc/hubbub/
+# Slim bases trust no authority, and the clients for buckets and collectors do not start without one.
+COPY certs/ /etc/ssl/certs/
 # `hubbub` for the node's data, `hubbub-cluster` for the token that nodes of one cluster pass on, `hubbub-files` for
 # the uploads that they share. A volume that is new takes over the owner of what it covers.
 COPY --chown=10001:10001 state/ /var/lib/

@@ -40,5 +40,6 @@ pub fn community_brief(community: &Community, permissions: Permissions) -> Commu
         public: community.public,
         created_at: community.created_at,
         permissions,
+        retention_days: community.retention_days,
     }
 }

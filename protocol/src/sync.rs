@@ -160,6 +160,10 @@ pub struct CommunityDetails {
     /// The user's permissions in it.
     #[schema(value_type = String)]
     pub permissions: Permissions,
+    /// Days after which messages are removed, unless a room has its own; absent for never.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub retention_days: Option<u32>,
 }
 
 /// A room in a list: what [`crate::room::Room`] has, without what changes with every event.

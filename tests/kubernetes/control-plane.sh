@@ -102,7 +102,14 @@ start_custom_metrics() {
 apiVersion: v1
 kind: Service
 metadata: {name: custom-metrics}
-spec: {type: ExternalName, externalName: $host}
+spec: {ports: [{name: https, port: 6444}]}
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: custom-metrics, labels: {kubernetes.io/service-name: custom-metrics}}
+addressType: IPv4
+ports: [{name: https, port: 6444}]
+endpoints: [{addresses: [$host], conditions: {ready: true}}]
 ---
 apiVersion: apiregistration.k8s.io/v1
 kind: APIService

@@ -40,8 +40,8 @@ step "both regions start"
 start_network
 start_east_databases
 primary_of_east --command "CREATE USER hubbub REPLICATION PASSWORD 'password'" \
-  --command "CREATE DATABASE hubbub OWNER hubbub" --command '\connect hubbub' \
-  --command "GRANT EXECUTE ON FUNCTION pg_promote TO hubbub"
+  --command "CREATE DATABASE hubbub OWNER hubbub"
+eventually primary_of_east --command '\connect hubbub' --command "GRANT EXECUTE ON FUNCTION pg_promote TO hubbub"
 start_west_database
 start_nodes east
 start_nodes west
@@ -74,6 +74,8 @@ check_member
 step "the east rejoins"
 prints "is a standby" node east 1 region rejoin --command "$demote"
 eventually prints '^1$' metric west standby_up
+# Patroni rewinds its other members after the first.
+eventually prints '^3$' count_following_in_east
 step "planned switch to the east"
 switch_to east "nothing was lost" --promote-command "$promote"
 is_read_only west

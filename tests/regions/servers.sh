@@ -83,6 +83,10 @@ primary_of_east() {
 
 has_synchronous_standby() { prints '^sync$' primary_of_east --command "SELECT sync_state FROM pg_stat_replication"; }
 
+count_following_in_east() {
+  within east patronictl list --format json | jq '(map(.TL) | max) as $latest | map(select(.State == "streaming" and .TL == $latest)) | length'
+}
+
 start_east_databases() {
   local zone
   install -d -o postgres postgres

@@ -85,7 +85,7 @@ async fn after_a_failover_that_lost_messages_every_client_shows_what_the_store_h
     }
     for (node, screen) in nodes.iter().zip(&mut screens) {
         assert_eq!(screen.up_to("new 4").await, ["kept", "new 1", "new 2", "new 3", "new 4"]);
-        assert_eq!(node.log().matches("the node restarts").count(), 1, "{}", node.log());
+        assert_eq!(node.log().matches("the node restarts: ").count(), 1, "{}", node.log());
         assert!(doctor(node).contains("at least 3 acknowledged events were lost"), "{}", doctor(node));
     }
     let found = async |words: &str| {

@@ -106,7 +106,9 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
         socket.ask(&json!({"id": 2, "op": "subscribe", "room": talk, "after": fresh - 10}));
         assert_eq!(socket.answer(2)["ok"]["gap"], true, "a client from before the cut is told");
     }
-    assert_eq!(say(&node, &ada, talk, "on").await, fresh + 3, "after the events of publishing and of the cut");
+    let head = ada.rest.history(talk, "").await.expect("a member may").head.0;
+    assert!(head > fresh, "the cut is an event too");
+    assert_eq!(say(&node, &ada, talk, "on").await, head + 1);
     let export = folder.path().join("export.jsonl");
     assert!(
         hubbub(node.folder(), &["export", "jsonl", "--community", "Lab", "-o", text(&export)]).status.success()

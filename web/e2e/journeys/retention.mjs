@@ -49,6 +49,8 @@ export default async function retention({ visit }) {
         await olga.getByText("Saving permanently deletes 3 messages and 0 files").waitFor();
         await olga.getByRole("dialog").getByRole("button", { name: "Save" }).click();
         await olga.getByText("Messages are kept for 30 days.").waitFor();
+        await olga.reload();
+        await olga.getByText("Messages are kept for 30 days.").waitFor();
 
         await reader.getByText("old 3").waitFor({ state: "detached" });
         await reader.reload();

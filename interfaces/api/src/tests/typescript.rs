@@ -127,7 +127,10 @@ impl Writer {
         match &schema["type"] {
             Value::String(kind) => self.of_kind(kind, schema, indent),
             Value::Array(kinds) => {
-                let kinds = kinds.iter().filter_map(Value::as_str).filter(|kind| !self.asked || *kind != "null");
+                // In a request, only where the field's description gives it a meaning.
+                let has_null =
+                    !self.asked || schema["description"].as_str().is_some_and(|text| text.contains("`null`"));
+                let kinds = kinds.iter().filter_map(Value::as_str).filter(|kind| has_null || *kind != "null");
                 kinds.map(|kind| self.of_kind(kind, schema, indent)).collect::<Vec<_>>().join(" | ")
             }
             _ => "unknown".to_owned(),

@@ -43,7 +43,7 @@ pub enum Switched {
     AlreadyActive,
     /// Nothing was lost.
     Planned,
-    /// The old region was out of reach.
+    /// The old region was out of reach, or the promoted standby was behind.
     Disaster {
         /// The events that are known to be lost.
         lost_events: u64,
@@ -101,18 +101,19 @@ impl Switch<'_> {
             check_promotable(&mut server).await?;
         }
         // Standbys alone do not tell where their primary is.
-        let is_planned = match old.as_mut().filter(|(state, _)| !state.is_standby) {
-            Some((state, old)) => {
-                hand_over(regions, (old, state), (&mut server, &own), &next).await.map(|()| true)?
-            }
-            None => self.check_fenced(regions, &mut server, &own).await.map(|()| false)?,
+        let fenced = match old.as_mut().filter(|(state, _)| !state.is_standby) {
+            Some((state, old)) => Some(hand_over(regions, (old, state), &own, &next).await?),
+            None => self.check_fenced(regions, &mut server, &own).await.map(|()| None)?,
         };
         if own.is_standby {
-            self.promote(regions, &mut server).await?;
+            self.promote(regions).await?;
         }
         let (mut server, promoted) = reach(&regions.own).await?;
         let seen = Observation::saved(self.data_dir).filter(|seen| seen.generation() == own.generation());
-        let lost_events = seen.map_or(0, |seen| seen.events.saturating_sub(promoted.events));
+        // Of several standbys, another may have been promoted than the one that had caught up.
+        let is_planned =
+            fenced.as_ref().is_some_and(|old| old.active == promoted.active && old.events <= promoted.events);
+        let lost_events = fenced.or(seen).map_or(0, |seen| seen.events.saturating_sub(promoted.events));
         let complete_until = promoted.current_to;
         server.lift_fence().await?;
         with_store(config, async |store| {
@@ -149,10 +150,10 @@ impl Switch<'_> {
         Ok(())
     }
 
-    async fn promote(&self, regions: &Regions, server: &mut Server) -> Result<(), Failure> {
+    async fn promote(&self, regions: &Regions) -> Result<(), Failure> {
         match self.promote_command {
             Some(command) => run_shell("--promote-command", command).await?,
-            None => server.promote().await?,
+            None => reach(&regions.own).await?.0.promote().await?,
         }
         let deadline = Instant::now() + PROMOTED_WITHIN;
         while !reach(&regions.own).await.is_ok_and(|(_, own)| !own.is_standby) {
@@ -180,17 +181,17 @@ async fn check_promotable(standby: &mut Server) -> Result<(), Failure> {
     Err(Failure::Refused(obstacle.to_owned()))
 }
 
-/// Fences the old primary, and waits until this region has all that it wrote.
+/// Fences the old primary, and waits until this region has all that it wrote. Returns the old one's last state.
 async fn hand_over(
     regions: &Regions,
     (old, old_state): (&mut Server, &Observation),
-    (server, own): (&mut Server, &Observation),
+    own: &Observation,
     next: &Active,
-) -> Result<(), Failure> {
+) -> Result<Observation, Failure> {
     if !own.is_standby {
         // An earlier run got as far as the promotion, if both have the record of its fence.
         let is_resumed = old_state.is_read_only && old_state.names(&regions.name) && old_state.active == own.active;
-        return is_resumed.then_some(()).ok_or_else(|| {
+        return is_resumed.then(|| old_state.clone()).ok_or_else(|| {
             Failure::Refused(format!(
                 "{} is no standby of {}: make it one with `hubbub region rejoin`; or switch the other region off, and run \
                  this with --fenced to give up what only it has",
@@ -200,7 +201,12 @@ async fn hand_over(
     }
     old.fence(records::REGION, &records::encode(next)).await?;
     let (end, deadline) = (old.wal_position().await?, Instant::now() + CATCH_UP_WITHIN);
-    while server.wal_position().await? < end || Observation::of(server).await?.active.as_ref() != Some(next) {
+    // A standby that fails meanwhile must not leave the old region fenced.
+    let has_caught_up = async || {
+        let Ok((mut standby, state)) = reach(&regions.own).await else { return false };
+        state.active.as_ref() == Some(next) && standby.wal_position().await.is_ok_and(|position| position >= end)
+    };
+    while !has_caught_up().await {
         if Instant::now() >= deadline {
             if let Some(before) = old_state.active.as_ref().filter(|before| before.region != regions.name) {
                 // With a later generation, or the standby's copy of the fence would supersede it.
@@ -216,7 +222,7 @@ async fn hand_over(
         }
         sleep(POLL_EVERY).await;
     }
-    Ok(())
+    Ok(Observation::of(old).await?)
 }
 
 async fn with_store(

@@ -481,6 +481,8 @@ export type CommunityDetails = {
     permissions: string;
     /** Whether anyone may join. */
     public: boolean;
+    /** Days after which messages are removed, unless a room has its own; absent for never. */
+    retention_days?: number;
 };
 
 /** An opaque id: 13 characters of Crockford base32. */
@@ -3116,7 +3118,7 @@ export type UpdateCommunity = {
     /** Whether anyone may join. */
     public?: boolean | undefined;
     /** Days after which messages are removed, unless a room has its own; 0 or `null` for never. */
-    retention_days?: number | undefined;
+    retention_days?: number | null | undefined;
 };
 
 /** `PATCH /v1/files/{id}`. */
@@ -3192,7 +3194,7 @@ export type UpdateRoom = {
     /** Whether a forum's posts need a tag. */
     require_tag?: boolean | undefined;
     /** Days after which its messages and those of its threads are removed; 0 for never, `null` for as in the community. */
-    retention_days?: number | undefined;
+    retention_days?: number | null | undefined;
     /** Seconds a member waits between two sends, at most 21,600; 0 for none. */
     slow_mode_s?: number | undefined;
     /** Whether this thread's question has been answered. */
