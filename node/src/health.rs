@@ -62,6 +62,8 @@ pub struct Readiness {
 struct Findings {
     reasons: Vec<String>,
     warnings: Vec<String>,
+    /// Whether the store is among them, which the web client tells its users.
+    waits_for_store: bool,
 }
 
 impl Readiness {
@@ -98,6 +100,7 @@ impl Readiness {
     async fn findings(&self, excuses_store: bool) -> Findings {
         let up = self.up.get().map(|(app, _)| app);
         let mut found = self.latest_check(up).await;
+        found.waits_for_store = !found.reasons.is_empty() || self.startup.is_waiting();
         let status = up.and_then(|app| app.member.get()).map(|member| member.cluster.status());
         if excuses_store && up.is_some() && !status.as_ref().is_some_and(others_do_better) {
             found.warnings.append(&mut found.reasons);
@@ -149,7 +152,7 @@ impl Readiness {
             let what = if up.is_some() { "the store, or the disk of the data directory," } else { "the disk" };
             let reason = format!("{what} has not answered for {} ms", CHECK_WITHIN.as_millis());
             let reasons = [reason].into_iter().chain(self.last.lock().iter().cloned()).collect();
-            Findings { reasons, warnings: Vec::new() }
+            Findings { reasons, ..Findings::default() }
         })
     }
 
@@ -258,9 +261,14 @@ pub fn admin_router(readiness: &Arc<Readiness>) -> Router {
 }
 
 async fn readyz(State(readiness): State<Arc<Readiness>>, RawQuery(query): RawQuery) -> Response {
-    let Findings { reasons, warnings } = readiness.findings(query.as_deref() == Some("exclude=store")).await;
+    let Findings { reasons, warnings, waits_for_store } =
+        readiness.findings(query.as_deref() == Some("exclude=store")).await;
     let status = if reasons.is_empty() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    (status, Json(json!({"ready": reasons.is_empty(), "reasons": reasons, "warnings": warnings}))).into_response()
+    let mut answer = json!({"ready": reasons.is_empty(), "reasons": reasons, "warnings": warnings});
+    if waits_for_store {
+        answer["waits_for_store"] = true.into();
+    }
+    (status, Json(answer)).into_response()
 }
 
 async fn metrics(State(readiness): State<Arc<Readiness>>) -> Response {

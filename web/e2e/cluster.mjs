@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { freePort, PROGRAM, startNode, WAIT_MS } from "./node.mjs";
 
 const run = promisify(execFile);
-const POSTGRES = fileURLToPath(new URL("../../tests/postgres", import.meta.url));
+export const POSTGRES = fileURLToPath(new URL("../../tests/postgres", import.meta.url));
 const NODES = 3;
 /** Longest wait for a state after a node is lost: the others have to notice that, and to take over its rooms. */
 export const FAILOVER_MS = 4 * WAIT_MS;

@@ -4,6 +4,7 @@ import { useEffect, useState } from "react";
 import { client, useConnection } from "@/lib/client.ts";
 import { isKept } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
+import { useIsStoreAway } from "@/lib/use-is-store-away.ts";
 import css from "./banners.module.css";
 
 /** Most connections recover before a banner is worth showing. */
@@ -17,14 +18,15 @@ let connectedAt = 0;
 
 export function Banners() {
     const isLost = useIsLost();
-    const isBlocked = useIsBlocked(isLost);
+    const isStoreAway = useIsStoreAway(isLost);
+    const isBlocked = useIsBlocked(isLost && !isStoreAway);
     const { isOutdated } = useConnection();
     const [isForgetful, setForgetful] = useState(() => !isKept());
     return (
         <div role="status" className={css.banners}>
             {isLost ? (
                 <Banner
-                    words={text(isBlocked ? "banners.blocked" : "banners.lost")}
+                    words={text(isStoreAway ? "banners.storeAway" : isBlocked ? "banners.blocked" : "banners.lost")}
                     action={text("common.retry")}
                     run={() => client.wake()}
                 />

@@ -70,5 +70,5 @@ export function bytesOf(bytes: number): string {
     const at = bytes < 1_000 ? 0 : Math.min(UNITS.length - 1, Math.floor(Math.log10(bytes) / 3));
     const value = bytes / 1_000 ** at;
     const style = { style: "unit", unit: UNITS[at] ?? "byte", maximumFractionDigits: value < 10 ? 1 : 0 } as const;
-    return new Intl.NumberFormat(locale(), style).format(value);
+    return new Intl.NumberFormat(locale(), { ...style, unitDisplay: at ? "short" : "long" }).format(value);
 }

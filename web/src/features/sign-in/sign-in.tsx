@@ -5,6 +5,7 @@ import { routes } from "@/lib/routes.ts";
 import { signedIn, useSession } from "@/lib/session.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
+import { useIsStoreAway } from "@/lib/use-is-store-away.ts";
 import { useSignInOptions } from "@/parts/account/sign-in-options.ts";
 import { Button } from "@/ui/button.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -41,8 +42,9 @@ export function SignIn() {
     });
     const community = useDestination(next) ?? "";
     const lead = community ? "signIn.introCommunity" : next === routes.home ? "signIn.intro" : "signIn.introUrl";
+    const notice = useIsStoreAway(true) ? "banners.storeAway" : hasEnded ? "error.signedOut" : null;
     return (
-        <AuthLayout title={text("signIn.title")} lead={text(hasEnded ? "error.signedOut" : lead, { community })}>
+        <AuthLayout title={text("signIn.title")} lead={text(notice ?? lead, { community })}>
             <form {...form.props} className={css.form}>
                 <Field
                     name="name"

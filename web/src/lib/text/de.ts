@@ -173,6 +173,7 @@ const german: Record<Key, string> = {
     "backups.verifyHint": "Stellt die Datei in einer Probedatenbank wieder her und vergleicht jeden Raum:",
 
     "banners.lost": "Verbindung wird hergestellt … Deine Nachrichten werden danach gesendet.",
+    "banners.storeAway": "Der Server wartet auf seine Datenbank. Der Chat geht weiter, sobald sie wieder da ist.",
     "banners.blocked": "Ein Proxy blockiert WebSocket-Verbindungen zum Server. Wende dich an die Administration.",
     "banners.outdated": "Eine neue Version von Hubbub ist verfügbar.",
     "banners.forgetful":

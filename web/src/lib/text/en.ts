@@ -172,6 +172,7 @@ export const english = {
     "backups.verifyHint": "Restores the file into a temporary database and compares every room:",
 
     "banners.lost": "Reconnecting… Your messages will be sent when you are back online.",
+    "banners.storeAway": "The server is waiting for its database. The chat continues as soon as it is back.",
     "banners.blocked": "A proxy is blocking WebSocket connections to the server. Contact its administrator.",
     "banners.outdated": "A new version of Hubbub is available.",
     "banners.forgetful": "Browser storage is unavailable. Unsent messages will be lost if you close this page.",
