@@ -46,7 +46,8 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
     bob.rest.join(community).await.expect("it is public");
     let file = folder.path().join("old.jsonl");
     fs::write(&file, archive()).expect("our own folder");
-    json(node.folder(), &["import", "jsonl", text(&file), "--community", "Lab", "--direct", "--json"]);
+    let import = ["import", "jsonl", text(&file), "--community", "Lab", "--direct", "--json"];
+    json(node.folder(), &import);
     let rooms = ada.rest.rooms(community).await.expect("one's own");
     let [talk, rules] =
         ["talk", "rules"].map(|name| rooms.iter().find(|room| room.name == name).expect("imported").id);
@@ -95,7 +96,8 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
     assert!(hits().await == 0 && !page().await.contains(MARKER));
     let indexed = async || json(node.folder(), &["search", "status", "--json"])["documents"].as_u64();
     eventually("an index of three", async || indexed().await.filter(|messages| *messages == 3)).await;
-    assert_eq!(usage()["total"]["messages"], 3);
+    json(node.folder(), &import);
+    assert_eq!(usage()["total"]["messages"], 3, "importing again brings nothing back");
 
     for restarts in [false, true] {
         if restarts {

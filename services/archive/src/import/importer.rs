@@ -315,6 +315,10 @@ impl Importer {
                 Verdict::NewUnderUsedId => sorted.new.push((incoming, true)),
                 Verdict::Existing(at) if matched.insert(at) => existing.push((incoming, at)),
                 Verdict::Repeated => self.progress.skipped += 1,
+                Verdict::Expired => {
+                    self.progress.skipped += 1;
+                    self.left_out.add(SkipReason::Deleted, incoming.number);
+                }
                 Verdict::Existing(_) | Verdict::LaterState => sorted.updates.push(incoming),
             }
         }

@@ -60,6 +60,8 @@ pub enum Verdict {
     Repeated,
     /// A later state of an earlier line of the batch.
     LaterState,
+    /// A message that was imported before, and that retention has removed.
+    Expired,
 }
 
 /// Alternative external ids for a message whose own id is taken: by room, by author and time, and by full content.
@@ -135,6 +137,8 @@ pub struct KnownMessages {
     pub messages: Vec<ExistingMessage>,
     /// Their indexes by external id.
     pub by_name: HashMap<String, usize>,
+    /// The rooms from which retention has removed imported messages, by their external ids.
+    pub expired: HashMap<String, RoomId>,
 }
 
 /// Matches lines in order; `home` finds stored rooms by name.
@@ -160,8 +164,12 @@ pub fn match_lines(
             known.into_iter().find(|at| found.messages.get(*at).is_some_and(|here| here.matches(incoming, home)));
         // The last id covers the whole line as it was imported, regardless of the message's current text.
         let known = others.last().and_then(stored_index).or(known);
+        // The room of a thread may have gone with its messages.
+        let was_here = |room: &RoomId| Some(*room) == home || line.thread.is_some();
+        let is_expired = found.expired.get(&line.id).is_some_and(was_here);
         let verdict = match known {
             Some(at) => Verdict::Existing(at),
+            None if is_expired => Verdict::Expired,
             None => match_in_batch(incoming, earlier).unwrap_or(match by_id {
                 None if earlier.is_empty() => Verdict::New,
                 _ => Verdict::NewUnderUsedId,
