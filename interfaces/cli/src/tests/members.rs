@@ -293,8 +293,8 @@ async fn a_database_is_one_clusters_until_somebody_names_that_cluster() {
     let refusal =
         hubbub_operations::store_cluster::check(&*store, &config.store.url, None).await.expect_err("no member");
     let told = format!(
-        "{url} belongs to the cluster {successor}, and this node is no member of it: add it with `hubbub join`, or \
-         set `store.url` to a database of its own"
+        "{url} belongs to the cluster {successor}, and this node is no member of it: add it with `hubbub join` or \
+         the cluster's `cluster.secret`, or set `store.url` to a database of its own"
     );
     assert_eq!((refusal.exit_code(), refusal.to_string()), (6, told));
 }
