@@ -9,6 +9,8 @@ use std::{sync::Arc, time::Duration};
 use axum::{
     Json, Router,
     extract::{Request, State},
+    http::{HeaderValue, header},
+    middleware::map_response,
     response::{IntoResponse, Response},
     routing::get,
 };
@@ -31,6 +33,11 @@ const RETRY_MS: u64 = 1_000;
 
 fn still_starting(startup: &Startup) -> ApiError {
     Refusal::new(ErrorCode::Unavailable, startup.waits_for()).after_ms(RETRY_MS).into()
+}
+
+async fn forbid_sniffing(mut response: Response) -> Response {
+    response.headers_mut().insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    response
 }
 
 /// What operators can see before the node is up.
@@ -81,6 +88,7 @@ impl StartupRouter {
     pub(crate) fn routes(self: Arc<Self>, before: Router) -> Router {
         let closed = self.clone();
         let before = before.fallback(async move |request| closed.wait(request).await);
+        let before = before.layer(map_response(forbid_sniffing));
         Router::new().fallback(async move |request: Request| {
             let routes = self.open.get().unwrap_or(&before).clone();
             routes.oneshot(request).await
