@@ -1,6 +1,6 @@
 //! Makes a store that has gone back in time look like a restored one to everybody.
 //!
-//! The store's [`Witness`](hubbub_storage::witness::Witness) stops the node's writes, and the node restarts. What the
+//! The store's [`Witness`] stops the node's writes, and the node restarts. What the
 //! witness knew is kept in the data directory, so one check at each start covers both a node that was running and one that
 //! was not. That check marks the store as restored; the other nodes see the mark, and restart too.
 //!

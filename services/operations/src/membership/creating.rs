@@ -142,9 +142,9 @@ pub struct NewMembership<'a> {
     pub about: &'a NewMember,
     /// Its slots.
     pub election_slot: u8,
-    /// See [`Membership::id_slot`].
+    /// See `Membership::id_slot`.
     pub id_slot: u16,
-    /// See [`Membership::shard_bits`].
+    /// See `Membership::shard_bits`.
     pub shard_bits: u8,
     /// Its certificate, DER.
     pub certificate: &'a [u8],
