@@ -1,7 +1,5 @@
 //! Executes the statements of [`sql`](crate::sql) on PostgreSQL.
 
-use std::time::Instant;
-
 use async_trait::async_trait;
 use sqlx::{
     AssertSqlSafe, Either, Executor as _, PgConnection, Postgres,
@@ -153,16 +151,23 @@ where
     T: Send + 'static,
     W: Work<T>,
 {
-    let (mut tries, begun) = (1, Instant::now());
-    loop {
-        match pool.run(work()).await {
-            // Connecting has already been retried.
-            Err(failure) if failure.is_transient() && tries < READS_MAX && begun.elapsed() < RETRY_CONNECT => {
-                tries += 1
-            }
+    retry_read(pool, pool.acquire().await?, work).await
+}
+
+async fn retry_read<T, W>(pool: &Pool, mut permit: Permit, work: impl Fn() -> W) -> Result<T, WorkError>
+where
+    T: Send + 'static,
+    W: Work<T>,
+{
+    let requested = permit.requested;
+    for _ in 1..READS_MAX {
+        match permit.run(work()).await {
+            Err(failure) if failure.is_transient() && requested.elapsed() < RETRY_CONNECT => {}
             done => return done,
         }
+        permit = pool.acquire_since(requested).await?;
     }
+    permit.run(work()).await
 }
 
 /// Runs one read statement. The first attempt uses a permit that the caller has acquired.
@@ -171,11 +176,7 @@ pub(super) async fn read_with_permit(
     permit: Permit,
     statement: Statement,
 ) -> Result<Vec<PgRow>, WorkError> {
-    let work = || Statements(vec![statement.clone()]);
-    let read = match permit.run(work()).await {
-        Err(failure) if failure.is_transient() => read_with(pool, work).await,
-        done => done,
-    };
+    let read = retry_read(pool, permit, || Statements(vec![statement.clone()])).await;
     Ok(read?.rows)
 }
 

@@ -80,7 +80,8 @@ struct Inner {
     name: &'static str,
     max: usize,
     options: Hosts,
-    /// How long to keep trying to connect while the server is unreachable.
+    /// How long a request keeps trying to connect while the server is unreachable. Its time in the queue counts, or
+    /// the waits of queued requests would add up.
     retry_connect: Duration,
     /// A connection that has been idle for longer is pinged before it is used.
     trusted_idle: Duration,
@@ -145,9 +146,14 @@ impl Pool {
 
     /// Waits for a permit to use a connection.
     pub(super) async fn acquire(&self) -> Result<Permit, WorkError> {
+        self.acquire_since(Instant::now()).await
+    }
+
+    /// The same, for another attempt at a request that was made at `requested`.
+    pub(super) async fn acquire_since(&self, requested: Instant) -> Result<Permit, WorkError> {
         let permits = self.0.permits.clone();
         if let Ok(permit) = permits.clone().try_acquire_owned() {
-            return Ok(Permit { pool: self.0.clone(), permit });
+            return Ok(Permit { pool: self.0.clone(), permit, requested });
         }
         self.0.counts.waits.fetch_add(1, Ordering::Relaxed);
         let begun = Instant::now();
@@ -155,7 +161,7 @@ impl Pool {
         let waited_us = u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX);
         self.0.counts.waited_us.fetch_add(waited_us, Ordering::Relaxed);
         match permit {
-            Ok(Ok(permit)) => Ok(Permit { pool: self.0.clone(), permit }),
+            Ok(Ok(permit)) => Ok(Permit { pool: self.0.clone(), permit, requested }),
             Ok(Err(_)) => Err(sqlx::Error::PoolClosed.into()),
             Err(_) => Err(WorkError::Failed(
                 format!("all {} connections of the {} were at work for {WAIT_MAX:?}", self.0.max, self.0.name)
@@ -192,14 +198,16 @@ impl Pool {
 pub(super) struct Permit {
     pool: Arc<Inner>,
     permit: OwnedSemaphorePermit,
+    /// When its request was made.
+    pub(super) requested: Instant,
 }
 
 impl Permit {
     /// Runs `work` to completion, even if the caller is cancelled.
     pub(super) async fn run<T: Send + 'static>(self, work: impl Work<T>) -> Result<T, WorkError> {
-        let Self { pool, permit } = self;
+        let Self { pool, permit, requested } = self;
         let task = tokio::spawn(async move {
-            let done = pool.run(work).await;
+            let done = pool.run(work, requested).await;
             drop(permit);
             done
         });
@@ -208,8 +216,8 @@ impl Permit {
 }
 
 impl Inner {
-    async fn run<T>(self: &Arc<Self>, work: impl Work<T>) -> Result<T, WorkError> {
-        let session = self.session().await?;
+    async fn run<T>(self: &Arc<Self>, work: impl Work<T>, requested: Instant) -> Result<T, WorkError> {
+        let session = self.session(requested).await?;
         let mut lease = Lease { pool: self.clone(), session: Some(session) };
         let Some(Session { connection, name, .. }) = lease.session.as_mut() else {
             unreachable!("it was just lent")
@@ -231,7 +239,7 @@ impl Inner {
         done
     }
 
-    async fn session(&self) -> Result<Session, WorkError> {
+    async fn session(&self, requested: Instant) -> Result<Session, WorkError> {
         self.witness.as_deref().map_or(Ok(()), Witness::ensure_intact)?;
         loop {
             let Some(mut session) = self.idle.lock().pop() else { break };
@@ -249,10 +257,9 @@ impl Inner {
             self.counts.open.fetch_sub(1, Ordering::Relaxed);
             self.orphaned.lock().push(session.name);
         }
-        let begun = Instant::now();
         loop {
             let tried = self.connect().await;
-            let may_retry = begun.elapsed() < self.retry_connect && !self.permits.is_closed();
+            let may_retry = requested.elapsed() < self.retry_connect && !self.permits.is_closed();
             match tried {
                 Err(failure) if failure.is_transient() && may_retry => tokio::time::sleep(CONNECT_PAUSE).await,
                 tried => return tried,

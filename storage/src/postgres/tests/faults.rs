@@ -8,9 +8,10 @@ use std::{
         atomic::{AtomicU64, Ordering},
     },
     task::Poll,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
+use futures_util::future::join_all;
 use hubbub_protocol::ids::{NodeId, Seq};
 use hubbub_tests::postgres::Server;
 use sqlx::{Connection as _, Executor as _, PgConnection};
@@ -18,7 +19,7 @@ use sqlx::{Connection as _, Executor as _, PgConnection};
 use super::{EPOCH, ROOM, SHARD, head, messages, ours};
 use crate::{
     Activation, AppendOutcome, LogStore, SecretStore as _, Window,
-    postgres::{PostgresConfig, PostgresStore, PostgresUrl},
+    postgres::{PostgresConfig, PostgresStore, PostgresUrl, pool::RETRY_CONNECT},
 };
 
 /// Polls `work` at most `times` times, pausing briefly in between, then cancels it.
@@ -53,6 +54,29 @@ async fn what_is_said_of_an_append_given_up_stays_true() {
         committed = now;
     }
     assert!(committed > 0, "some of the appends had gone far enough");
+}
+
+/// How long `request` takes to fail.
+async fn time_to_fail<T, E>(request: impl Future<Output = Result<T, E>>) -> Duration {
+    let begun = Instant::now();
+    assert!(request.await.is_err(), "the server is down");
+    begun.elapsed()
+}
+
+#[tokio::test]
+async fn requests_that_queue_while_the_server_is_down_do_not_add_up_their_waits() {
+    let server = Server::start();
+    let url: PostgresUrl = server.url().parse().expect("a URL");
+    let config = PostgresConfig { lanes: 1, readers: 1, writers: 1 };
+    let store = PostgresStore::open(&url, config).await.expect("a fresh store opens");
+    server.crash();
+    let (page, reads, writes) = tokio::join!(
+        time_to_fail(store.messages(ROOM, Window::Newest, 1)),
+        join_all((0..3).map(|_| time_to_fail(store.events(ROOM, Seq(0), 1)))),
+        join_all((0..3).map(|_| time_to_fail(store.secret_or("name", b"value")))),
+    );
+    let waits_once = |took| (RETRY_CONNECT..2 * RETRY_CONNECT).contains(took);
+    assert!(reads.iter().chain(&writes).chain([&page]).all(waits_once), "{page:?}, {reads:?}, {writes:?}");
 }
 
 /// Appends across restarts until told to stop: every message is stored once, and no acknowledged one is lost.
