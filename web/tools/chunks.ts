@@ -20,7 +20,6 @@ const CHUNKS = {
         "app/side-pane.tsx",
         "features/messages/deferred-views.ts",
         "features/messages/list-overlays.tsx",
-        "features/messages/start-thread.ts",
         "features/people/my-card.tsx",
         "features/rooms/menus.ts",
         "parts/composer/composer-tools.tsx",

@@ -1,15 +1,8 @@
 /** Actions on a message, and which of them the person's permissions in its room allow. */
 
 import { can, type Message, permissionsIn, type RoomId, type Seq } from "@hubbub/sdk";
-import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
-import { focusComposer } from "@/lib/focus-composer.ts";
-import { setReply } from "@/lib/reply.ts";
-import { routes } from "@/lib/routes.ts";
 import { createStore } from "@/lib/store.ts";
-import { openTempField } from "@/lib/temp-field.ts";
-import { text } from "@/lib/text/core.ts";
-import { awaitThreadField } from "@/parts/composer/thread-field.ts";
 import { attempt } from "@/ui/attempt.ts";
 
 export interface Allowed {
@@ -49,25 +42,8 @@ export type Tool =
 export const openedTool = createStore<Tool | null>(null);
 client.on("restored", () => openedTool.set(null));
 
-/** `list` is the room or thread where the action was chosen. A thread's root message is answered in the thread. */
-export function answer(room: RoomId, seq: Seq, list: RoomId): void {
-    if (list === room) setReply(room, seq);
-    focusComposer(list);
-}
-
 export function react(room: RoomId, seq: Seq, emoji: string, on = true): void {
     attempt(client.react(room, seq, emoji, on));
-}
-
-/** Typing goes to the thread at once, even if the server has yet to create it. */
-export function openThread({ room, seq, thread }: Message): void {
-    if (thread) {
-        awaitThreadField(thread.room);
-        navigate(routes.thread(room, thread.room));
-        return;
-    }
-    const held = openTempField(`${room} ${seq}`, text("composer.thread"));
-    attempt(import("./start-thread.ts").then(({ startThread }) => startThread(room, seq, held)));
 }
 
 /** The parent room of `room`, if that is the thread open in the side pane. */

@@ -33,8 +33,9 @@ import { Floating } from "@/ui/floating.tsx";
 import { logicalKey } from "@/ui/logical-key.ts";
 import menu from "@/ui/menu.module.css";
 import { toast } from "@/ui/toasts.tsx";
-import { allowedOn, answer, openedTool, openThread, parentOf, react } from "./actions.ts";
+import { allowedOn, openedTool, parentOf, react } from "./actions.ts";
 import css from "./message-menu.module.css";
+import { answer, openThread } from "./replying.ts";
 
 interface Item {
     label: string;
