@@ -142,7 +142,7 @@ async fn the_list_of_a_private_room_is_its_own_and_that_of_its_threads() {
 }
 
 /// She was told who came to the community, as if they could read the room, and not who was let into it.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
@@ -158,10 +158,12 @@ async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
     hub.members().join(eve, community).await.expect("it is public");
     hub.members().add_room_member(ada, general, bob.user).await.expect("bob is of the community");
     of_ada.until("told that bob came", |frame| names(frame, "joined", bob)).await;
+    // Changes are published in batches. Once the room is open again, eve is a member of it and may be announced.
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    assert!(!news(&of_ada).iter().any(|frame| names(frame, "joined", eve)), "she never was in the private room");
     hub.room_manager().update_room(ada, general, turn(false)).await.expect("ada owns it");
     hub.members().remove_member(ada, community, eve.user, None).await.expect("ada owns it");
     of_ada.until("told that eve went", |frame| names(frame, "left", eve)).await;
-    assert!(!news(&of_ada).iter().any(|frame| names(frame, "joined", eve)), "she never was in the private room");
 }
 
 /// Those who stayed were unsubscribed in the background, after the leaving had been answered.
