@@ -4,7 +4,6 @@ use std::{
     fs,
     path::Path,
     process::Command,
-    thread::sleep,
     time::{Duration, Instant},
 };
 
@@ -104,9 +103,8 @@ fn a_node_that_changes_its_store_without_a_move_says_so() {
     assert_names_without_password(&run(6, folder.path(), "sqlite", &SERVE), &url);
 }
 
-#[test]
-#[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
-fn init_is_refused_while_a_node_runs_over_the_database() {
+#[tokio::test]
+async fn init_is_refused_while_a_node_runs_over_the_database() {
     let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
     let (service, shell) = (folder.path().join("service"), folder.path().join("shell"));
     let init = ["init", "--advertise", &format!("127.0.0.1:{}", free_port())];
@@ -123,16 +121,17 @@ fn init_is_refused_while_a_node_runs_over_the_database() {
                     WHERE datname = current_database() AND application_name LIKE 'hubbub readers %'";
     while sql(&url, sessions) == "0" {
         assert!(begun.elapsed() < Duration::from_secs(60), "the node does not connect again");
-        sleep(Duration::from_millis(100));
+        tokio::time::sleep(Duration::from_millis(100)).await;
     }
     run(6, &shell, &url, &init);
 
     // What `init` of an earlier release did beside a running node.
     sql(&url, "INSERT INTO secret VALUES ('cluster', '0123456789abcdef')");
+    assert_eq!(node.ended().await, Some(6), "a node stops serving from a cluster's database");
+    node.log_with(&["no member of it"]).await;
     assert!(run(8, &service, &url, &["doctor"]).contains("no member of it"));
-    sql(&url, "DELETE FROM secret WHERE name = 'cluster'");
 
-    assert_eq!(node.stop(), Some(0));
+    sql(&url, "DELETE FROM secret WHERE name = 'cluster'");
     run(0, &service, &url, &init);
 }
 
