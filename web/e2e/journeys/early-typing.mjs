@@ -8,7 +8,7 @@ import { blankPage, hasCaret, holdBack, inOwnRoom } from "../stage.mjs";
 const TOOLS = "**/assets/soon-*.js";
 
 export default async function earlyTyping(journey) {
-    for (const step of [acrossRooms, withoutTools, inRichText]) await step(journey);
+    for (const step of [acrossRooms, withoutTools, inRichText, endKey]) await step(journey);
 }
 
 /** Opens a new room as Yuki. `prepare` runs before the page loads; `loadTools` releases the tools and waits for them. */
@@ -120,3 +120,20 @@ export const inRichText = (journey) =>
         },
         (page) => page.evaluate(() => localStorage.setItem("hubbub.preferences", '{"writing":"rich"}')),
     );
+
+/** End goes to the newest message before the list's keys have loaded, even if the browser's own scroll is cancelled. */
+const endKey = (journey) =>
+    withoutToolsYet(journey, async ({ page, room }) => {
+        for (const who of ["ana", "sol", "priya"]) await room.say(who, `${"Heave\n".repeat(12)}says ${who}`);
+        await sees(page, "says priya");
+        const list = page.getByRole("main").getByRole("log");
+        const below = () => list.evaluate((it) => it.scrollHeight - it.clientHeight - it.scrollTop);
+        await page.evaluate(() => addEventListener("keydown", (event) => event.preventDefault()));
+        await until(async () => {
+            await list.press("Home");
+            await list.evaluate((it) => it.scrollTo(0, 0));
+            return (await below()) > 100;
+        });
+        await list.press("End");
+        await until(async () => (await below()) < 4);
+    });

@@ -5,6 +5,7 @@ import { countAfter } from "./entries.ts";
 import type { ListState } from "./list-state.ts";
 import type { NoticesBetween } from "./notices.tsx";
 import { useKeys } from "./use-keys.ts";
+import { useAuthorsPresence } from "./use-presence.ts";
 
 interface ListOverlaysProps extends ListState {
     /** The last message that the reader has seen at the end of the list. */
@@ -17,10 +18,11 @@ interface ListOverlaysProps extends ListState {
     onNotices: (change: () => NoticesBetween | null) => void;
 }
 
-/** The pills that float over a list, its keys, its announcer and its notices. Loaded after the messages are on screen. */
+/** A list's pills, keys, announcer and notices, and its authors' presence. Loaded after the messages are on screen. */
 export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ...list }: ListOverlaysProps) {
     const { room, line, entries, me, scroller, rows, autoScroll, unread } = list;
     useKeys(list);
+    useAuthorsPresence(line.messages);
     return (
         <>
             {!isWaiting && <DayPill room={room} entries={entries} rows={rows} scroller={scroller} />}

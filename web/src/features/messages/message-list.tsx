@@ -25,7 +25,6 @@ import { forgetMessages } from "./use-message.ts";
 import { useNotices } from "./use-notices.ts";
 import { usePages } from "./use-pages.ts";
 import { usePointer } from "./use-pointer.ts";
-import { useAuthorsPresence } from "./use-presence.ts";
 import { useRowWindow } from "./use-row-window.ts";
 import { useUnread } from "./use-unread.ts";
 
@@ -79,7 +78,6 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
     const toPresent = useJumpToPresent(list, hasPane);
     const draw = useDrawRow(list, noticesAt, flashed, !!start);
     const seen = useFollowing(list);
-    useAuthorsPresence(line.messages);
     useEffect(() => openedTool.subscribe(() => use(true)), [use]);
     useEffect(roomIsReadable, []);
     // Cached messages would go stale: edits and deletions are pushed only while a room is open.
@@ -101,6 +99,10 @@ function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: Ro
                 data-waiting={isWaiting || undefined}
                 data-thread={start ? true : undefined}
                 {...pointer}
+                // The list's keys load later, and the browser's own animated scroll can stop short of the end.
+                onKeyDown={({ key, target }) => {
+                    if (key === "End" && target === scroller.current && !line.moreAfter) autoScroll.follow();
+                }}
                 onScroll={() => {
                     rows.scrolled();
                     if (unread.isFar && rows.inView[0] <= unread.index) unread.onDismiss();
