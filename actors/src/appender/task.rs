@@ -111,17 +111,20 @@ impl Task {
             committed.insert(part.shard, self.settle(part, outcome));
         }
         self.appended.fetch_add(events, Ordering::Relaxed);
-        let mut rooms: HashMap<*const AtomicBool, (&Append, usize)> = HashMap::new();
+        let mut rooms: HashMap<*const AtomicBool, usize> = HashMap::new();
         for append in &alive {
             if committed.get(&append.shard).copied().unwrap_or(false) {
-                rooms.entry(Arc::as_ptr(&append.failed)).or_insert((append, 0)).1 += append.events.len();
+                *rooms.entry(Arc::as_ptr(&append.failed)).or_default() += append.events.len();
             } else {
                 fail(append);
             }
         }
         // Each room is told once: it delivers all of a batch together.
-        for (append, events) in rooms.into_values() {
-            append.room.committed(events, at);
+        // The map's order depends on addresses, which the simulation cannot reproduce.
+        for append in &alive {
+            if let Some(events) = rooms.remove(&Arc::as_ptr(&append.failed)) {
+                append.room.committed(events, at);
+            }
         }
     }
 
