@@ -1,20 +1,21 @@
 //! Seeded simulation: nodes, people and faults that one number decides, on a clock that nobody waits for.
 //!
 //! Time stands still while anybody has something to do and jumps to the next timer otherwise, all on one thread; so a
-//! minute of a cluster takes a fraction of a second. Messages between nodes take their time and are lost with their
+//! minute of a cluster takes a few seconds. Messages between nodes take their time and are lost with their
 //! links. While people talk, things break; the [`oracle`] holds what everybody is told against the promises, and reads
 //! the logs again and again. In the end all is mended, and then everything has to heal.
 //!
-//! `HUBBUB_SIM_SEED=7` runs one seed and prints what happened; `HUBBUB_SIM_SEEDS=1000` runs so many.
+//! [`seeds`] has the tests, and [`process`] makes a run reproducible.
 
 mod nemesis;
 mod oracle;
 mod person;
+mod process;
+mod seeds;
 mod tap;
 
 use std::{
-    collections::BTreeSet,
-    hash::{DefaultHasher, Hash, Hasher},
+    collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::Duration,
 };
@@ -22,17 +23,13 @@ use std::{
 use hubbub_actors::{Caller, room::NewPost};
 use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId};
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep, timeout};
 
-use self::{
-    oracle::{Oracle, read},
-    person::Person,
-};
+use self::{oracle::Oracle, person::Person};
 use super::{cluster::Nodes, dice::Dice};
 use crate::support::World;
 
-/// Seeds that are run when nobody says how many.
-const SEEDS: u64 = 12;
 /// How long things break, in simulated time.
 const BROKEN_FOR: Duration = Duration::from_secs(30);
 /// After the last fault everything has to be as if nothing had been, within this.
@@ -45,8 +42,6 @@ const TICK: Duration = Duration::from_millis(10);
 const BEGINNING_MS: u64 = 1_800_000_000_000;
 /// Who is thrown out.
 const VICTIM: usize = 1;
-/// Acknowledged sends of a run that says anything.
-const ACKED_MIN: usize = 50;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
@@ -103,17 +98,12 @@ impl Trial {
         let state = State { phase, quiet: false, changes: 0, isolated, barred: false, removals: 0, unsettled };
         let (oracle, state) = (Mutex::new(Oracle::new()), Mutex::new(state));
         let trial = Self { nodes, count, people, community, rooms, oracle, begun: Instant::now(), state };
-        trial.plan(|| format!("{count} nodes, {} people, {} rooms", trial.people.len(), trial.rooms.len()));
+        trial.note(|| format!("{count} nodes, {} people, {} rooms", trial.people.len(), trial.rooms.len()));
         Arc::new(trial)
     }
 
     fn note(&self, what: impl FnOnce() -> String) {
         self.oracle.lock().note(&what());
-    }
-
-    /// Notes what the seed alone decides.
-    fn plan(&self, what: impl FnOnce() -> String) {
-        self.oracle.lock().plan(&what());
     }
 
     fn node(&self, number: u64) -> &World {
@@ -181,8 +171,10 @@ impl Trial {
         self.state.lock().unsettled.remove(&who);
     }
 
-    fn inspect(&self) {
-        self.oracle.lock().inspect(&self.nodes.store, &self.rooms);
+    /// The newest seq of each room. Checks the events that are new in the store.
+    fn inspect(&self) -> BTreeMap<RoomId, u64> {
+        let mut oracle = self.oracle.lock();
+        self.rooms.iter().map(|room| (*room, oracle.catch_up(&self.nodes.store, *room))).collect()
     }
 
     /// A client's key, as the dice say.
@@ -220,10 +212,9 @@ impl Trial {
 }
 
 /// What came of a run.
+#[derive(Default, Serialize, Deserialize)]
 struct Outcome {
     broken: Vec<String>,
-    lines: Vec<String>,
-    plan: Vec<String>,
     acked: usize,
     delivered: u64,
     healed_in: Duration,
@@ -264,11 +255,10 @@ async fn run(seed: u64) -> Outcome {
     let mended = Instant::now();
     trial.note(|| "all is mended".into());
     let has_all = || {
-        let heads = trial.rooms.iter().map(|room| read(&trial.nodes.store, *room, 0, usize::MAX).len() as u64);
-        let heads: Vec<u64> = heads.collect();
+        let heads = trial.inspect();
         let behind = |at: usize| {
             let seen = cursors[at].lock();
-            trial.rooms.iter().zip(&heads).any(|(room, head)| seen.get(room) != Some(head))
+            heads.iter().any(|(room, head)| seen.get(room) != Some(head))
         };
         (0..cursors.len()).filter(|at| behind(*at)).collect::<Vec<_>>()
     };
@@ -287,62 +277,7 @@ async fn run(seed: u64) -> Outcome {
     trial.inspect();
     trial.state.lock().phase = Phase::Over;
     let mut oracle = trial.oracle.lock();
-    let take = |what: &mut Vec<String>| std::mem::take(what);
-    let (broken, lines, plan) = (take(&mut oracle.broken), take(&mut oracle.lines), take(&mut oracle.plan));
-    Outcome { broken, lines, plan, acked: oracle.acked.len(), delivered: oracle.delivered, healed_in }
-}
-
-fn simulate(seed: u64) -> Outcome {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
-    runtime.expect("a runtime").block_on(run(seed))
-}
-
-fn number(name: &str) -> Option<u64> {
-    let value = std::env::var(name).ok()?;
-    Some(value.parse().unwrap_or_else(|_| panic!("{name} is a number, not {value}")))
-}
-
-fn hash(lines: &[String]) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    lines.hash(&mut hasher);
-    hasher.finish()
-}
-
-#[expect(clippy::print_stdout, reason = "what happened is shown by --no-capture")]
-#[test]
-fn whatever_breaks_the_promises_hold_and_afterwards_all_heals() {
-    let one = number("HUBBUB_SIM_SEED");
-    let seeds = one.map_or_else(|| 0..number("HUBBUB_SIM_SEEDS").unwrap_or(SEEDS), |seed| seed..seed + 1);
-    let (mut acked, mut delivered, mut slowest) = (0, 0, Duration::ZERO);
-    for seed in seeds.clone() {
-        let outcome = simulate(seed);
-        if one.is_some() {
-            println!("{}", outcome.lines.join("\n"));
-        }
-        assert!(
-            outcome.broken.is_empty(),
-            "seed {seed}: {:#?}\nto see what happened:\n  HUBBUB_SIM_SEED={seed} cargo nextest run --workspace -E \
-             'test(whatever_breaks)' --no-capture",
-            &outcome.broken[..outcome.broken.len().min(10)],
-        );
-        assert!(outcome.acked >= ACKED_MIN, "seed {seed} says little: {} sends", outcome.acked);
-        (acked, delivered) = (acked + outcome.acked, delivered + outcome.delivered);
-        slowest = slowest.max(outcome.healed_in);
-    }
-    println!(
-        "{} seeds: {acked} sends acknowledged, {delivered} events told, healed after {slowest:?} at most",
-        seeds.end - seeds.start
-    );
-}
-
-#[test]
-fn one_seed_makes_the_same_people_and_the_same_faults_at_the_same_times() {
-    let plans = [1, 2].map(|seed| {
-        let (first, second) = (simulate(seed), simulate(seed));
-        assert!(first.plan.len() > 10, "{:?}", first.plan);
-        let differs = first.plan.iter().zip(&second.plan).find(|(first, second)| first != second);
-        assert_eq!(hash(&first.plan), hash(&second.plan), "{differs:?}");
-        hash(&first.plan)
-    });
-    assert_ne!(plans[0], plans[1]);
+    oracle.reread(&trial.nodes.store);
+    let broken = std::mem::take(&mut oracle.broken);
+    Outcome { broken, acked: oracle.acked.len(), delivered: oracle.delivered, healed_in }
 }

@@ -5,10 +5,7 @@ use std::{sync::Arc, time::Duration};
 use hubbub_storage::mem::AppendFault;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{
-    Phase, Trial, VICTIM,
-    oracle::{Kicked, read},
-};
+use super::{Phase, Trial, VICTIM, oracle::Kicked};
 use crate::nodes::dice::Dice;
 
 /// What an append may meet.
@@ -44,48 +41,48 @@ async fn one_fault(trial: &Trial, mut dice: Dice) {
         2 => {
             let one = 1 + dice.below(trial.count);
             let other = 1 + (one + dice.below(trial.count - 1)) % trial.count;
-            trial.plan(|| format!("the link of {one} and {other} is cut"));
+            trial.note(|| format!("the link of {one} and {other} is cut"));
             nodes.cut(one, other, true);
             sleep(dice.ms(50, 7_000)).await;
             nodes.cut(one, other, false);
-            trial.plan(|| format!("the link of {one} and {other} stands again"));
+            trial.note(|| format!("the link of {one} and {other} stands again"));
         }
         3 => {
             let node = 1 + dice.below(trial.count);
-            trial.plan(|| format!("the streams to {node} are full"));
+            trial.note(|| format!("the streams to {node} are full"));
             nodes.fill(node, true);
             sleep(dice.ms(50, 2_000)).await;
             nodes.fill(node, false);
-            trial.plan(|| format!("the streams to {node} have room"));
+            trial.note(|| format!("the streams to {node} have room"));
         }
         4 => {
-            trial.plan(|| "appends are held".into());
+            trial.note(|| "appends are held".into());
             nodes.store.faults().hold_appends();
             sleep(dice.ms(50, 2_500)).await;
             nodes.store.faults().release_appends();
-            trial.plan(|| "appends go on".into());
+            trial.note(|| "appends go on".into());
         }
         5 => {
-            trial.plan(|| "the store answers late".into());
+            trial.note(|| "the store answers late".into());
             let by = dice.ms(100, 3_000);
             nodes.slow_store(by);
             sleep(dice.ms(50, 4_000)).await;
             nodes.slow_store(Duration::ZERO);
             // What it was asked before.
             sleep(by).await;
-            trial.plan(|| "the store answers in time".into());
+            trial.note(|| "the store answers in time".into());
         }
         6 => {
-            trial.plan(|| "reads fail".into());
+            trial.note(|| "reads fail".into());
             nodes.store.faults().fail_reads(true);
             sleep(dice.ms(20, 2_500)).await;
             nodes.store.faults().fail_reads(false);
-            trial.plan(|| "reads succeed".into());
+            trial.note(|| "reads succeed".into());
         }
         _ => {
             for _ in 0..=dice.below(4) {
                 let fault = dice.pick(&APPEND_FAULTS);
-                trial.plan(|| format!("an append meets {fault:?}"));
+                trial.note(|| format!("an append meets {fault:?}"));
                 nodes.store.faults().next_append(fault);
                 sleep(dice.ms(20, 600)).await;
             }
@@ -99,11 +96,11 @@ async fn isolate(trial: &Trial, mut dice: Dice) {
     if !trial.isolates(node) {
         return;
     }
-    trial.plan(|| format!("{node} is cut off"));
+    trial.note(|| format!("{node} is cut off"));
     trial.nodes.isolate(node);
     sleep(dice.ms(300, 2_000)).await;
     if !dice.one_in(4) {
-        trial.plan(|| format!("the shards of {node} are given away"));
+        trial.note(|| format!("the shards of {node} are given away"));
         // How many there are depends on what has happened, and nothing after this may.
         let mut heirs = dice.fork();
         trial.nodes.fail_over(node, || trial.any_node(&mut heirs));
@@ -118,7 +115,7 @@ async fn isolate(trial: &Trial, mut dice: Dice) {
     trial.nodes.notices(node);
     trial.nodes.rejoin(node);
     trial.rejoins(node);
-    trial.plan(|| format!("{node} is back"));
+    trial.note(|| format!("{node} is back"));
 }
 
 /// Moves rooms, mostly as planned.
@@ -157,9 +154,7 @@ pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
         if removed {
             let clean = clean && trial.changes() == changes;
             trial.note(|| format!("person {VICTIM} is thrown out (clean: {clean})"));
-            let head = |room| read(&trial.nodes.store, room, 0, usize::MAX).last().map_or(0, |(seq, _)| *seq);
-            let heads = trial.rooms.iter().map(|room| (*room, head(*room))).collect();
-            let kicked = Kicked { who: VICTIM, heads, at: Instant::now(), clean };
+            let kicked = Kicked { who: VICTIM, heads: trial.inspect(), at: Instant::now(), clean };
             trial.oracle.lock().kicked = Some(kicked);
             sleep(dice.ms(500, 9_000)).await;
             trial.oracle.lock().kicked = None;

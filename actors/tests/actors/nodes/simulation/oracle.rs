@@ -13,8 +13,6 @@ use tokio::time::Instant;
 
 /// While something is broken, a right may outlive its end by this.
 pub(super) const KICK_BOUND: Duration = Duration::from_secs(6);
-/// Events of one room that are read at once; a run makes some hundreds.
-const EVENTS_MAX: usize = 10_000;
 
 /// Somebody who was removed from the community, as far as the promise goes.
 #[derive(Debug)]
@@ -31,18 +29,15 @@ pub(super) struct Kicked {
 #[derive(Debug)]
 pub(super) struct Oracle {
     begun: Instant,
-    /// One line for each thing that happened.
-    pub(super) lines: Vec<String>,
-    /// Those lines that the seed alone decides.
-    pub(super) plan: Vec<String>,
     /// Broken promises.
     pub(super) broken: Vec<String>,
     pub(super) acked: BTreeMap<String, (RoomId, u64)>,
     pub(super) delivered: u64,
     pub(super) kicked: Option<Kicked>,
     tried: BTreeSet<String>,
-    /// The logs as they were read last, and where each text stands in them.
-    logs: BTreeMap<RoomId, Vec<Bytes>>,
+    /// The logs as far as they were read, and where each text stands in them. Reading the store is slow, so events are
+    /// checked against this copy, and the copy against the store at the end.
+    logs: BTreeMap<RoomId, BTreeMap<u64, Bytes>>,
     places: BTreeMap<String, (RoomId, u64)>,
 }
 
@@ -51,16 +46,14 @@ fn shown(push: &[u8]) -> Value {
 }
 
 /// The events of a room after `after`, as they stand in the store.
-pub(super) fn read(store: &MemStore, room: RoomId, after: u64, limit: usize) -> Vec<(u64, Bytes)> {
-    store.events_now(room, Seq(after), limit).into_iter().map(|event| (event.seq.0, event.push)).collect()
+fn read(store: &MemStore, room: RoomId, after: u64) -> BTreeMap<u64, Bytes> {
+    store.events_now(room, Seq(after), usize::MAX).into_iter().map(|event| (event.seq.0, event.push)).collect()
 }
 
 impl Oracle {
     pub(super) fn new() -> Self {
         Self {
             begun: Instant::now(),
-            lines: Vec::new(),
-            plan: Vec::new(),
             broken: Vec::new(),
             acked: BTreeMap::new(),
             delivered: 0,
@@ -71,17 +64,10 @@ impl Oracle {
         }
     }
 
-    pub(super) fn note(&mut self, what: &str) {
-        self.lines.push(self.line(what));
-    }
-
-    pub(super) fn plan(&mut self, what: &str) {
-        self.note(what);
-        self.plan.push(self.line(what));
-    }
-
-    fn line(&self, what: &str) -> String {
-        format!("{:>6} ms  {what}", self.begun.elapsed().as_millis())
+    /// Adds a line to the trace.
+    #[expect(clippy::print_stdout, reason = "printed at once, so that a run that crashes has a trace")]
+    pub(super) fn note(&self, what: &str) {
+        println!("{:>6} ms  {what}", self.begun.elapsed().as_millis());
     }
 
     pub(super) fn broken(&mut self, what: String) {
@@ -101,8 +87,8 @@ impl Oracle {
         {
             self.broken(format!("one key, two places: {text} is {first:?} and {room}/{seq}"));
         }
-        let there = read(store, room, seq.saturating_sub(1), 1);
-        if there.first().is_none_or(|(at, push)| *at != seq || shown(push)["data"]["text"] != text) {
+        self.catch_up(store, room);
+        if self.places.get(text) != Some(&(room, seq)) {
             self.broken(format!("acknowledged and not in the log: {text} as {room}/{seq}"));
         }
     }
@@ -113,8 +99,10 @@ impl Oracle {
         if seq != had + 1 {
             self.broken(format!("person {who} had {room}/{had} and was told of {seq}"));
         }
-        let there = read(store, room, seq - 1, 1);
-        if there.first().is_none_or(|(at, stored)| *at != seq || stored != push) {
+        if seq > self.head(room) {
+            self.catch_up(store, room);
+        }
+        if self.logs.get(&room).and_then(|log| log.get(&seq)).is_none_or(|stored| stored != push) {
             self.broken(format!("person {who} was told of {room}/{seq}, which is not so in the log"));
         }
         if let Some(kicked) = self.kicked.as_ref().filter(|kicked| kicked.who == who)
@@ -126,33 +114,36 @@ impl Oracle {
         }
     }
 
-    /// Reads all logs: they only grow, without a hole, and have each key once and nothing that nobody sent.
-    pub(super) fn inspect(&mut self, store: &MemStore, rooms: &[RoomId]) {
-        for room in rooms {
-            let before = self.logs.remove(room).unwrap_or_default();
-            let log: Vec<(u64, Bytes)> = read(store, *room, 0, EVENTS_MAX);
-            for (at, (seq, push)) in (1..).zip(&log).skip(before.len()) {
-                if at != *seq {
-                    self.broken(format!("{room} has {seq} where {at} should be"));
-                }
-                let Some(text) = shown(push)["data"]["text"].as_str().map(str::to_owned) else { continue };
-                if !self.tried.contains(&text) {
+    fn head(&self, room: RoomId) -> u64 {
+        self.logs.get(&room).and_then(BTreeMap::last_key_value).map_or(0, |(seq, _)| *seq)
+    }
+
+    /// Reads a log's new events and returns its head. It has no hole, each key once, and nothing that nobody sent.
+    pub(super) fn catch_up(&mut self, store: &MemStore, room: RoomId) -> u64 {
+        let head = self.head(room);
+        for (at, (seq, push)) in (head + 1..).zip(read(store, room, head)) {
+            if at != seq {
+                self.broken(format!("{room} has {seq} where {at} should be"));
+            }
+            if let Some(text) = shown(&push)["data"]["text"].as_str() {
+                if !self.tried.contains(text) {
                     self.broken(format!("nobody sent {text}, which is {room}/{seq}"));
                 }
-                if let Some(first) = self.places.insert(text.clone(), (*room, *seq)) {
+                if let Some(first) = self.places.insert(text.to_owned(), (room, seq)) {
                     self.broken(format!("stored twice: {text} as {first:?} and {room}/{seq}"));
                 }
             }
-            let log: Vec<Bytes> = log.into_iter().map(|(_, push)| push).collect();
-            if !log.starts_with(&before) {
+            self.logs.entry(room).or_default().insert(seq, push);
+        }
+        self.head(room)
+    }
+
+    /// Ends a run, after a last [`Oracle::catch_up`]: no event that was read has changed or is gone.
+    pub(super) fn reread(&mut self, store: &MemStore) {
+        for (room, log) in std::mem::take(&mut self.logs) {
+            if read(store, room, 0) != log {
                 self.broken(format!("what stood in the log of {room} has changed"));
             }
-            self.logs.insert(*room, log);
-        }
-        let lost = self.acked.iter().find(|(text, place)| self.places.get(*text) != Some(*place));
-        if let Some((text, place)) = lost {
-            let lost = format!("acknowledged and gone: {text} at {place:?}");
-            self.broken(lost);
         }
     }
 }

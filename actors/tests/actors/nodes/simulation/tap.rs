@@ -41,6 +41,11 @@ impl Tap {
         Arc::new(Self { trial, who, cursors, read, closed, answers: Mutex::default(), news: Notify::new() })
     }
 
+    fn trace(&self, kind: &str, frame: &Frame) {
+        let payload = str::from_utf8(frame.payload()).expect("frames are JSON");
+        self.trial.note(|| format!("person {} gets {kind} {payload}", self.who));
+    }
+
     /// The client reads no more from it.
     pub(super) fn leave(&self) {
         self.read.store(false, Ordering::SeqCst);
@@ -76,12 +81,14 @@ impl std::fmt::Debug for Tap {
 
 impl Connection for Tap {
     fn reply(&self, frame: Frame) {
+        self.trace("response", &frame);
         let value: Value = serde_json::from_slice(frame.payload()).expect("frames are JSON");
         let id = value["re"].as_u64().and_then(|id| u32::try_from(id).ok()).expect("an answer names its request");
         self.answers.lock().insert(id, value);
         self.news.notify_waiters();
     }
     fn control(&self, frame: Frame) {
+        self.trace("push", &frame);
         let value: Value = serde_json::from_slice(frame.payload()).expect("frames are JSON");
         if value["ev"] == "gap" && self.read.load(Ordering::SeqCst) {
             // Nothing here is slow enough to be left out.
@@ -89,14 +96,18 @@ impl Connection for Tap {
         }
     }
     fn event(&self, room: RoomId, Seq(seq): Seq, frame: &Arc<Frame>) {
+        self.trace("event", frame);
         if !self.read.load(Ordering::SeqCst) {
             return;
         }
         let had = self.cursors.lock().insert(room, seq).unwrap_or(0);
         self.trial.oracle.lock().told(&self.trial.nodes.store, self.who, (room, seq), had, frame.payload());
     }
-    fn ephemeral(&self, _: &Arc<Frame>) {}
-    fn close(&self, _: CloseCode) {
+    fn ephemeral(&self, frame: &Arc<Frame>) {
+        self.trace("push", frame);
+    }
+    fn close(&self, code: CloseCode) {
+        self.trial.note(|| format!("person {} is disconnected: {code:?}", self.who));
         self.closed.store(true, Ordering::SeqCst);
         self.news.notify_waiters();
     }
