@@ -39,7 +39,7 @@ pub trait AccountStore: Send + Sync + Debug {
 
     /// Accounts by id after `after`, at most `limit`.
     async fn list_users(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError>;
-    /// The number of accounts that people can sign in to, which leaves out imported ones.
+    /// The number of accounts that people can sign in to, which leaves out imported ones and bots.
     async fn count_users(&self) -> Result<u64, StoreError>;
     /// Accounts that own the installation and may sign in, by id after `after`, at most `limit`.
     async fn owners(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError>;

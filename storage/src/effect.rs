@@ -142,6 +142,8 @@ pub enum Effect {
     DeleteClaim(UserId),
     /// Deletes what an account keeps for itself: its password, sessions, markers, settings and lists.
     EraseUser(UserId),
+    /// Erases an account and deletes its public part too. Only for one that no community or message refers to.
+    DeleteUser(UserId),
     /// Creates or replaces a webhook or a bot.
     PutIntegration(Box<Integration>),
     /// Deletes a webhook with its deliveries, or a bot.

@@ -64,6 +64,8 @@ pub async fn a_claim_marks_its_person_and_ends_links_and_requests(store: Arc<dyn
         (Some(person), None)
     );
     assert_eq!(store.password_hash(BOB).await.expect("a read"), None);
+    apply(&store, &[Effect::DeleteUser(BOB), Effect::DeleteUser(BOB)]).await;
+    assert_eq!(store.user(BOB).await.expect("a read"), None);
 }
 
 /// A message is found in every community that exists, and a person by any part of either name.

@@ -64,7 +64,7 @@ impl AccountStore for MemStore {
 
     async fn count_users(&self) -> Result<u64, StoreError> {
         let metadata = &self.read("accounts").await?.metadata;
-        Ok(metadata.users.values().filter(|user| !user.imported).count() as u64)
+        Ok(metadata.users.values().filter(|user| !user.imported && !user.bot).count() as u64)
     }
 
     async fn owners(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {

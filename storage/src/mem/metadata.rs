@@ -165,6 +165,11 @@ impl Metadata {
             Effect::DeleteClaim(person) => self.set_claim(*person, None),
             Effect::AddJob(job) => self.add_job(job),
             Effect::EraseUser(user) => self.erase_user(*user),
+            Effect::DeleteUser(user) => {
+                self.erase_user(*user);
+                self.users.remove(user);
+                self.names.retain(|_, holder| holder != user);
+            }
             Effect::PutIntegration(integration) => {
                 _ = self.integrations.insert(integration.id, (**integration).clone())
             }

@@ -76,7 +76,7 @@ impl<D: Database> AccountStore for D {
     }
 
     async fn count_users(&self) -> Result<u64, StoreError> {
-        count(self, from("SELECT count(*) FROM user_account WHERE NOT imported")).await
+        count(self, from("SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot")).await
     }
 
     async fn owners(&self, after: Option<UserId>, limit: usize) -> Result<Vec<User>, StoreError> {

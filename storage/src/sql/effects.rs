@@ -29,6 +29,7 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
         Effect::PutClaim(claim) => return claim_effects::put_claim(claim),
         Effect::DeleteClaim(person) => return claim_effects::delete_claim(*person),
         Effect::EraseUser(user) => return claim_effects::erase_user(*user),
+        Effect::DeleteUser(user) => return delete_user(*user),
         Effect::AddJob(job) => job_effects::add(job),
         Effect::PutIntegration(integration) => put_integration(integration),
         Effect::DeleteIntegration(id) => {
@@ -135,6 +136,12 @@ fn with_user(statement: Statement, user: &User) -> Statement {
         .bind(user.unnamed_on_web)
         .bind(user.bot)
         .or_taken(USERS_NAME)
+}
+
+fn delete_user(user: UserId) -> Vec<Statement> {
+    let mut statements = claim_effects::erase_user(user);
+    statements.push(Statement::of("DELETE FROM user_account WHERE id = $1").bind(user.to_sql()));
+    statements
 }
 
 fn put_community(community: &Community) -> Statement {

@@ -36,6 +36,9 @@ pub(super) fn batched(all: &[Effect]) -> Vec<Statement> {
                 if matches!(other, Effect::DeleteImported { .. }) {
                     statements.extend(insert(IMPORTED, &mut imported));
                 }
+                if let Effect::DeleteUser(user) = other {
+                    statements.push(Statement::of("DELETE FROM room_author WHERE sender = $1").bind(user.to_sql()));
+                }
                 statements.extend(effects::statements(other));
             }
         }
