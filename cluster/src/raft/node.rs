@@ -275,11 +275,16 @@ impl RaftNode {
         changed.await.is_ok_and(|metrics| metrics.running_state.is_ok())
     }
 
-    /// Stops this node's heartbeats and candidacies, so that another voter is elected. For a leader that leaves; only a
-    /// restart undoes it.
+    /// Stops this node's heartbeats and candidacies, so that another voter is elected.
     pub fn stop_heartbeats(&self) {
         self.raft.runtime_config().heartbeat(false);
         self.raft.runtime_config().elect(false);
+    }
+
+    /// Undoes [`RaftNode::stop_heartbeats`].
+    pub fn resume_heartbeats(&self) {
+        self.raft.runtime_config().heartbeat(true);
+        self.raft.runtime_config().elect(true);
     }
 
     /// Requests a snapshot now, and does not wait for it.

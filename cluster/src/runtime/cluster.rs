@@ -345,6 +345,11 @@ impl Cluster {
         self.core.leave(within).await
     }
 
+    /// Begins to hand over the leadership, if this node has it and the other voters are a majority.
+    pub fn step_down(&self) {
+        self.core.step_down();
+    }
+
     /// Returns the reason when this member has to stop. The caller then shuts it down.
     pub async fn ended(&self) -> StopReason {
         let mut stop_reason = self.core.stop_reason.subscribe();

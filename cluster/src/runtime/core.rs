@@ -56,7 +56,7 @@ pub(super) struct Core {
     pub(super) incarnation: AtomicU64,
     /// Another process runs under our number, or we were removed.
     pub(super) superseded: AtomicBool,
-    /// This node was the leader and stepped down, since it is leaving.
+    /// This node was the leader and is handing over the leadership.
     pub(super) stepped_down: AtomicBool,
     /// The Raft group, as last reported by the leader.
     pub(super) group_from_leader: Mutex<Group>,

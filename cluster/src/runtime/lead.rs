@@ -44,7 +44,8 @@ impl Core {
     pub(super) async fn lead(self: Arc<Self>) {
         loop {
             while !self.is_leader() {
-                if !self.raft.leader_changed().await {
+                // A node that steps down and finds no successor leads again without a change in Raft.
+                if tokio::time::timeout(PLAN_EVERY, self.raft.leader_changed()).await == Ok(false) {
                     return;
                 }
             }

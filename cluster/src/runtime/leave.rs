@@ -201,6 +201,18 @@ impl Core {
         if over { Ok(()) } else { Err(OperationError::StillGoing { what: "draining the node" }) }
     }
 
+    /// Hands over the leadership, and stays a candidate. If nobody else is elected, this node leads on.
+    pub(super) fn step_down(self: &Arc<Self>) {
+        let core = self.clone();
+        self.spawn(async move {
+            if core.is_leader() && core.quorum_survives_without(core.me) {
+                core.hand_over_leadership(Instant::now() + SUCCESSION_WITHIN).await;
+                core.raft.resume_heartbeats();
+                core.stepped_down.store(false, Ordering::Relaxed);
+            }
+        });
+    }
+
     /// Stops leading, and waits until another voter is elected.
     async fn hand_over_leadership(&self, deadline: Instant) {
         let term = self.raft.leader_info().term;
