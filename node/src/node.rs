@@ -9,6 +9,7 @@ use std::{path::Path, sync::Arc, time::Duration};
 use hubbub_actors::{Hub, HubConfig, Ports};
 use hubbub_app::{
     avatars::AvatarFiles,
+    drill_state::DrillState,
     meters::Routes,
     state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
 };
@@ -167,6 +168,7 @@ impl Node {
             levels,
             routes: Routes::of(&hubbub_api::openapi(), hub.meters().clone()),
             settings: Settings::of(config),
+            drills: DrillState::of(config),
             doctor_settings: DoctorSettings::of(data.path(), config),
             started: SystemClock.now(),
             backups: Backups::of(config, data.path(), SystemClock.now()),

@@ -5,6 +5,7 @@ pub mod archive;
 pub mod cluster;
 pub mod communities;
 pub mod doctor;
+mod drills;
 pub mod files;
 pub mod hot;
 pub mod jobs;
@@ -53,6 +54,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .merge(cluster::routes())
         .merge(communities::routes())
         .merge(doctor::routes())
+        .merge(drills::routes())
         .merge(files::routes())
         .merge(hot::routes())
         .merge(jobs::routes())

@@ -37,8 +37,9 @@ use crate::error::ApiError;
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
 /// Changes below these paths commit first, and then update caches and subscriptions on every node. Stopping in
 /// between would leave a right in force that the store no longer grants.
-const NEVER_CANCELLED: [&str; 7] = [
+const NEVER_CANCELLED: [&str; 8] = [
     "/v1/claims",
+    "/v1/admin/drills",
     "/v1/admin/users",
     "/v1/communities",
     "/v1/rooms",

@@ -20,6 +20,7 @@ use hubbub_actors::{
 };
 use hubbub_app::{
     avatars::AvatarFiles,
+    drill_state::DrillState,
     meters::Routes,
     state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
 };
@@ -248,6 +249,7 @@ impl World {
             hub,
             limits: Limits::new(rate_limits),
             settings,
+            drills: DrillState::of(&node),
             doctor_settings: DoctorSettings {
                 data_dir: std::env::temp_dir(),
                 space_min_bytes: 0,

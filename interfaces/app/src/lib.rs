@@ -3,6 +3,8 @@
 pub mod avatars;
 pub mod backup_runs;
 pub mod doctor;
+pub mod drill;
+pub mod drill_state;
 pub mod erasure;
 pub mod meters;
 pub mod node_status;

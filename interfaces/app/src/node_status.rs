@@ -7,7 +7,10 @@ use std::{fs, sync::Arc};
 use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::state::{App, AppState};
+use crate::{
+    drill_state::ClientListener,
+    state::{App, AppState},
+};
 
 /// Steps of the clock by which Linux tells a process's time, in milliseconds; it has been 100 a second for ever.
 const TICK_MS: u64 = 10;
@@ -76,12 +79,23 @@ impl NodeStatus {
     }
 }
 
+/// The status as other nodes get it.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Published {
+    #[serde(flatten)]
+    status: NodeStatus,
+    pub(crate) listener: ClientListener,
+}
+
 /// Answers other nodes' requests for this status from now on. `connections` counts the open WebSockets.
 pub fn publish(app: &App, connections: impl Fn() -> usize + Send + Sync + 'static) {
     // The actors hold what tells, and the parts of the node hold the actors.
     let parts = Arc::downgrade(app);
     app.hub.set_node_status(Box::new(move || {
-        let standing = parts.upgrade().map(|app| NodeStatus::of(&app, connections()));
+        let standing = parts.upgrade().map(|app| Published {
+            status: NodeStatus::of(&app, connections()),
+            listener: app.drills.listener(&app.settings.listen),
+        });
         standing.and_then(|standing| serde_json::to_vec(&standing).ok()).unwrap_or_default().into()
     }));
 }

@@ -34,7 +34,7 @@ use hubbub_storage::{Store, transfer::backup::BackupInfo};
 use serde::Serialize;
 use tokio::sync::{Mutex, Semaphore};
 
-use crate::{erasure::Erasure, meters::Routes};
+use crate::{drill_state::DrillState, erasure::Erasure, meters::Routes};
 
 /// The settings that an operator may see: `GET /v1/admin/settings`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
@@ -109,6 +109,8 @@ pub struct AppState {
     pub started: Timestamp,
     /// The additional settings that `doctor` checks.
     pub doctor_settings: DoctorSettings,
+    /// What drills need.
+    pub drills: DrillState,
     /// Backups of the store.
     pub backups: Arc<Backups>,
     /// Serialises imports. Two at once would both create whatever neither found, and an import whose client has

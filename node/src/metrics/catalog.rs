@@ -168,6 +168,9 @@ catalog! {
         BACKUP_MISSED: Gauge "hubbub_backup_missed", "1 when the node is set to make backups (`backup.folder`) and one that was due is missing; see [backups](backups.md)";
         BACKUP_FAILED: Gauge "hubbub_backup_failed", "1 when the last try of this node to make one, or `backup.command` after it, failed";
     }
+    "Drills" {
+        DRILL_PASSED: Gauge "hubbub_drill_last_pass_timestamp_seconds", "when a [drill](drill.md) of this installation last passed, in Unix time; 0 before the first";
+    }
     "Background jobs" {
         JOBS_WAITING: Gauge "hubbub_jobs_waiting" ["kind"] up to JOB_KINDS_MAX, "work that is due and not done, by [kind](jobs.md); the same on all nodes, except for followers of the log";
         JOBS_OLDEST: Gauge "hubbub_jobs_oldest_seconds" ["kind"] up to JOB_KINDS_MAX, "how long the oldest of that work has waited";

@@ -59,6 +59,7 @@ impl Parts {
         pools(&mut page, &self.app);
         continuity(&mut page, &self.app);
         backups(&mut page, &self.app);
+        page.count(name::DRILL_PASSED, &[], self.app.drills.passed_at().ms_since(Timestamp(0)) / 1_000);
         jobs(&mut page, &self.app.hub);
         files(&mut page, &self.app);
         search(&mut page, &self.app);

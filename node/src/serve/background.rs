@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hubbub_app::{backup_runs, node_status, state::App};
+use hubbub_app::{backup_runs, drill, node_status, state::App};
 use hubbub_base::{disk::Disk, limits::shared};
 use hubbub_operations::startup::Startup;
 use hubbub_search_service::Indexing;
@@ -19,6 +19,7 @@ pub(super) fn start(app: &App, edge: &Arc<Edge>, startup: &Startup, acme: Option
     let mut runner = app.runner();
     let indexing = Indexing::register(&app.search, startup.data_dir.join("search"), &mut runner);
     backup_runs::register_jobs(app, &mut runner);
+    drill::register_jobs(app, &mut runner);
     Disk::of(&startup.data_dir, &startup.config.store).register_jobs(&mut runner);
     if let Some(acme) = acme {
         acme.register_jobs(app.auth.credentials(), app.clock.clone(), &mut runner);

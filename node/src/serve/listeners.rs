@@ -138,6 +138,9 @@ impl Listeners {
         if let Some(tls) = self.tls.as_ref().filter(|_| self.acme.is_none()) {
             tokio::spawn(tls.clone().watch(app.clock.clone(), edge.stopping.clone()));
         }
+        if let Some(tls) = &self.tls {
+            app.drills.tls.get_or_init(|| tls.clone());
+        }
         self.operators.open(hubbub_api::over_socket(app).merge(health::router(&self.readiness)));
         self.clients.open(public_routes(app, edge, &self.readiness, hubbub_api::public(app)));
         // Last, so that a node which says that it is ready also serves.

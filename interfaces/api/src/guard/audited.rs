@@ -50,6 +50,7 @@ const CHANGES: &[(&str, &str)] = &[
     ("POST /v1/admin/users/{id}/reset-password", "password.reset"),
     ("POST /v1/admin/users/{id}/reset-factors", "factors.reset"),
     ("POST /v1/admin/jobs/{id}/cancel", "job.cancelled"),
+    ("POST /v1/admin/drills", "drill.started"),
     ("POST /v1/admin/keys/rotate", "keys.rotated"),
     ("POST /v1/admin/join-tokens", "join_token.created"),
     ("POST /v1/admin/join-tokens/{id}/drop", "join_token.revoked"),

@@ -174,6 +174,9 @@ keys! {
         refuse_common_passwords: bool = true, Rule::Any(SWITCH);
         /// How long entries stay in the security log.
         log_kept: Duration = days(365), Rule::Within("a time", days(1), days(3_650), "\"365 days\"");
+        /// A token for `hubbub drill --url`, where there is no owner's token, as in `helm test`. See docs/drill.md.
+        drill_secret: Password = Password::default(),
+            Rule::Where("empty, or at least 24 random characters", |secret| !(1..24).contains(&secret.0.len()));
     }
 
     /// Mail to members. See docs/mail.md.

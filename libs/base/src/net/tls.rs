@@ -54,13 +54,20 @@ const UNREADABLE: &str = "the node's user must be allowed to read it, and certbo
 /// When each of the two files last changed: its content, and its owner or mode.
 type Changed = [Option<(SystemTime, i64, i64)>; 2];
 
+/// A configuration, with the certificate that it shows.
+#[derive(Debug)]
+struct Loaded {
+    config: Arc<ServerConfig>,
+    certificate: Option<CertificateDer<'static>>,
+}
+
 /// The public listener's TLS configuration, reloaded when its files change.
 #[derive(Debug)]
 pub struct Tls {
     certificate: PathBuf,
     key: PathBuf,
     /// None until a certificate authority has issued one.
-    current: RwLock<Option<Arc<ServerConfig>>>,
+    current: RwLock<Option<Loaded>>,
     /// The files' change times when they were last read.
     read: Mutex<Changed>,
     turns: Semaphore,
@@ -101,10 +108,15 @@ impl Tls {
     pub async fn accept(&self, stream: TcpStream) -> Option<TlsStream<TcpStream>> {
         let shaken = async {
             let _turn = self.turns.acquire().await.ok()?;
-            let config = self.current.read().clone()?;
+            let config = self.current.read().as_ref()?.config.clone();
             TlsAcceptor::from(config).accept(stream).await.ok()
         };
         timeout(HANDSHAKE_WITHIN, shaken).await.ok().flatten()
+    }
+
+    /// The certificate that clients are shown now.
+    pub fn certificate(&self) -> Option<CertificateDer<'static>> {
+        self.current.read().as_ref()?.certificate.clone()
     }
 
     /// Shows this chain from now on, with its key; both are in PEM.
@@ -160,7 +172,7 @@ fn changed(certificate: &Path, key: &Path) -> Changed {
 }
 
 /// Reads both files. An error says what is wrong and how to fix it.
-fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Arc<ServerConfig>, String> {
+fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Loaded, String> {
     let read = |path: &Path| match fs::read(path) {
         Ok(bytes) => Ok(textfile::plain(bytes)),
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
@@ -192,17 +204,15 @@ fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Arc<ServerConf
     configure(chain, private).map_err(unfit)
 }
 
-fn configure(
-    chain: Vec<CertificateDer<'static>>,
-    key: PrivateKeyDer<'static>,
-) -> Result<Arc<ServerConfig>, rustls::Error> {
+fn configure(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> Result<Loaded, rustls::Error> {
+    let certificate = chain.first().cloned();
     let mut config = ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key)?;
     config.alpn_protocols = SPOKEN.map(<[u8]>::to_vec).to_vec();
     // Session tickets make reconnecting cheap without server-side state, which matters because all clients
     // reconnect after a node dies.
     config.ticketer = Ticketer::new()?;
     config.send_tls13_tickets = 1;
-    Ok(Arc::new(config))
+    Ok(Loaded { config: Arc::new(config), certificate })
 }
 
 /// A warning if the certificate has expired, expires soon or is not yet valid.
@@ -307,22 +317,19 @@ mod tests {
         let folder = TempDir::new().expect("a folder");
         let (listen, _) = write(&folder, 30);
         let tls = Tls::open(&listen, now()).expect("good").expect("set");
-        let first = tls.current.read().clone().expect("it has one");
+        let first = tls.certificate().expect("it has one");
         tls.reload_if_changed(now());
-        assert!(Arc::ptr_eq(&first, tls.current.read().as_ref().expect("it has one")), "nothing has changed");
+        assert!(tls.certificate().as_ref() == Some(&first), "nothing has changed");
         let later = SystemTime::now() + Duration::from_secs(5);
         let touch =
             |path: &str, at| fs::File::options().write(true).open(path).and_then(|file| file.set_modified(at));
         fs::write(&listen.tls_key, "half of a key").expect("a writable folder");
         touch(&listen.tls_key, later).expect("a time");
         tls.reload_if_changed(now());
-        assert!(
-            Arc::ptr_eq(&first, tls.current.read().as_ref().expect("it has one")),
-            "the one before stays in use"
-        );
+        assert!(tls.certificate().as_ref() == Some(&first), "the one before stays in use");
         write(&folder, 60);
         touch(&listen.tls_key, later + Duration::from_secs(5)).expect("a time");
         tls.reload_if_changed(now());
-        assert!(!Arc::ptr_eq(&first, tls.current.read().as_ref().expect("it has one")), "the new one is taken");
+        assert!(tls.certificate().as_ref() != Some(&first), "the new one is taken");
     }
 }
