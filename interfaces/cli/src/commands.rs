@@ -8,6 +8,7 @@ pub mod cluster;
 pub mod community;
 pub mod config;
 pub mod doctor;
+pub mod drill;
 mod examples;
 pub mod export;
 pub mod file;
@@ -63,7 +64,8 @@ pub struct Cli {
 }
 
 const EXIT_CODES: &str = "Exit codes: 0 success, 1 failure, 2 usage error, 3 node not running, 4 refused, 5 not \
-                          found, 6 conflict or in use, 7 damaged or from a newer version, 8 doctor found a fault";
+                          found, 6 conflict or in use, 7 damaged or from a newer version, 8 doctor or drill found \
+                          a fault";
 
 /// What to do.
 #[derive(Debug, Subcommand)]
@@ -86,6 +88,9 @@ pub enum Command {
     /// Diagnose this node, running or stopped, and its cluster, and suggest fixes.
     #[command(after_help = examples::DOCTOR)]
     Doctor(form::Form),
+    /// Test that the running installation keeps its guarantees, through every node, in a hidden community.
+    #[command(after_help = drill::EXAMPLES)]
+    Drill(drill::DrillOptions),
     /// Check whether the node is serving: exit code 0 if it is, otherwise the reason is printed.
     Health(health::HealthCheck),
     /// List, drain and remove members.
@@ -204,6 +209,7 @@ impl Cli {
             Command::Top(top) => Box::pin(top.run(&self.data_dir)).await,
             Command::Health(check) => health::run(&self.data_dir, check).await,
             Command::Doctor(form) => doctor::run(&self.data_dir, loaded, form).await,
+            Command::Drill(options) => Box::pin(options.run(&self.data_dir, loaded)).await,
             Command::Node(command) => command.run(&self.data_dir).await,
             Command::Shard(command) => command.run(&self.data_dir).await,
             Command::Room(command) => command.run(&self.data_dir).await,

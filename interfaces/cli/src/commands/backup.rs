@@ -117,6 +117,25 @@ async fn usual_folder(data_dir: &Path, config: &NodeConfig) -> Result<PathBuf, F
     Ok(Backups::of(config, data_dir, SystemClock.now()).folder().to_owned())
 }
 
+/// Verifies the newest backup in the usual folder, and describes it.
+pub(super) async fn verify_newest(
+    sealing: &Sealing,
+    data_dir: &Path,
+    config: &NodeConfig,
+) -> Result<String, Failure> {
+    let folder = usual_folder(data_dir, config).await?;
+    let newest = match folder::list(&folder, 1) {
+        Err(Failure::NotFound(_)) => None,
+        entries => entries?.pop(),
+    };
+    let newest = newest.ok_or_else(|| Failure::NotFound(format!("there is no backup in {}", folder.display())))?;
+    let (restored, files) = restore::try_out(&newest.file, sealing, data_dir, config).await?;
+    if let Some(missing) = restore::missing(&files) {
+        return Err(Failure::Damaged(missing));
+    }
+    Ok(format!("the backup of {} was restored, and its {} rows match", restored.header.cut, restored.moved.rows))
+}
+
 impl List {
     async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let is_usual = self.folder.is_none();

@@ -87,7 +87,7 @@ async fn read_files(
 }
 
 /// What is to be said of files that are missing, if any are.
-fn missing(FileReport { missing, missing_keys, .. }: &FileReport) -> Option<String> {
+pub(super) fn missing(FileReport { missing, missing_keys, .. }: &FileReport) -> Option<String> {
     (*missing > 0).then(|| format!(
 "{missing} uploaded files are missing or damaged, both in the backup and in the file storage, such as {}: use the \
  `[files]` settings of the node that was backed up, or copy the files back",
@@ -116,20 +116,29 @@ async fn fill(
 }
 
 /// Restores a backup into a temporary store to check it.
-pub(super) async fn verify(options: Verify, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-    let (backup, for_files) = open_backup(&options.file, &options.sealing, config).await?;
+pub(super) async fn try_out(
+    file: &Path,
+    sealing: &Sealing,
+    data_dir: &Path,
+    config: &NodeConfig,
+) -> Result<(RestoreSummary, FileReport), Failure> {
+    let (backup, for_files) = open_backup(file, sealing, config).await?;
     let parent =
         hubbub_base::scratch::folder(&[hubbub_base::scratch::named().as_deref().unwrap_or(data_dir), data_dir]);
     let elsewhere =
         |why: String| Failure::Failed(format!("{why}; to use another folder, set TMPDIR to one on a disk"));
     let scratch = Scratch::below(&parent)
         .map_err(|error| elsewhere(format!("cannot create a scratch store in {}: {error}", parent.display())))?;
-    let restored = fill(&options.file, backup, RestoreTarget::File(&scratch.store()), None).await;
+    let restored = fill(file, backup, RestoreTarget::File(&scratch.store()), None).await;
     let restored = restored.map_err(|failure| match failure {
         Failure::Failed(why) => elsewhere(why),
         other => other,
     })?;
-    let files = read_files(&options.file, for_files, Purpose::Verify, data_dir, config).await?;
+    Ok((restored, read_files(file, for_files, Purpose::Verify, data_dir, config).await?))
+}
+
+pub(super) async fn verify(options: Verify, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
+    let (restored, files) = try_out(&options.file, &options.sealing, data_dir, config).await?;
     report(&options.file, &restored, &files, "can be restored", options.json)?;
     missing(&files).map_or(Ok(()), |missing| Err(Failure::Damaged(missing)))
 }
