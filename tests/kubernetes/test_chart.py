@@ -92,6 +92,19 @@ class Chart(unittest.TestCase):
         rules.write_text(json.dumps(one("PrometheusRule", items)["spec"]))
         self.assertRegex(run(run("tests/promtool", "path").strip(), "check", "rules", rules), r"\d\d rules found")
 
+    def test_helm_test_runs_a_drill_with_the_secret_of_the_nodes(self):
+        for values, name in ({}, "chat-hubbub-drill"), (CLUSTER | {"drill": {"secret": "own"}}, "own"):
+            items = render(values)
+            drill = one("Pod", items)["spec"]["containers"][-1]
+            self.assertEqual(drill["args"], ["drill", "--url", "http://chat-hubbub:80"])
+            run(PROGRAM, *drill["args"], "--help")
+            self.assertEqual(drill["env"][0]["valueFrom"]["secretKeyRef"], {"name": name, "key": "secret"})
+            mounted = {"name": name, "items": [{"key": "secret", "path": "secrets/auth.drill_secret"}]}
+            self.assertIn({"secret": mounted}, pod(items)["spec"]["volumes"][0]["projected"]["sources"])
+            generated = [item["metadata"]["name"] for item in items if item["kind"] == "Secret"]
+            self.assertEqual(name in generated, "drill" not in values)
+        self.assertNotIn("drill", json.dumps(render({"drill": {"enabled": False}})))
+
     def test_the_image_is_that_of_the_release(self):
         version = run(PROGRAM, "--version").split()[1]
         self.assertEqual(pod(render({}))["spec"]["containers"][0]["image"], f"hubbub:{version}")

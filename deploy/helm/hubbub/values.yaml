@@ -28,6 +28,12 @@ cluster:
   # The DNS domain of the Kubernetes cluster.
   domain: cluster.local
 
+# `helm test` runs `hubbub drill`.
+drill:
+  enabled: true
+  # A Secret whose key `secret` admits the drill: at least 24 random characters. Empty generates one, as for the cluster.
+  secret: ""
+
 # Uploaded files. Without `bucket` or `claim` they are in the node's own volume.
 files:
   # s3://BUCKET/PREFIX

@@ -38,6 +38,10 @@ securityContext:
 {{ .Values.autoscaling.enabled | ternary .Values.autoscaling.minReplicas .Values.replicas }}
 {{- end }}
 
+{{- define "hubbub.drillSecret" -}}
+{{ .Values.drill.secret | default (printf "%s-drill" (include "hubbub.name" .)) }}
+{{- end }}
+
 {{/* Every setting that comes from a Secret, as {setting: {secret, key}}. */}}
 {{- define "hubbub.secrets" -}}
 {{- $secrets := deepCopy .Values.secretConfig }}
@@ -52,6 +56,9 @@ securityContext:
 {{- end }}
 {{- with and .Values.backups.enabled .Values.backups.secret }}
 {{- $_ := set $secrets "backup.passphrase" (dict "secret" . "key" "passphrase") }}
+{{- end }}
+{{- if .Values.drill.enabled }}
+{{- $_ := set $secrets "auth.drill_secret" (dict "secret" (include "hubbub.drillSecret" .) "key" "secret") }}
 {{- end }}
 {{- toYaml $secrets }}
 {{- end }}

@@ -21,6 +21,10 @@ spec:
             matchLabels:
               app.kubernetes.io/name: hubbub-test
               app.kubernetes.io/instance: {{ $.Release.Name }}
+        # A drill on one node talks through all.
+        - podSelector:
+            matchLabels:
+              {{- include "hubbub.selector" $ | nindent 14 }}
         {{- toYaml . | nindent 8 }}
       {{- end }}
     - ports:

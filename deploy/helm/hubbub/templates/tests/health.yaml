@@ -30,3 +30,14 @@ spec:
       {{- include "hubbub.image" $ | nindent 6 }}
       args: [health, --url, {{ $url | quote }}]
     {{- end }}
+    {{- if .Values.drill.enabled }}
+    - name: drill
+      {{- include "hubbub.image" . | nindent 6 }}
+      args: [drill, --url, {{ $urls.service | quote }}]
+      env:
+        - name: HUBBUB_TOKEN
+          valueFrom:
+            secretKeyRef:
+              name: {{ include "hubbub.drillSecret" . }}
+              key: secret
+    {{- end }}
