@@ -13,6 +13,7 @@ pub(crate) mod frames;
 mod http;
 mod member;
 mod meter;
+mod node_loss;
 pub(crate) mod plan;
 mod pushes;
 mod run;
@@ -50,6 +51,9 @@ pub(crate) async fn measure(command: EveningCommand) -> Result<()> {
         }
         EveningCommand::Ban { threads, bans, targets } => {
             each("ban", &targets, async |target| ban::measure(target, &threads, bans as usize).await).await
+        }
+        EveningCommand::NodeLoss { members, targets } => {
+            each("node-loss", &targets, async |target| node_loss::measure(target, members as usize).await).await
         }
         EveningCommand::StoreSize { members, rooms, messages, targets } => {
             let (members, rooms, messages) = (members as usize, rooms as usize, messages as usize);

@@ -33,6 +33,13 @@ pub(crate) enum EveningCommand {
         #[command(flatten)]
         targets: Targets,
     },
+    /// Kill the leader, which all members are connected to, and time their return to the other nodes
+    NodeLoss {
+        #[arg(long, default_value_t = 10_000, value_parser = value_parser!(u32).range(10..))]
+        members: u32,
+        #[command(flatten)]
+        targets: Targets,
+    },
     /// Measure how much the store grows with a member and with a message
     StoreSize {
         #[arg(long, default_value_t = 2_000, value_parser = value_parser!(u32).range(1..))]
