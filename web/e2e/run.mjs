@@ -17,16 +17,9 @@ import { startNode } from "./node.mjs";
 /** The journeys of `tests/run`: the most fragile features. */
 const SHORT = [
     "files",
-    "moving",
-    "providers",
-    "mail",
     "factors",
     "other-sites",
-    "webhooks",
-    "forum",
     "inbox",
-    "polls",
-    "web-push",
     "talking",
     "search",
     "links",
@@ -36,15 +29,8 @@ const SHORT = [
     "sync",
     "following",
     "typing",
-    "early-typing",
-    "thread-typing",
-    "thread-mentions",
-    "switcher",
-    "notification-levels",
-    "open-communities",
     "roles",
     "sanctions",
-    "retention",
     "accessible",
 ];
 /** Only these are told `isShort`. They leave steps out then, so the heavy set has them too. */
