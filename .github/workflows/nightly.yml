@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [journeys, browsers, api, fuzz, deps, artillery]
+        part: [journeys, browsers, api, fuzz, deps, artillery, docs]
     # The script installs what it needs from Debian's packages, as root, and `tests/api` creates a network namespace.
     container:
       image: rust:1.95-trixie
@@ -34,17 +34,25 @@ jobs:
 
   suites:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
-        command: [tests/kubernetes/run, tests/regions/run, tests/coverage]
-    # Containers inside this one need a folder that is not on its overlay file system.
+        command:
+          - tests/kubernetes/run
+          - tests/regions/run
+          - tests/coverage
+          - tests/chaos/run campaign --rounds 6 --jobs 2 --seed $((GITHUB_RUN_NUMBER * 6))
+          - tests/chaos/planted
+    # Containers inside this one need a folder that is not on its overlay file system, and power losses need loop devices.
     container:
       image: rust:1.95-bookworm
-      options: --privileged --volume /tmp
+      options: --privileged --volume /tmp --volume /dev:/dev
     steps:
+      # The campaign builds the previous release.
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: apt-get update && apt-get install -y --no-install-recommends python3-pip
       - uses: actions/setup-node@v4

@@ -1,6 +1,6 @@
 //! The death of a node under load: how long the rooms that it ordered take no message.
 //!
-//! The chaos rig measures the same with nothing else at work, a hundred times (`tests/chaos/run --measure kill`). Here
+//! The chaos rig measures the same with nothing else at work, a hundred times (`tests/chaos/run measure kill`). Here
 //! clients talk in every room all the while, and each of them is judged.
 
 use std::sync::Arc;

@@ -25,7 +25,7 @@ disconnect_regions() { ip -n east link set wan-east down; }
 start_network() {
   local region zone
   mount -t tmpfs tmpfs /run
-  spawn delay python3 "$RIG/tests/regions/delay.py" wan-east wan-west 40
+  spawn delay python3 "$RIG/tests/rig/delay.py" wan-east wan-west 40
   for region in east west; do
     ip netns add "$region"
     ip link add "$region" up type veth peer eth0 netns "$region"

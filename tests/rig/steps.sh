@@ -85,7 +85,7 @@ check_member() {
 # Starts people who talk and record what they see.
 begin_load() {
   mkfifo steps
-  hubbub-chaos --against "$url" --keep log/history <steps >log/load 2>&1 &
+  hubbub-chaos against "$url" --folder log/history <steps >log/load 2>&1 &
   load=$!
   exec 9>steps
   eventually prints '^talking' cat log/load

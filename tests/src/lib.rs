@@ -5,7 +5,7 @@
 
 pub mod archive;
 pub mod authority;
-pub mod chaos;
+pub mod cluster;
 pub mod collector;
 pub mod cut;
 pub mod file_servers;
@@ -19,7 +19,7 @@ pub mod recording_sender;
 pub mod redis;
 mod script;
 pub mod secrets;
-mod signal;
+pub mod signal;
 
 use std::{
     fs,

@@ -14,7 +14,7 @@ use anyhow::ensure;
 const STOPS_WITHIN: Duration = Duration::from_secs(30);
 
 /// Sends the signal `name`, such as `-TERM`.
-pub(crate) fn send(pid: impl Display, name: &str) -> anyhow::Result<()> {
+pub fn send(pid: impl Display, name: &str) -> anyhow::Result<()> {
     let sent = Command::new("kill").args([name, &pid.to_string()]).status()?;
     ensure!(sent.success(), "process {pid} is gone");
     Ok(())
@@ -23,7 +23,7 @@ pub(crate) fn send(pid: impl Display, name: &str) -> anyhow::Result<()> {
 /// Sends `SIGSTOP` and waits until every thread has stopped. `kill` returns earlier, and on a busy machine the threads
 /// keep working until the one that received the signal is scheduled.
 #[expect(clippy::disallowed_methods, reason = "what follows must not begin before the process has stopped")]
-pub(crate) fn pause(pid: impl Display) -> anyhow::Result<()> {
+pub fn pause(pid: impl Display) -> anyhow::Result<()> {
     send(&pid, "-STOP")?;
     let begun = Instant::now();
     while !is_paused(&pid)? {

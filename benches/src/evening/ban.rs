@@ -6,7 +6,6 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
-use hubbub_tests::chaos::measure::settled;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
@@ -69,7 +68,7 @@ async fn add_threads(audience: &Audience, count: u32) -> Result<()> {
         deployment.start_again(number).await?;
     }
     match deployment.members() {
-        Some(members) => settled(members, Duration::ZERO).await,
+        Some(members) => members.settled(Duration::ZERO).await,
         None => Ok(()),
     }
 }

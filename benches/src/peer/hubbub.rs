@@ -16,7 +16,6 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use async_trait::async_trait;
 use hubbub_protocol::ids::RoomId;
-use hubbub_tests::chaos::measure;
 use reqwest::Method;
 use serde_json::json;
 use uuid::Uuid;
@@ -150,7 +149,7 @@ impl HubbubPeer {
     /// Waits until a cluster can lose any node; a single node is always ready.
     pub(crate) async fn settled(&self) -> Result<()> {
         match self.deployment.members() {
-            Some(members) => measure::settled(members, REST).await,
+            Some(members) => members.settled(REST).await,
             None => Ok(()),
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use hubbub_client::{Client, rest::Rest};
 use hubbub_tests::{
     PASSWORD,
-    chaos::{
+    cluster::{
         community::{TestCommunity, config},
         lab::Lab,
         members::Members,

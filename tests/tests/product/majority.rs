@@ -6,7 +6,7 @@ use std::{
 };
 
 use hubbub_tests::{
-    chaos::{lab::Lab, members::Members},
+    cluster::{lab::Lab, members::Members},
     postgres::Server,
     program,
 };

@@ -15,7 +15,7 @@ use std::{
 };
 
 use hubbub_tests::{
-    chaos::lab::Lab,
+    cluster::lab::Lab,
     postgres::{Server, sql},
     program,
 };

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hubbub_tests::{
-    chaos::{community::TestCommunity, lab::Lab, members::Members},
+    cluster::{community::TestCommunity, lab::Lab, members::Members},
     postgres::Server,
     program,
 };

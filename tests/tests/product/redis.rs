@@ -12,7 +12,7 @@ use std::{
 
 use hubbub_tests::{
     Node,
-    chaos::{lab::Lab, members::Members},
+    cluster::{lab::Lab, members::Members},
     postgres, program,
     raw::get,
     redis::Server,

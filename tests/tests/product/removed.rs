@@ -15,7 +15,7 @@ use hubbub_protocol::{
     ids::Seq,
 };
 use hubbub_tests::{
-    chaos::{
+    cluster::{
         community::{TestCommunity, config},
         lab::Lab,
         load_balancer::LoadBalancer,

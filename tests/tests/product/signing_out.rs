@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use hubbub_client::rest::Rest;
 use hubbub_tests::{
-    chaos::{lab::Lab, members::Members},
+    cluster::{lab::Lab, members::Members},
     postgres::Server,
     program,
     raw::Raw,

@@ -10,7 +10,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use anyhow::{Context, Result, bail, ensure};
 use hubbub_tests::authority::Authority;
-use hubbub_tests::chaos::{lab::Lab, members::Members};
+use hubbub_tests::cluster::{lab::Lab, members::Members};
 use hubbub_tests::{postgres, redis};
 use rustls::ClientConfig;
 use tempfile::TempDir;
@@ -197,7 +197,7 @@ impl Deployment {
             Nodes::One { server, .. } => (vec![Part::node(current(server).pid())], self.database.as_ref()),
             Nodes::Cluster(members) => {
                 let pids = (0..members.len()).filter_map(|node| members.pid(node));
-                (pids.map(Part::node).collect(), Some(members.server.as_ref()))
+                (pids.map(Part::node).collect(), members.server.as_deref())
             }
         };
         let database = database.and_then(postgres::Server::pid);
@@ -224,7 +224,7 @@ impl Deployment {
 
     /// Where the data is; `None` of an embedded store.
     pub(crate) fn database(&self) -> Option<&postgres::Server> {
-        self.members().map(|members| members.server.as_ref()).or(self.database.as_ref())
+        self.members().and_then(|members| members.server.as_deref()).or(self.database.as_ref())
     }
 
     /// Ends a node as a loss of power would.

@@ -1,7 +1,7 @@
 //! Files on two nodes.
 
 use hubbub_tests::{
-    chaos::{community::TestCommunity, lab::Lab, members::Members},
+    cluster::{community::TestCommunity, lab::Lab, members::Members},
     postgres::Server,
     program,
 };

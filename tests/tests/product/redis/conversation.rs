@@ -14,7 +14,7 @@ use hubbub_protocol::{
     ids::{RoomId, Seq},
     rest::SignedIn,
 };
-use hubbub_tests::{PASSWORD, chaos::members::Members, redis::Server};
+use hubbub_tests::{PASSWORD, cluster::members::Members, redis::Server};
 use serde_json::{Value, json};
 
 use super::talker::{Talker, plain};

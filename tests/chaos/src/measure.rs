@@ -1,0 +1,34 @@
+//! Figures of a cluster that loses, restarts and moves nodes, each with the count of broken promises beside it.
+//!
+//! Every figure is a client's: from the moment the operator or the fault acts, to an answer that a client got.
+
+pub(crate) use self::ground::Orders;
+
+mod ground;
+mod kill;
+mod planned;
+mod spread;
+
+/// What is measured.
+#[derive(Debug, Clone, Copy, clap::ValueEnum)]
+pub(crate) enum Figure {
+    /// From the death of a room's owner to the first send that is accepted.
+    Kill,
+    /// The gap that a steady writer sees when a shard is moved.
+    Move,
+    /// Sends that fail while all nodes are restarted.
+    Rolling,
+    /// CPU of three nodes against that of one for the same work.
+    Spread,
+}
+
+/// Prints each measurement, and returns the summary.
+pub(crate) async fn run(figure: Figure, orders: &Orders, count: usize) -> anyhow::Result<Vec<String>> {
+    let tell = |line: &str| println!("{line}");
+    match figure {
+        Figure::Kill => kill::kill(orders, count, tell).await,
+        Figure::Move => planned::shard_moves(orders, count, tell).await,
+        Figure::Rolling => planned::rolling(orders, count, tell).await,
+        Figure::Spread => spread::spread(orders, tell).await,
+    }
+}
