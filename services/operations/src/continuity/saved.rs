@@ -73,7 +73,9 @@ impl Saved {
         let write = || -> io::Result<()> {
             let mut file = fs::File::options().write(true).create(true).truncate(true).mode(0o600).open(&part)?;
             file.write_all(&serde_json::to_vec(&Self { file: Some(id_of(&file.metadata()?)), ..self.clone() })?)?;
-            if sync { file.sync_all().and_then(|()| disk::rename(&part, &path)) } else { fs::rename(&part, &path) }
+            // Otherwise a loss of power could keep the new name without its content.
+            file.sync_data()?;
+            if sync { disk::rename(&part, &path) } else { fs::rename(&part, &path) }
         };
         if let Err(error) = write() {
             // A full disk is reported elsewhere, and is no reason not to serve.
