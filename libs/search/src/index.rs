@@ -143,6 +143,11 @@ impl Index {
         }
     }
 
+    /// Whether it was deleted while it was open.
+    pub(crate) fn is_deleted(&self) -> bool {
+        self.folder.join("meta.json").try_exists().is_ok_and(|exists| !exists)
+    }
+
     /// Lists the corrupted files. Reads every file.
     pub(crate) fn damaged_files(&self) -> tantivy::Result<Vec<PathBuf>> {
         Ok(self.index.validate_checksum()?.into_iter().collect())

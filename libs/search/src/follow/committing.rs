@@ -109,6 +109,10 @@ impl Committer {
         self.bytes.load(Ordering::Relaxed)
     }
 
+    pub(super) fn is_deleted(&self) -> bool {
+        self.open.lock().as_ref().is_some_and(|open| open.index.is_deleted())
+    }
+
     /// Whether files of the index are damaged. Reads all of it.
     pub(super) fn is_damaged(&self) -> bool {
         let mut open = self.open.lock();

@@ -174,6 +174,13 @@ impl Follower {
         let (committer, written) = (self.committer.clone(), batch.clone());
         let outcome = self.writing.run(move || committer.commit(&written)).await;
         let outcome = outcome.unwrap_or_else(|| Err(TantivyError::InternalError("the commit panicked".into())));
+        if outcome.is_err() {
+            let committer = self.committer.clone();
+            if self.writing.run(move || committer.is_deleted()).await == Some(true) {
+                tracing::warn!("the search index was deleted; it is made anew");
+                self.begin_anew();
+            }
+        }
         let replaced = self.committed(&batch, outcome);
         // Freeing thousands of messages and unmapping files takes milliseconds, too long for the runtime.
         self.writing.run(move || drop((batch, replaced))).await;

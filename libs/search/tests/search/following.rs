@@ -100,6 +100,29 @@ async fn a_thread_that_is_searched_elsewhere_is_found_by_its_new_title() {
 }
 
 #[tokio::test]
+async fn an_index_that_is_deleted_while_it_is_open_is_made_anew() {
+    let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
+    let room = talk.room(1, "sea", None).await;
+    talk.happen(room, ANA, said("first wave", None)).await;
+    let searcher = talk.searcher(folder.path(), SOON).await;
+    assert_eq!(seqs(&searcher, "wave", room).await.len(), 1);
+    // The check for damage at the start is over.
+    tokio::time::sleep(20 * SOON).await;
+    fs::rename(folder.path().join(INDEX), folder.path().join("gone")).expect("there is an index");
+    talk.happen(room, ANA, said("second wave", None)).await;
+    let rebuilt = async {
+        let request = Request::new(query("wave"), [room].into_iter().collect(), 100);
+        while !searcher.search(request.clone()).await.is_ok_and(|found| found.complete && found.total == 2)
+            || !folder.path().join(INDEX).join("meta.json").exists()
+        {
+            tokio::time::sleep(SOON).await;
+        }
+    };
+    tokio::time::timeout(std::time::Duration::from_secs(120), rebuilt).await.expect("a new index");
+    searcher.close().await;
+}
+
+#[tokio::test]
 async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_damaged() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
