@@ -19,9 +19,9 @@ use crate::{
     transport::QuicTransport,
 };
 
-/// How often a certificate's age is looked at, and how soon a renewal that failed is tried again: a thousandth of
-/// the time there is.
-pub const LOOK_EVERY: Duration = Duration::from_mins(3);
+/// How often a certificate's age is looked at, and how soon a renewal that failed is tried again. A machine that wakes
+/// up with an expired certificate stays out for this long.
+pub const LOOK_EVERY: Duration = Duration::from_secs(10);
 
 /// Saves a certificate for the next start of the node.
 type SaveCertificate = Box<dyn Fn(&CertificateDer<'static>) -> io::Result<()> + Send + Sync>;
@@ -57,10 +57,10 @@ enum RenewalFault {
     Save(#[from] io::Error),
 }
 
-/// Whether two thirds of its life are over. What cannot be read is renewed.
+/// Whether two thirds of its life are over. One that cannot be read, or was signed by a clock far ahead, is due too.
 #[must_use]
 pub fn is_due(certificate: &CertificateDer<'_>, now: OffsetDateTime) -> bool {
-    validity(certificate).is_none_or(|(begin, end)| now >= begin + (end - begin) * 2 / 3)
+    validity(certificate).is_none_or(|(begin, end)| !(begin..begin + (end - begin) * 2 / 3).contains(&now))
 }
 
 impl Renewal {
@@ -69,7 +69,7 @@ impl Renewal {
         let mut last = String::new();
         loop {
             if is_due(&certificate, self.join_service.time()) {
-                match self.renew().await {
+                match self.renew(&certificate).await {
                     Ok(renewed) => {
                         tracing::info!("renewed this node's certificate");
                         (certificate, last) = (renewed, String::new());
@@ -87,10 +87,16 @@ impl Renewal {
         }
     }
 
-    async fn renew(&self) -> Result<CertificateDer<'static>, RenewalFault> {
+    async fn renew(&self, current: &CertificateDer<'_>) -> Result<CertificateDer<'static>, RenewalFault> {
         let shown = |error: &dyn fmt::Display| RenewalFault::Present(error.to_string());
         let request = self.key.request().map_err(|error| shown(&error))?;
-        let certificate = CertificateDer::from(self.join_service.renew(&request).await?);
+        let is_valid =
+            validity(current).is_some_and(|(begin, end)| (begin..end).contains(&self.join_service.time()));
+        let certificate = CertificateDer::from(match self.join_service.renew(&request).await {
+            // Without a valid certificate, no new link to the leader can be made.
+            Err(refusal) if !is_valid => self.join_service.sign_locally(&request).map_err(|_| refusal)?,
+            signed => signed?,
+        });
         (self.keep)(&certificate)?;
         let credentials = Credentials { certificate: certificate.clone(), key: self.key.for_tls() };
         self.transport.renew(credentials).map_err(|error| shown(&error))?;

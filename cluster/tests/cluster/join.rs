@@ -260,3 +260,27 @@ async fn a_certificate_is_renewed_by_itself_and_the_links_stay() {
     assert!(end > now + HOUR * 24 * 6, "{end}");
     assert_eq!(worker.heard.changes(NodeId(1)), [LinkState::Up], "the link stands as it stood");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_voter_without_a_leader_replaces_a_certificate_that_is_not_valid() {
+    let world = World::new().await;
+    let (voter, now) = (&world.leader, OffsetDateTime::now_utc());
+    world.agreed.set_leader(None);
+    for begin in [now - HOUR * 48, now + HOUR * 48] {
+        let old = world.authority.issue_until(voter.node, begin, begin + HOUR).unwrap();
+        let (tell, mut told) = tokio::sync::watch::channel(false);
+        let renewal = Renewal {
+            transport: voter.transport.clone(),
+            join_service: voter.join_service.clone(),
+            key: NodeKey::from_pkcs8(&voter.key.to_pkcs8()).unwrap(),
+            keep: Box::new(move |certificate| {
+                tell.send_replace(validity(certificate).is_some_and(|(begin, end)| begin < now && now < end));
+                Ok(())
+            }),
+            look_every: Duration::from_millis(20),
+        };
+        let keeping = tokio::spawn(renewal.keep_fresh(old.certificate));
+        tokio::time::timeout(support::PATIENCE, told.wait_for(|is_valid| *is_valid)).await.unwrap().unwrap();
+        keeping.abort();
+    }
+}
