@@ -86,6 +86,7 @@ struct Inner {
     /// A connection that has been idle for longer is pinged before it is used.
     trusted_idle: Duration,
     outage: Arc<Outage>,
+    watch: watch::Watch,
     /// For a pool that writes.
     witness: Option<Arc<Witness>>,
     permits: Arc<Semaphore>,
@@ -118,6 +119,7 @@ impl Pool {
             retry_connect,
             trusted_idle,
             outage,
+            watch: watch::Watch::default(),
             witness,
             permits,
             idle,
@@ -226,7 +228,7 @@ impl Inner {
         let done = tokio::select! {
             biased;
             done = work.run(connection) => done,
-            lost = watch::wait_until_lost(&self.options, name) => {
+            lost = self.watch.wait_until_lost(&self.options, name) => {
                 if lost.is_network() {
                     self.outage.record(asked);
                 }

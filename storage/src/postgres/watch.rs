@@ -1,14 +1,17 @@
 //! Tells a slow server from a dead connection.
 //!
 //! A client does not notice that its connection is dead and would wait for ever. So every [`CHECK_EVERY`] the server is
-//! asked over another connection whether it is working on the request.
+//! asked over another connection whether it is working on the request. Waiting requests share one check, since a
+//! new connection for each would slow a busy server or node further.
 
 use std::{
+    collections::HashMap,
     fmt,
     time::{Duration, Instant},
 };
 
 use sqlx::{Connection as _, Row};
+use tokio::sync::Mutex;
 
 use super::{
     failure::WorkError,
@@ -25,9 +28,12 @@ const UNREACHABLE_MAX: Duration = Duration::from_secs(4);
 /// Longest wait for one piece of work: more than the server takes for two statements that it gives up on.
 const WORK_MAX: Duration = Duration::from_secs(12);
 
-/// Whether a session is running a statement, or finished one within the last second, whose result may be on its way.
-const SEEN: &str = "SELECT wait_event IS NOT DISTINCT FROM 'SyncRep' FROM pg_stat_activity \
-     WHERE application_name = $1 \
+/// How long a check serves other requests. Less than [`CHECK_EVERY`], so that it began after them.
+const SHARED_FOR: Duration = Duration::from_secs(1);
+
+/// The sessions that are running a statement, or finished one within the last second, whose result may be on its way.
+const SEEN: &str = "SELECT application_name, wait_event IS NOT DISTINCT FROM 'SyncRep' FROM pg_stat_activity \
+     WHERE application_name LIKE 'hubbub %' \
      AND coalesce(state = 'active' OR state_change > clock_timestamp() - interval '1 second', true)";
 
 /// Why a request is given up.
@@ -75,31 +81,63 @@ pub(super) fn awaits_standby(error: &std::io::Error) -> bool {
     error.get_ref().is_some_and(|inner| inner.is::<AwaitsStandby>())
 }
 
-/// Returns once it is clear that the current request of session `name` will not be answered in time.
-pub(super) async fn wait_until_lost(options: &Hosts, name: &str) -> LostReason {
-    let begun = Instant::now();
-    loop {
-        tokio::time::sleep(CHECK_EVERY).await;
-        // On the heap, since work rarely takes long enough to need it.
-        let seen = Box::pin(tokio::time::timeout(CHECK_TIMEOUT, session_state(options, name))).await;
-        let (lost, after) = match seen {
-            // One that has no connection left is there, too.
-            Ok(Ok(Some(false)) | Err(sqlx::Error::Database(_))) => (LostReason::TooSlow, WORK_MAX),
-            Ok(Ok(Some(true))) => (LostReason::Standby, UNREACHABLE_MAX),
-            Ok(Ok(None)) => (LostReason::Connection, Duration::ZERO),
-            Ok(Err(_)) | Err(_) => (LostReason::Server, UNREACHABLE_MAX),
-        };
-        if begun.elapsed() >= after {
-            return lost;
+/// For each working session, whether it waits for the standby.
+type Working = HashMap<String, bool>;
+
+/// A pool's last check, and when it asked the server.
+#[derive(Debug, Default)]
+pub(super) struct Watch(Mutex<Option<(Instant, Working)>>);
+
+impl Watch {
+    /// Returns once it is clear that the current request of session `name` will not be answered in time.
+    pub(super) async fn wait_until_lost(&self, options: &Hosts, name: &str) -> LostReason {
+        let begun = Instant::now();
+        loop {
+            tokio::time::sleep(CHECK_EVERY).await;
+            // On the heap, since work rarely takes long enough to need it.
+            let seen = Box::pin(tokio::time::timeout(CHECK_TIMEOUT, self.session_state(options, name))).await;
+            let (lost, after) = match seen {
+                // One that has no connection left is there, too.
+                Ok(Ok(Some(false)) | Err(sqlx::Error::Database(_))) => (LostReason::TooSlow, WORK_MAX),
+                Ok(Ok(Some(true))) => (LostReason::Standby, UNREACHABLE_MAX),
+                Ok(Ok(None)) => (LostReason::Connection, Duration::ZERO),
+                Ok(Err(_)) | Err(_) => (LostReason::Server, UNREACHABLE_MAX),
+            };
+            if begun.elapsed() >= after {
+                return lost;
+            }
         }
+    }
+
+    /// Whether the session waits for the standby; `None` when it is idle or gone.
+    async fn session_state(&self, options: &Hosts, name: &str) -> Result<Option<bool>, sqlx::Error> {
+        let mut last = self.0.lock().await;
+        if last.as_ref().is_none_or(|(asked, _)| asked.elapsed() >= SHARED_FOR) {
+            let mut session = Session::connect(options, "watch").await?;
+            let asked = Instant::now();
+            let rows = sqlx::query(SEEN).fetch_all(&mut session.connection).await?;
+            *last = Some((asked, rows.iter().map(|row| (row.get(0), row.get(1))).collect()));
+            // Only closed; an error changes nothing.
+            let _ = session.connection.close().await;
+        }
+        Ok(last.as_ref().and_then(|(_, working)| working.get(name).copied()))
     }
 }
 
-/// Whether the session waits for the standby; `None` when it is idle or gone.
-async fn session_state(options: &Hosts, name: &str) -> Result<Option<bool>, sqlx::Error> {
-    let mut session = Session::connect(options, "watch").await?;
-    let seen = sqlx::query(SEEN).bind(name).fetch_optional(&mut session.connection).await?;
-    // Only closed; an error changes nothing.
-    let _ = session.connection.close().await;
-    Ok(seen.map(|row| row.get(0)))
+#[cfg(test)]
+mod tests {
+    use hubbub_tests::postgres::{fresh_database, sql};
+
+    use super::*;
+    use crate::postgres::PostgresUrl;
+
+    #[tokio::test]
+    async fn requests_that_wait_together_share_a_connection_for_their_checks() {
+        let database = fresh_database();
+        let (url, watch) = (database.parse::<PostgresUrl>().expect("a URL"), Watch::default());
+        let checks = (0..20).map(|_| watch.session_state(url.options(), "hubbub gone"));
+        assert_eq!(futures_util::future::try_join_all(checks).await.expect("the server runs"), [None; 20]);
+        let sessions = sql(&database, "SELECT sessions FROM pg_stat_database WHERE datname = current_database()");
+        assert!(sessions.parse::<u32>().expect("a number") < 10, "{sessions} connections");
+    }
 }
