@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hubbub_app::{backup_runs, drill, node_status, state::App};
-use hubbub_base::{disk::Disk, limits::shared};
+use hubbub_base::{clock, disk::Disk, limits::shared};
 use hubbub_operations::startup::Startup;
 use hubbub_search_service::Indexing;
 use tokio::task::JoinHandle;
@@ -21,6 +21,7 @@ pub(super) fn start(app: &App, edge: &Arc<Edge>, startup: &Startup, acme: Option
     backup_runs::register_jobs(app, &mut runner);
     drill::register_jobs(app, &mut runner);
     Disk::of(&startup.data_dir, &startup.config.store).register_jobs(&mut runner);
+    clock::register_jobs(&app.store, &mut runner);
     if let Some(acme) = acme {
         acme.register_jobs(app.auth.credentials(), app.clock.clone(), &mut runner);
     }

@@ -12,7 +12,7 @@ use std::{
 };
 
 use hubbub_base::{
-    clock::SystemClock,
+    clock::{MachineClock, SystemClock},
     config::{NodeConfig, urls::EMBEDDED},
     datadir::DataDir,
     disk::free_bytes,
@@ -69,7 +69,7 @@ pub async fn running(app: &AppState) -> Facts {
     let (jobs, uploads, store, cache, mut cluster, data_fault) = tokio::join!(
         tokio::time::timeout(STORE_WITHIN, app.hub.jobs().read_status()),
         uploads::probe(&app.files),
-        probe_store(app.store(), &*app.clock),
+        probe_store(app.store(), &MachineClock),
         probe_cache(&here.redis, &**app.hub.cache()),
         cluster,
         data_fault
