@@ -37,6 +37,7 @@ mod store_tests;
 
 pub use errors::{ChangeError, ReadError, StartError};
 pub use journal::JournalError;
+pub(crate) use journal::check_journal_exists;
 pub use log_store::LogStoreError;
 pub use machine::Facts;
 pub use node::{LeaderInfo, RaftNode, RaftStatus, Start};

@@ -14,7 +14,7 @@ use hubbub_app::{
     state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
 };
 use hubbub_base::{
-    clock::{SystemClock, millis},
+    clock::{MachineClock, SystemClock, millis},
     config::{NodeConfig, StoreConfig},
     datadir::DataDir,
     failure::Failure,
@@ -101,7 +101,7 @@ impl Node {
         let continuity = Arc::new(Continuity::begin(store.clone(), data.path(), is_alone).await?);
 
         let member = match membership {
-            Some(membership) => Some(join_cluster(startup, membership, &clock).await?),
+            Some(membership) => Some(join_cluster(startup, membership, &data).await?),
             None => None,
         };
         let ClusterPorts { placement, bus, id_slot } = member
@@ -216,12 +216,17 @@ impl Node {
     }
 }
 
-async fn join_cluster(
-    startup: &Startup,
-    membership: Membership,
-    clock: &Arc<dyn Clock>,
-) -> Result<Arc<Member>, Failure> {
-    let member = Arc::new(Member::start(membership, &startup.config, clock.clone()).await?);
+async fn join_cluster(startup: &Startup, membership: Membership, data: &DataDir) -> Result<Arc<Member>, Failure> {
+    // TLS checks certificates by the machine's clock, so they are signed by it too.
+    let started = Member::start(membership, &startup.config, Arc::new(MachineClock)).await;
+    if let Err(damage @ Failure::Damaged(_)) = &started
+        && !startup.config.cluster.secret.0.is_empty()
+    {
+        tracing::error!("{damage}; with `cluster.secret` the node does that by itself");
+        membership::forget(data)?;
+        startup.joins_anew.get_or_init(|| ());
+    }
+    let member = Arc::new(started?);
     startup.set_member(member.clone());
     member.wait_until_known().await?;
     Ok(member)

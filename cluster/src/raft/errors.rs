@@ -6,6 +6,7 @@ use hubbub_protocol::ids::NodeId;
 use openraft::error::Fatal;
 
 use super::{
+    journal::JournalError,
     log_store::LogStoreError,
     snapshot::SnapshotError,
     types::{Peer, StorageError},
@@ -41,6 +42,18 @@ pub enum StartError {
     /// openraft failed to start.
     #[error("Raft does not start: {0}")]
     Raft(String),
+}
+
+impl StartError {
+    /// Whether the node has lost a part of its log, so that it can only join anew.
+    #[must_use]
+    pub const fn is_damage(&self) -> bool {
+        match self {
+            Self::Log(LogStoreError::Journal(error)) => !matches!(error, JournalError::Io { .. }),
+            Self::Snapshot(SnapshotError::Damaged { .. }) | Self::SnapshotMissing { .. } => true,
+            Self::Log(_) | Self::Snapshot(_) | Self::Raft(_) => false,
+        }
+    }
 }
 
 /// Why a read may be stale.

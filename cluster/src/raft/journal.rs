@@ -41,6 +41,12 @@ pub enum JournalError {
         /// The file.
         path: PathBuf,
     },
+    /// It was deleted or emptied.
+    #[error("{} is missing: remove this node and let it join again with an empty data directory", path.display())]
+    Missing {
+        /// The file.
+        path: PathBuf,
+    },
     /// The remedy is in the text: a voter must never run on with part of its log.
     #[error(
         "{} is damaged at byte {at}: remove this node and let it join again with an empty data directory",
@@ -52,6 +58,21 @@ pub enum JournalError {
         /// Where the first bad record starts.
         at: usize,
     },
+}
+
+/// Where the journal of the node in `directory` is.
+pub(super) fn path_in(directory: &Path) -> PathBuf {
+    directory.join("raft.journal")
+}
+
+/// Checks that a node which has run before still has its journal: without one it could vote twice in a term.
+pub(crate) fn check_journal_exists(directory: &Path) -> Result<(), JournalError> {
+    let path = path_in(directory);
+    match path.metadata() {
+        Ok(file) if file.len() >= FILE_HEAD_BYTES as u64 => Ok(()),
+        Err(source) if source.kind() != io::ErrorKind::NotFound => Err(JournalError::Io { path, source }),
+        Ok(_) | Err(_) => Err(JournalError::Missing { path }),
+    }
 }
 
 /// The file, open for appending.

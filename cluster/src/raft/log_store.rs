@@ -31,7 +31,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
 use super::{
-    journal::{Journal, JournalError, RECORD_BYTES_MAX},
+    journal::{self, Journal, JournalError, RECORD_BYTES_MAX},
     types::{Entry, LogId, StorageError, Types, Vote, to_any_error},
     wire::ENTRIES_BYTES,
 };
@@ -121,7 +121,7 @@ impl LogStore {
     /// # Errors
     /// [`LogStoreError`], with the remedy in its text.
     pub(super) fn open(directory: &Path) -> Result<Self, LogStoreError> {
-        let (journal, records) = Journal::open(&directory.join("raft.journal"))?;
+        let (journal, records) = Journal::open(&journal::path_in(directory))?;
         let mut log = Log::default();
         for bytes in records {
             let record = codec::decode::<RECORD_BYTES_MAX, _>(FORMAT, &bytes).map_err(LogStoreError::Record)?;

@@ -132,11 +132,9 @@ impl Cluster {
     /// # Errors
     /// [`StartError`]: the member's state on disk is missing or unusable.
     pub async fn start(start: Start) -> Result<Arc<Self>, StartError> {
-        let directory = start.directory.clone();
-        let counted = tokio::task::spawn_blocking(move || incarnation::next(&directory, 0)).await;
-        let counted = counted.unwrap_or_else(|panicked| Err(std::io::Error::other(panicked)));
-        let incarnation =
-            counted.map_err(|source| StartError::Incarnation { directory: start.directory.clone(), source })?;
+        if incarnation::exists(&start.directory) {
+            raft::check_journal_exists(&start.directory).map_err(|error| raft::StartError::Log(error.into()))?;
+        }
         let raft = RaftNode::start(raft::Start {
             node: start.node,
             election_slot: start.election_slot,
@@ -144,6 +142,13 @@ impl Cluster {
             timing: start.raft,
             wire: Arc::new(Wire(start.transport.clone())),
         });
+        let raft = Arc::new(raft.await?);
+        // Only now, so that a node which has counted a start has a journal.
+        let directory = start.directory.clone();
+        let counted = tokio::task::spawn_blocking(move || incarnation::next(&directory, 0)).await;
+        let counted = counted.unwrap_or_else(|panicked| Err(std::io::Error::other(panicked)));
+        let incarnation =
+            counted.map_err(|source| StartError::Incarnation { directory: start.directory.clone(), source })?;
         let core = Arc::new(Core {
             me: start.node,
             directory: start.directory,
@@ -151,7 +156,7 @@ impl Cluster {
             versions: start.versions,
             timing: start.timing,
             transport: start.transport,
-            raft: Arc::new(raft.await?),
+            raft,
             incarnation: AtomicU64::new(incarnation),
             superseded: AtomicBool::new(false),
             stepped_down: AtomicBool::new(false),

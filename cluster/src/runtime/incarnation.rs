@@ -6,6 +6,11 @@ use crate::disk;
 
 const FILE: &str = "incarnation";
 
+/// Whether the node has started before.
+pub(super) fn exists(directory: &Path) -> bool {
+    directory.join(FILE).exists()
+}
+
 /// The number of this start: one more than the last, and at least `least`. On disk when this returns. Blocks.
 ///
 /// # Errors

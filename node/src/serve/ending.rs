@@ -46,6 +46,7 @@ impl Upkeep {
     /// What follows a start that has failed. A node with the secret that was removed while it was off joins anew.
     pub(super) fn after_failed_start(&self, startup: &Startup, failure: Failure) -> Ending {
         match failure {
+            _ if startup.joins_anew.get().is_some() => Ending::Restart("it joins anew".to_owned()),
             Failure::Refused(_) if self.0.is_some() && startup.member().is_some() => {
                 Ending::Restart("its cluster has removed it".to_owned())
             }

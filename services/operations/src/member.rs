@@ -22,7 +22,7 @@ use hubbub_cluster::{
     control::{Answer, Command, Refusal},
     join::{JoinInbox, JoinService, JoinServiceParts, Renewal, renewal::LOOK_EVERY},
     raft,
-    runtime::{Bootstrap, BootstrapError, Cluster, RuntimeInbox, RuntimeTiming, Start},
+    runtime::{Bootstrap, BootstrapError, Cluster, RuntimeInbox, RuntimeTiming, Start, StartError},
     transport::{QuicConfig, QuicTransport, Transport, TransportError},
 };
 use hubbub_protocol::ports::Clock;
@@ -98,7 +98,10 @@ impl Member {
             transport: transport.clone(),
             inbox: inbox.clone(),
         };
-        let cluster = Cluster::start(start).await.map_err(|error| failed(&error))?;
+        let cluster = Cluster::start(start).await.map_err(|error| match error {
+            StartError::Raft(error) if error.is_damage() => Failure::Damaged(error.to_string()),
+            error => failed(&error),
+        })?;
         if let Some(founding) = &membership.founding
             && let Err(failure) = bootstrap(&cluster, &membership, founding).await
         {

@@ -18,6 +18,8 @@ pub struct Startup {
     pub config: NodeConfig,
     /// Identifies clients behind proxies.
     pub proxies: Arc<Proxies>,
+    /// Set if the node has given up its membership, to join anew.
+    pub joins_anew: OnceLock<()>,
     member: OnceLock<Arc<Member>>,
     waiting: Mutex<Option<String>>,
 }
@@ -34,7 +36,14 @@ impl Startup {
     pub fn of(data_dir: &Path, config: &NodeConfig) -> Arc<Self> {
         let proxies = Proxies::of(&config.edge.trusted_proxies);
         let (data_dir, config) = (data_dir.to_owned(), config.clone());
-        Arc::new(Self { data_dir, config, proxies, member: OnceLock::new(), waiting: Mutex::default() })
+        Arc::new(Self {
+            data_dir,
+            config,
+            proxies,
+            joins_anew: OnceLock::new(),
+            member: OnceLock::new(),
+            waiting: Mutex::default(),
+        })
     }
 
     /// Records that the node has started participating in its cluster, and may have to wait for it.

@@ -126,6 +126,26 @@ async fn three_nodes_form_a_cluster_and_go_on_after_a_lost_disk_and_a_lost_major
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_node_without_its_whole_journal_exits_or_with_the_secret_joins_anew() {
+    let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
+    let places = [(); 2].map(|()| Place::new(folder.path(), server.url()));
+    let first = start_all(&places[..1]).await.remove(0);
+    start_all(&places[1..]).await[0].kill();
+    let (before, journal) = (members(&first).0, places[1].folder.join("cluster/raft/raft.journal"));
+    let without_secret = places[1].clone().with("HUBBUB__CLUSTER__SECRET", "");
+
+    fs::write(&journal, [7; 100]).expect("our own folder");
+    assert_eq!(without_secret.start().ended().await, Some(7));
+    fs::remove_file(&journal).expect("our own folder");
+    let mut refused = without_secret.start();
+    assert_eq!(refused.ended().await, Some(7));
+    refused.log_with(&["raft.journal is missing: remove this node"]).await;
+
+    let _second = start_all(&places[1..]).await;
+    assert!(members(&first).0.iter().any(|number| !before.contains(number)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn without_its_database_a_node_waits_and_serves_a_page_that_says_so() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
     server.stop();
