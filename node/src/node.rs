@@ -166,7 +166,7 @@ impl Node {
             placement,
             auth,
             levels,
-            routes: Routes::of(&hubbub_api::openapi(), hub.meters().clone()),
+            routes: Routes::of(hubbub_api::operations(), hub.meters().clone()),
             settings: Settings::of(config),
             drills: DrillState::of(config),
             doctor_settings: DoctorSettings::of(data.path(), config),

@@ -17,10 +17,10 @@ mod zipped;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
-use axum::{Extension, Router, extract::DefaultBodyLimit, middleware};
-use hubbub_app::state::App;
+use axum::{Extension, Router, extract::DefaultBodyLimit, http::Method, middleware};
+use hubbub_app::{meters::routes::operations_of, state::App};
 use hubbub_base::net::unread_bodies::discard_unread;
 use tower_http::catch_panic::CatchPanicLayer;
 use utoipa::{
@@ -79,6 +79,24 @@ fn routes() -> (Router<App>, utoipa::openapi::OpenApi) {
     (router, api)
 }
 
+/// What a process keeps of [`routes`], which takes much of a node's start.
+struct Built {
+    router: Router<App>,
+    description: well_known::Description,
+    operations: Vec<(String, Method)>,
+}
+
+static BUILT: LazyLock<Built> = LazyLock::new(|| {
+    let (router, api) = routes();
+    Built { router, description: well_known::Description::of(&api), operations: operations_of(&api) }
+});
+
+/// The path and method of every route.
+#[must_use]
+pub fn operations() -> &'static [(String, Method)] {
+    &BUILT.operations
+}
+
 /// The OpenAPI document.
 #[must_use]
 pub fn openapi() -> utoipa::openapi::OpenApi {
@@ -89,13 +107,14 @@ pub fn openapi() -> utoipa::openapi::OpenApi {
 /// (`into_make_service_with_connect_info::<SocketAddr>()` or an `Extension(ConnectInfo(..))`); requests without one
 /// are not counted by address.
 pub fn public(app: &App) -> Router {
-    let (router, api) = routes();
-    let router = router
+    let router = BUILT
+        .router
+        .clone()
         .fallback(guard::no_such_path)
         .method_not_allowed_fallback(guard::no_such_method)
         .layer(CatchPanicLayer::custom(guard::panicked))
         .layer(DefaultBodyLimit::max(body::BODY_BYTES_MAX))
-        .layer(Extension(well_known::Description::of(&api)))
+        .layer(Extension(BUILT.description.clone()))
         .layer(middleware::from_fn_with_state(Arc::clone(app), guard::wrap));
     path::by_plain_paths(router.with_state(Arc::clone(app)))
 }

@@ -245,7 +245,7 @@ impl World {
             ids,
             placement,
             levels: Levels::none(),
-            routes: Routes::of(&crate::openapi(), hub.meters().clone()),
+            routes: Routes::of(crate::operations(), hub.meters().clone()),
             hub,
             limits: Limits::new(rate_limits),
             settings,

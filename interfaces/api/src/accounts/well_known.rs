@@ -16,7 +16,7 @@ use crate::error::{ApiError, ApiResult};
 
 /// The API description, serialised once.
 #[derive(Debug, Clone)]
-pub struct Description(Arc<[u8]>);
+pub struct Description(pub(crate) Arc<[u8]>);
 
 impl Description {
     /// Serialises `api`.

@@ -74,16 +74,20 @@ fn methods(item: &PathItem) -> impl Iterator<Item = Method> {
     named.into_iter().filter(|(there, _)| there.is_some()).map(|(_, method)| method)
 }
 
+/// The path and method of each route that `api` describes.
+#[must_use]
+pub fn operations_of(api: &OpenApi) -> Vec<(String, Method)> {
+    api.paths.paths.iter().flat_map(|(path, item)| methods(item).map(|method| (path.clone(), method))).collect()
+}
+
 impl Routes {
-    /// Meters for the routes that `api` describes, using the clock of `times`.
+    /// Meters for these routes, using the clock of `times`.
     #[must_use]
-    pub fn of(api: &OpenApi, times: Arc<Meters>) -> Self {
+    pub fn of(operations: &[(String, Method)], times: Arc<Meters>) -> Self {
         let (mut rows, mut by_path) = (Vec::new(), HashMap::<String, Vec<(Method, usize)>>::new());
-        for (path, item) in &api.paths.paths {
-            for method in methods(item) {
-                rows.push(RouteMeter::new(path, method.as_str()));
-                by_path.entry(path.clone()).or_default().push((method, rows.len() - 1));
-            }
+        for (path, method) in operations {
+            rows.push(RouteMeter::new(path, method.as_str()));
+            by_path.entry(path.clone()).or_default().push((method.clone(), rows.len() - 1));
         }
         rows.push(RouteMeter::new(PAGES, Method::GET.as_str()));
         by_path.insert(PAGES.to_owned(), vec![(Method::GET, rows.len() - 1)]);
@@ -122,7 +126,7 @@ mod tests {
     use super::*;
 
     fn routes() -> Routes {
-        Routes::of(&hubbub_api::openapi(), Arc::new(Meters::new(true)))
+        Routes::of(hubbub_api::operations(), Arc::new(Meters::new(true)))
     }
 
     #[test]
