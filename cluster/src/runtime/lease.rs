@@ -14,21 +14,28 @@ use std::{
 #[derive(Debug)]
 pub(super) struct BootClock {
     started: Instant,
+    uptime_at_start_ms: u64,
 }
 
 impl BootClock {
     pub(super) fn new() -> Self {
-        Self { started: Instant::now() }
+        Self { started: Instant::now(), uptime_at_start_ms: uptime_ms().unwrap_or(0) }
     }
 
     /// In milliseconds, in steps of ten. Linux tells it in `/proc/uptime`; elsewhere a clock that may stop must do.
     pub(super) fn now_ms(&self) -> u64 {
-        let uptime = std::fs::read_to_string("/proc/uptime").ok();
-        uptime
-            .as_deref()
-            .and_then(milliseconds)
-            .unwrap_or_else(|| u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX))
+        uptime_ms().unwrap_or_else(|| self.estimate_ms())
     }
+
+    /// On the same scale, since Linux needs it too while the process has no descriptor left.
+    fn estimate_ms(&self) -> u64 {
+        self.uptime_at_start_ms
+            .saturating_add(u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX))
+    }
+}
+
+fn uptime_ms() -> Option<u64> {
+    milliseconds(&std::fs::read_to_string("/proc/uptime").ok()?)
 }
 
 /// The first number of `/proc/uptime`, which has two decimals.
@@ -78,6 +85,12 @@ mod tests {
         assert_eq!(milliseconds("350735.47 234388.90\n"), Some(350_735_470));
         assert_eq!(milliseconds("0.05 1.0"), Some(50));
         assert_eq!(milliseconds("soon"), None);
+    }
+
+    #[test]
+    fn time_does_not_go_back_when_the_uptime_cannot_be_read() {
+        let before = BootClock::new().now_ms();
+        assert!(BootClock::new().estimate_ms() >= before);
     }
 
     #[test]
