@@ -47,6 +47,7 @@ mod request_ids;
 mod shared_map;
 mod status;
 mod stopping;
+mod succession;
 mod timing;
 mod wire;
 

@@ -264,6 +264,12 @@ impl RaftNode {
         LeaderInfo { term: metrics.current_term, leader: leader(&metrics) }
     }
 
+    /// Becomes a candidate now, without waiting for the election timeout.
+    pub async fn stand_for_election(&self) {
+        // It fails only if Raft has stopped, which `ended` reports.
+        let _ = self.raft.trigger().elect().await;
+    }
+
     /// Returns `true` when the leader or the term changes, as far as this node knows, and `false` when Raft has stopped
     /// here.
     pub async fn leader_changed(&self) -> bool {

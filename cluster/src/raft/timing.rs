@@ -5,7 +5,7 @@
 //! it is told when it joins, and windows lie more than one tick of openraft's clock apart.
 //!
 //! A follower stands for election when it has heard nothing for its lease (the end of its window) and its timeout
-//! (within its window), so a failover takes about twice the window.
+//! (within its window), which is about twice the window. The runtime stands sooner if the leader is wholly silent.
 
 use super::wire::ENTRIES_MAX;
 use crate::control::member::ELECTION_SLOTS;

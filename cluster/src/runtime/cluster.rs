@@ -189,6 +189,7 @@ impl Cluster {
         core.spawn(core.clone().ping());
         core.spawn(core.clone().confirm_heartbeats());
         core.spawn(core.clone().lead());
+        core.spawn(core.clone().succeed_silent_leaders(start.raft));
         core.spawn(core.clone().renew_epochs());
         core.spawn(core.clone().release_moving_shards());
         core.spawn(core.clone().finish_moves());

@@ -1,12 +1,11 @@
 //! Every timeout and limit of the runtime, with the sum behind it.
 //!
-//! The figure they serve: a node that owns a room is killed, and sends are accepted again within 3 s (5 s when it led
-//! the Raft group too). Its last sign of life is at most one [`ping_every`](RuntimeTiming::ping_every) old when it
-//! dies, so the leader has missed it for [`silent_early`](RuntimeTiming::silent_early) after 1.2 to 1.5 s; the peers
-//! miss it after 0.7 to 1.0 s and say so at once. The leader looks every 100 ms, two commits bring the state and the
-//! new owners, and the map is pushed: 1.7 s, and 1.3 s are left for the fence and a slow disk. When the dead node led,
-//! an election comes first (2.8 s measured, ADR 0010); the silence runs meanwhile, and the new leader hears all peers
-//! within one round trip of telling them that it leads.
+//! The figure they serve: a node that owns a room is killed, and sends are accepted again within 2 s. Its last sign of
+//! life is at most one [`ping_every`](RuntimeTiming::ping_every) old when it dies, so the leader has missed it for
+//! [`silent_early`](RuntimeTiming::silent_early) after 1.2 to 1.5 s; the peers miss it after 0.7 to 1.0 s and say so at
+//! once. The leader looks every 100 ms, two commits bring the state and the new owners, and the map is pushed: 1.7 s.
+//! When the dead node led, its successor stands after the same silence, and hears all peers within one round trip of
+//! telling them that it leads.
 
 use std::time::Duration;
 
