@@ -45,19 +45,21 @@ mod raft_wire;
 mod reachability;
 mod request_ids;
 mod shared_map;
+mod start;
 mod status;
 mod stopping;
 mod succession;
 mod timing;
 mod wire;
 
-pub use cluster::{Bootstrap, BootstrapError, Cluster, Start, StartError};
+pub use cluster::Cluster;
 pub use core::Report;
 pub use core::StopReason;
 pub use inbox::RuntimeInbox;
 pub use leave::OperationError;
 pub use map::{ClusterInfo, Map};
 pub use propose::ProposeFailure;
+pub use start::{Bootstrap, BootstrapError, Start, StartError};
 pub use status::{ClusterStatus, HeartbeatStatus, MemberStatus};
 pub use timing::RuntimeTiming;
 #[cfg(any(test, feature = "probe"))]

@@ -45,8 +45,8 @@ impl Simulator {
     pub(super) fn simulate(&self, seed: u64) -> (String, Outcome) {
         let (_, module) = module_path!().split_once("::").expect("a module of a crate");
         let output = Command::new(env::current_exe().expect("the test's binary"))
-            .arg(format!("{module}::child"))
-            .args(["--exact", "--ignored", "--nocapture", "--quiet", "--test-threads=1"])
+            .arg(format!("{module}::one_seed_keeps_the_promises"))
+            .args(["--exact", "--nocapture", "--quiet", "--test-threads=1"])
             .env("LD_PRELOAD", &self.library)
             .env(SEED, seed.to_string())
             .output()
@@ -69,11 +69,12 @@ impl Drop for Simulator {
     }
 }
 
+/// Also the entry point of each seed's process, whose parent judges the outcome.
 #[expect(clippy::print_stdout, reason = "the parent process reads it")]
 #[test]
-#[ignore = "the entry point of the processes that the other tests start"]
-fn child() {
+fn one_seed_keeps_the_promises() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
     let outcome = runtime.expect("a runtime").block_on(run(number(SEED).unwrap_or(0)));
     println!("{OUTCOME}{}", serde_json::to_string(&outcome).expect("plain values"));
+    assert!(number(SEED).is_some() || outcome.broken.is_empty(), "{:?}", outcome.broken);
 }
