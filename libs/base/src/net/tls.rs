@@ -230,8 +230,6 @@ fn age(certificate: &CertificateDer<'_>, now: Timestamp) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use rcgen::{CertificateParams, KeyPair};
     use tempfile::TempDir;
     use time::{Duration as Days, OffsetDateTime};
