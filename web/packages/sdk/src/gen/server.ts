@@ -312,6 +312,12 @@ export type BackupStanding = {
 /** The result of a quick check of a backup file. */
 export type BackupState = "complete" | "sealed" | "cut_short" | "newer" | "damaged" | "unreadable";
 
+/** `POST /v1/admin/drills`. */
+export type BeginDrill = {
+    /** Whether it may drain nodes and hand over the leadership. */
+    disrupt: boolean;
+};
+
 /** A bot. */
 export type Bot = {
     /** Who created it. */
@@ -381,6 +387,14 @@ export type ClaimRequest = {
 export type ClaimToken = {
     /** What follows the `#` of the link. */
     token: string;
+};
+
+/** Where a node listens for clients. */
+export type ClientListener = {
+    /** Its `listen.public`. */
+    address: string;
+    /** With TLS, the SHA-256 of its certificate; empty while it has none. */
+    fingerprint: number[] | null;
 };
 
 /** The cluster as seen by the responding node. */
@@ -750,6 +764,81 @@ export type DoctorReport = {
     running: boolean;
     /** The worst of the findings. */
     state: State;
+};
+
+/** A drill that has begun. */
+export type Drill = {
+    /** The member that is to be removed. */
+    guest: DrillAccount;
+    /** Whether the responding node has search turned on. */
+    has_search: boolean;
+    /** Its id, which is that of its community. */
+    id: CommunityId;
+    /** The bearer token for its steps, on any node. */
+    key: string;
+    /** All nodes, including those that are down. */
+    nodes: DrillNode[];
+    /** The owner of the community, and the only member of the private room. */
+    owner: DrillAccount;
+    /** The private room. */
+    private_room: RoomId;
+    /** The two rooms of all members. */
+    rooms: RoomId[];
+    /** A member for each node, and at least two. */
+    talkers: DrillAccount[];
+};
+
+/** An account of a drill. */
+export type DrillAccount = {
+    /** Its access token. */
+    token: string;
+    /** Its id. */
+    user: UserId;
+};
+
+/** The cluster after a step; empty on a single node. */
+export type DrillCluster = {
+    /** The leader, if known. */
+    leader: NodeId | null;
+    /** The members that take shards. */
+    up: NodeId[];
+    /** The voters. */
+    voters: NodeId[];
+};
+
+/** A node that a drill has to talk through. */
+export type DrillNode = {
+    /** The host at which other nodes reach it. */
+    host: string | null;
+    /** Null if it did not respond, or runs a release without drills. */
+    listener: ClientListener | null;
+    /** Its name in the cluster. */
+    name: string | null;
+    /** Its number. */
+    node: NodeId;
+    /** Whether it is the responding node. */
+    this: boolean;
+};
+
+/** `POST /v1/admin/drills/{id}/steps`. */
+export type DrillStep = {
+    step: "renew";
+} | {
+    /** One of the drill's `rooms`. */
+    room: RoomId;
+    step: "move";
+} | {
+    /** A node that is up. */
+    node: NodeId;
+    step: "drain";
+} | {
+    step: "undrain";
+} | {
+    step: "step_down";
+} | {
+    /** Whether to record a pass. */
+    passed: boolean;
+    step: "end";
 };
 
 /** One text a message had. */
