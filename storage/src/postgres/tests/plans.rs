@@ -20,7 +20,7 @@ use crate::{
 /// The statements that may scan a whole table: a count for operators, and the list of events to empty when a store
 /// opens.
 const MAY: [&str; 2] = [
-    "SELECT count(*) FROM user_account WHERE NOT imported",
+    "SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
 ];
 /// The statements that touch every partition: a shard's feed, for consumers that follow all of its rooms, the

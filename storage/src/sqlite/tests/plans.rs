@@ -18,7 +18,7 @@ const WHOLE_ROOM: &str = "SEARCH message USING PRIMARY KEY (room_id=?)";
 /// The statements that may: a count for operators, the newest seq, for which SQLite looks at the end of the room alone,
 /// and what is to be emptied as a store opens.
 const MAY: [&str; 3] = [
-    "SELECT count(*) FROM user_account WHERE NOT imported",
+    "SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot",
     "SELECT max(seq) FROM message WHERE room_id = ?",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
 ];
