@@ -6,6 +6,7 @@
 use std::{
     fs::{self, File},
     io::{Read as _, Write as _},
+    os::unix::fs::MetadataExt as _,
     path::Path,
     process::Command,
 };
@@ -233,6 +234,15 @@ async fn find_all(node: &Node, told: Vec<Value>) {
     }
 }
 
+/// A node ends all sessions in a copied data directory, but this one stands for an upgrade in place.
+fn mark_as_original(witness: &Path) {
+    // Early releases have none.
+    let Ok(file) = fs::metadata(witness) else { return };
+    let mut saved = lines(witness);
+    saved[0]["file"] = json!([file.ino(), file.created().ok()]);
+    write_lines(witness, &saved);
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_store_of_earlier_releases_opens_whole() {
     if let Some(release) = recorded() {
@@ -242,6 +252,7 @@ async fn every_store_of_earlier_releases_opens_whole() {
         let folder = TempDir::new().expect("a temporary folder");
         let packed = release.join("embedded.tar.gz").display().to_string();
         run("tar", &["-xzf", &packed, "-C", &folder.path().display().to_string()]);
+        mark_as_original(&folder.path().join("data/witness"));
         let node = Node::over(&folder.path().join("data"), free_port(), &[]);
         find_all(&node, lines(&release.join("embedded.jsonl"))).await;
         drop(node);
@@ -252,6 +263,8 @@ async fn every_store_of_earlier_releases_opens_whole() {
         let script = folder.path().join("dump.sql");
         fs::write(&script, dump).expect("a writable folder");
         run("psql", &[&url, "-qv", "ON_ERROR_STOP=1", "-f", &script.display().to_string()]);
+        // A node recognises a restored dump by its lineage, and then ends all sessions too.
+        postgres::sql(&url, "DELETE FROM secret WHERE name = 'lineage'");
         let node = Node::fresh(&["--store", &url]);
         find_all(&node, lines(&release.join("postgres.jsonl"))).await;
     }
