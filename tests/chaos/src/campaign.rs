@@ -36,7 +36,7 @@ pub(crate) struct Options {
     /// Run this many rounds, all of which must pass, instead of as many as the aims need.
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
     rounds: Option<u64>,
-    /// Rounds at once; each needs about a core.
+    /// Rounds at once; each needs about two cores.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..))]
     jobs: u8,
 }
