@@ -9,6 +9,7 @@
 //! * No two nodes with different [election slots](timing) can wait for the same time before they stand for election.
 //! * One membership change at a time.
 
+mod async_runtime;
 mod errors;
 mod journal;
 mod log_store;

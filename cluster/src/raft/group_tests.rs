@@ -80,6 +80,32 @@ async fn a_leader_in_a_minority_confirms_nothing_and_its_request_is_carried_out_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_commits_although_round_trips_take_several_heartbeats() {
+    let mut group = Group::of_three().await;
+    group.network.delay_replies(std::time::Duration::from_millis(300));
+    assert_eq!(group.write(set(0, "from afar")).await, Answer::Done);
+    assert_eq!(group.agree().await.settings.values["motd"], "from afar");
+    group.end().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_returns_with_an_older_journal_does_not_fork_the_log() {
+    let mut group = Group::of_three().await;
+    let leader = group.leader().await;
+    let journal = group.path(leader).join("raft.journal");
+    let older = std::fs::read(&journal).expect("a journal");
+    assert_eq!(group.write(set(0, "acknowledged")).await, Answer::Done);
+    group.agree().await;
+
+    group.stop(leader).await;
+    std::fs::write(&journal, older).expect("a journal");
+    group.start(leader, group.slots[&leader]).await;
+    assert_ne!(group.write(set(0, "in its place")).await, Answer::Done);
+    assert_eq!(group.agree().await.settings.values["motd"], "acknowledged");
+    group.end().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_does_not_lead_tells_who_does() {
     let group = Group::of_three().await;
     let leader = group.leader().await;

@@ -3,6 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
+    time::Duration,
 };
 
 use async_trait::async_trait;
@@ -17,6 +18,7 @@ struct Links {
     listeners: BTreeMap<NodeId, Arc<dyn RaftListener>>,
     cut: BTreeSet<NodeId>,
     calls: BTreeMap<NodeId, usize>,
+    round_trip: Option<Duration>,
 }
 
 /// All nodes of a test, and who of them is cut off.
@@ -35,6 +37,10 @@ impl Network {
     /// Cuts `nodes` off from all others, and mends every earlier cut.
     pub(super) fn cut(&self, nodes: &[NodeId]) {
         self.0.lock().cut = nodes.iter().copied().collect();
+    }
+
+    pub(super) fn delay_replies(&self, by: Duration) {
+        self.0.lock().round_trip = Some(by);
     }
 
     /// How often `node` was called.
@@ -61,6 +67,11 @@ impl RaftWire for Wire {
             let apart = links.cut.contains(&self.from) != links.cut.contains(&to);
             links.listeners.get(&to).filter(|_| !apart).cloned().ok_or(WireError::Unreachable)?
         };
-        listener.handle(self.from, message).await.ok_or(WireError::Unreachable)
+        let reply = listener.handle(self.from, message).await;
+        let round_trip = self.network.0.lock().round_trip;
+        if let Some(round_trip) = round_trip {
+            tokio::time::sleep(round_trip).await;
+        }
+        reply.ok_or(WireError::Unreachable)
     }
 }

@@ -136,6 +136,16 @@ impl LogStore {
         Self { last_included: Some(last_included), ..self }
     }
 
+    /// Makes `node` win a new election before it leads again.
+    ///
+    /// openraft would resume the old term. If the disk was restored from a snapshot, the node would then reuse the ids
+    /// of entries that it has lost, and its followers would take theirs for the same.
+    pub(super) fn forget_leadership_of(&self, node: u64) {
+        if let Some(vote) = self.inner.lock().0.vote.as_mut().filter(|vote| vote.leader_id.node_id == node) {
+            vote.committed = false;
+        }
+    }
+
     /// Whether there is no entry.
     #[must_use]
     pub(super) fn is_empty(&self) -> bool {

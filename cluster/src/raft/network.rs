@@ -14,6 +14,7 @@ use openraft::{
 };
 
 use super::{
+    async_runtime::REPLY_WITHIN,
     types::{Peer, Types, Vote},
     wire::{Message, PART_BYTES_MAX, RaftWire, Reply, SnapshotPart, WireError},
 };
@@ -60,8 +61,8 @@ fn bad_reply(reply: &Reply) -> Unreachable {
 impl PeerNetwork {
     async fn call(&self, message: &Message, within: Duration) -> Result<Reply, CallError> {
         let bytes = message.to_bytes().map_err(|error| Unreachable::new(&error))?;
-        let answered = tokio::time::timeout(within, self.wire.call(self.to, &self.peer, message.urgency(), bytes));
-        let answered = answered.await;
+        let called = self.wire.call(self.to, &self.peer, message.urgency(), bytes);
+        let answered = tokio::time::timeout(within.max(REPLY_WITHIN), called).await;
         match answered.unwrap_or(Err(WireError::NoAnswer)) {
             Ok(reply) => Ok(Reply::from_bytes(&reply).map_err(|error| Unreachable::new(&error))?),
             Err(error @ WireError::Unreachable) => Err(Unreachable::new(&error).into()),

@@ -113,6 +113,7 @@ impl RaftNode {
         let directory = start.directory.clone();
         let opened = tokio::task::spawn_blocking(move || opening::open(&directory));
         let (log, machine) = opened.await.map_err(|panicked| StartError::Raft(panicked.to_string()))??;
+        log.forget_leadership_of(start.node.0);
         let facts = machine.reader();
         let config = Arc::new(start.timing.config(start.election_slot));
         let network = NetworkFactory { wire: start.wire };

@@ -5,6 +5,7 @@ use std::error::Error;
 use openraft::AnyError;
 use serde::{Deserialize, Serialize};
 
+use super::async_runtime::Runtime;
 use crate::control::{Answer, Request, wire};
 
 /// The payload of a log entry: a batch of requests, as versioned bytes. They are decoded only when applied, so a
@@ -49,7 +50,7 @@ openraft::declare_raft_types!(
         Node = Peer,
         Entry = openraft::Entry<Types>,
         SnapshotData = Vec<u8>,
-        AsyncRuntime = openraft::TokioRuntime,
+        AsyncRuntime = Runtime,
 );
 
 /// An entry of the log.
