@@ -21,7 +21,7 @@ use crate::{
     error::StoreError,
     sql::{
         Database, ListOf, WriteResult, span,
-        statement::{Statement, Value},
+        statement::{Planning, Statement, Value},
     },
 };
 
@@ -30,10 +30,15 @@ pub(super) const TRIES_MAX: u32 = 4;
 /// Maximum attempts for a read whose connection fails. After a server restart, every idle connection does.
 const READS_MAX: u32 = 12;
 
+/// A plan that is kept must walk its indexes, even if it was made while the tables were small.
+const PLAN_ONCE: &str =
+    "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET enable_bitmapscan = off";
+const PLAN_AS_USUAL: &str = "RESET plan_cache_mode; RESET enable_seqscan; RESET enable_bitmapscan";
+
 type Bound = Query<'static, Postgres, PgArguments>;
 
 fn bound(statement: &Statement) -> Bound {
-    let query = sqlx::query(AssertSqlSafe(statement.sql.clone().into_owned())).persistent(statement.is_cached);
+    let query = sqlx::query(AssertSqlSafe(statement.sql.clone().into_owned())).persistent(statement.is_cached());
     statement.values.iter().cloned().fold(query, bind)
 }
 
@@ -70,6 +75,16 @@ pub(super) async fn run(
 }
 
 async fn one(connection: &mut PgConnection, statement: &Statement) -> Result<WriteResult<PgRow>, sqlx::Error> {
+    if statement.planning != Planning::Once {
+        return fetch(connection, statement).await;
+    }
+    connection.execute(PLAN_ONCE).await?;
+    let fetched = fetch(connection, statement).await;
+    let reset = connection.execute(PLAN_AS_USUAL).await;
+    fetched.and_then(|fetched| reset.map(|_| fetched))
+}
+
+async fn fetch(connection: &mut PgConnection, statement: &Statement) -> Result<WriteResult<PgRow>, sqlx::Error> {
     use futures_util::TryStreamExt as _;
     let mut written = WriteResult { rows: Vec::new(), affected: 0 };
     let mut steps = connection.fetch_many(bound(statement));

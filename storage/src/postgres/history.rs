@@ -24,14 +24,15 @@ use crate::{
 };
 
 /// Selects events in the column order of [`redacted_event`], which leaves out the text of deleted messages. `$room` is the
-/// room of the events: if it is a parameter, only one partition is read.
+/// room of the events: if it is a parameter, only one partition is read. `EXISTS` would be planned twice, the second
+/// time as a hash of all deletions.
 macro_rules! select_redacted {
     ($room:literal, $rest:literal) => {
         concat!(
-            "SELECT room_id, seq, shard_seq, kind::bigint, sender, ts, body, CASE WHEN kind IN (1, 2, 9) AND EXISTS \
-             (SELECT 1 FROM message d WHERE d.room_id = ",
+            "SELECT room_id, seq, shard_seq, kind::bigint, sender, ts, body, CASE WHEN kind IN (1, 2, 9) AND \
+             (SELECT true FROM message d WHERE d.room_id = ",
             $room,
-            " AND d.kind = 3 AND d.target = coalesce(message.target, message.seq) AND d.seq > d.target) \
+            " AND d.kind = 3 AND d.target = coalesce(message.target, message.seq) AND d.seq > d.target LIMIT 1) \
              THEN 1::bigint ELSE 0 END FROM message ",
             $rest
         )
@@ -182,7 +183,7 @@ impl PostgresStore {
         limit: usize,
     ) -> Result<Vec<StoredEvent>, StoreError> {
         let page = Statement::of(FEED).bind(i64::from(shard_to_sql(shard))).bind(after.to_sql());
-        self.events_by("the feed of a shard", page.bind(limit_of(limit))).await
+        self.events_by("the feed of a shard", page.bind(limit_of(limit)).planned_once()).await
     }
 
     pub(super) async fn read_edits(
@@ -265,7 +266,7 @@ impl PostgresStore {
             [] => return Ok(Vec::new()),
             // It opens one partition; the other, all of them.
             [room] => one(room),
-            _ => many(),
+            _ => many().planned_once(),
         };
         let rows = self.read("heads", statement).await?;
         Ok(rows.iter().map(|row| Seq::from_sql(row.number(0))).collect())

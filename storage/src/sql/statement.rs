@@ -12,8 +12,16 @@ pub(crate) struct Statement {
     pub(crate) values: Vec<Value>,
     /// What is taken when the statement violates a unique index; a failure of the database's if `None`.
     pub(crate) taken: Option<&'static str>,
-    /// Whether the connection keeps it prepared for the next time.
-    pub(crate) is_cached: bool,
+    pub(crate) planning: Planning,
+}
+
+/// How often a connection plans a statement.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Planning {
+    /// It stays prepared, and the database decides.
+    Automatic,
+    EachTime,
+    Once,
 }
 
 /// What is bound to a parameter.
@@ -29,7 +37,7 @@ pub(crate) enum Value {
 
 impl Statement {
     pub(crate) fn of(sql: impl Into<Cow<'static, str>>) -> Self {
-        Self { sql: sql.into(), values: Vec::new(), taken: None, is_cached: true }
+        Self { sql: sql.into(), values: Vec::new(), taken: None, planning: Planning::Automatic }
     }
 
     /// Binds the next parameter.
@@ -46,8 +54,20 @@ impl Statement {
 
     /// The same, prepared anew each time.
     pub(crate) fn uncached(mut self) -> Self {
-        self.is_cached = false;
+        self.planning = Planning::EachTime;
         self
+    }
+
+    /// The same, with one plan for all values. PostgreSQL takes far longer to plan a statement for all partitions of
+    /// the log than to run it.
+    pub(crate) fn planned_once(mut self) -> Self {
+        self.planning = Planning::Once;
+        self
+    }
+
+    /// Whether the connection keeps it prepared for the next time.
+    pub(crate) fn is_cached(&self) -> bool {
+        self.planning != Planning::EachTime
     }
 
     pub(crate) fn or_taken(mut self, what: &'static str) -> Self {

@@ -20,7 +20,8 @@ use crate::{
 type Bound = Query<'static, Sqlite, SqliteArguments>;
 
 fn bound(statement: Statement) -> Bound {
-    let query = sqlx::query(AssertSqlSafe(statement.sql.into_owned())).persistent(statement.is_cached);
+    let is_cached = statement.is_cached();
+    let query = sqlx::query(AssertSqlSafe(statement.sql.into_owned())).persistent(is_cached);
     statement.values.into_iter().fold(query, bind)
 }
 

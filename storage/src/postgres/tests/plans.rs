@@ -4,7 +4,7 @@
 //! Tables are filled first, because a full scan is the cheapest plan for a small one. Full scans are also disabled,
 //! so a plan that still has one lacks a usable index. An index scan without a condition is a full scan in disguise.
 
-use hubbub_protocol::ids::{CommunityId, NodeId};
+use hubbub_protocol::ids::{CommunityId, NodeId, RoomId, Seq, ShardSeq};
 use serde_json::Value;
 use sqlx::{AssertSqlSafe, Executor as _, PgConnection, Row};
 
@@ -14,7 +14,11 @@ use crate::{
     effect::ImportKind,
     imports::ImportStore as _,
     postgres::{PostgresConfig, PostgresStore, testing::Database},
-    sql::testing::{ADA, ROOM, Statements, run_all},
+    sql::{
+        Database as _, newest,
+        statement::Statement,
+        testing::{ADA, ROOM, Statements, run_all},
+    },
 };
 
 /// The statements that may scan a whole table: a count for operators, and the list of events to empty when a store
@@ -171,6 +175,28 @@ async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_parti
         assert!(partitions.len() <= most, "{statement}\nlooks at {} partitions", partitions.len());
     }
     ReadStateStore::markers(&store, ADA).await.expect("the store still serves");
+}
+
+/// Planning these took most of the database's CPU after each restart of a node, and the feed's always.
+#[tokio::test]
+async fn reads_of_all_partitions_are_planned_once() {
+    let database = Database::fresh().await;
+    let config = PostgresConfig { readers: 1, ..PostgresConfig::default() };
+    let store = PostgresStore::open(&database.url, config).await.expect("a fresh store opens");
+    let rooms = [ROOM, RoomId::from_raw(99)];
+    store.feed(SHARD, ShardSeq(0), 10).await.expect("a read");
+    store.read_heads(&rooms).await.expect("a read");
+    newest::read(&store, &rooms).await.expect("a read");
+    store.read_events(ROOM, Seq(0), 10).await.expect("a read");
+
+    let plans = "SELECT sum(generic_plans)::bigint, sum(custom_plans)::bigint FROM pg_prepared_statements \
+                 WHERE statement ~ 'FROM mess[a]ge '";
+    let plans = store.read("plans", Statement::of(plans)).await.expect("a read").remove(0);
+    assert_eq!(
+        (plans.get::<i64, _>(0), plans.get::<i64, _>(1)),
+        (3, 1),
+        "the read of one room is planned as usual"
+    );
 }
 
 /// An import of 30,000 lines into a new database ran into the statement timeout.
