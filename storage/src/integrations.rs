@@ -71,6 +71,9 @@ pub struct Outgoing {
     pub filter: WebhookFilter,
     /// When it was created or last resumed. Earlier events are not sent.
     pub since: Timestamp,
+    /// The heads of all shards at that time, which count instead, as clocks can go back. Older releases store none.
+    #[serde(default)]
+    pub after: Vec<ShardSeq>,
     /// Why it is paused, if it is.
     pub paused: Option<String>,
 }

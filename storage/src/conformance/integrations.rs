@@ -26,6 +26,7 @@ pub async fn a_delivery_is_added_once_leased_once_and_forgotten_when_finished(st
         secret: "s".into(),
         filter: WebhookFilter::default(),
         since: Timestamp(1),
+        after: vec![ShardSeq(3)],
         paused: None,
     };
     let (id, kind) = (EntryId::from_raw(5), IntegrationKind::Outgoing(outgoing));

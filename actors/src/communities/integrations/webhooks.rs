@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hubbub_protocol::{
     error::Refusal,
     event::EventKind,
-    ids::{EntryId, RoomId},
+    ids::{EntryId, RoomId, ShardSeq},
     names,
     permissions::Permissions,
     rest,
@@ -154,12 +154,13 @@ impl Integrations {
             }
             (None, Some(url)) => {
                 let (secret, since) = (secrets::signing_key(), self.shared.env.now());
-                self.skip_to_present().await?;
+                let after = self.skip_to_present().await?;
                 let kind = IntegrationKind::Outgoing(Outgoing {
                     url,
                     secret: secret.clone(),
                     filter,
                     since,
+                    after,
                     paused: None,
                 });
                 (self.create_integration(action, name, kind, &|_, _| Ok(Vec::new())).await?, secret)
@@ -180,14 +181,15 @@ impl Integrations {
     }
 
     /// Nobody follows the logs while no webhook sends, so the first one would otherwise wait for all of that to be read.
-    async fn skip_to_present(&self) -> Result<(), Refusal> {
+    /// Returns the heads of all shards.
+    async fn skip_to_present(&self) -> Result<Vec<ShardSeq>, Refusal> {
         let env = &self.shared.env;
         let shards: Vec<ShardId> = (0..env.ports.placement.shard_bits().count()).map(ShardId).collect();
         let heads = feed::heads(&*env.store, &shards).await.or_unavailable()?;
         if env.store.sending_communities().await.or_unavailable()?.is_empty() {
             env.store.add_deliveries(&[], &heads).await.or_unavailable()?;
         }
-        Ok(())
+        Ok(heads.into_iter().map(|(_, head)| head).collect())
     }
 
     /// Pauses an outgoing webhook for the reason `paused`, or resumes it. The caller has checked that this is allowed.
@@ -200,14 +202,14 @@ impl Integrations {
         id: EntryId,
         paused: Option<&str>,
     ) -> Result<rest::Webhook, Refusal> {
-        self.skip_to_present().await?;
+        let after = self.skip_to_present().await?;
         let now = self.shared.env.now();
         let edit = |one: &mut Integration, _: &[Integration]| {
             let IntegrationKind::Outgoing(outgoing) = &mut one.kind else {
                 return Err(Refusal::field("paused", "only an outgoing webhook can be paused"));
             };
             if outgoing.paused.is_some() != paused.is_some() {
-                (outgoing.paused, outgoing.since) = (paused.map(str::to_owned), now);
+                (outgoing.paused, outgoing.since, outgoing.after) = (paused.map(str::to_owned), now, after.clone());
             }
             Ok(())
         };
@@ -235,13 +237,15 @@ impl Integrations {
         {
             return Err(Refusal::forbidden("send in this webhook's room"));
         }
-        self.skip_to_present().await?;
+        let after = self.skip_to_present().await?;
         let (secret, now) = (secrets::token(), self.shared.env.now());
         let take_over = |one: &mut Integration, _: &[Integration]| {
             (one.by, one.orphaned) = (action.by, false);
             match &mut one.kind {
                 IntegrationKind::Incoming { secret_hash, .. } => *secret_hash = secrets::hash(&secret),
-                IntegrationKind::Outgoing(outgoing) => (outgoing.paused, outgoing.since) = (None, now),
+                IntegrationKind::Outgoing(outgoing) => {
+                    (outgoing.paused, outgoing.since, outgoing.after) = (None, now, after.clone());
+                }
                 IntegrationKind::Bot { .. } => {}
             }
             Ok(())

@@ -163,6 +163,17 @@ async fn events_are_signed_filtered_repeated_and_sent_again() {
 }
 
 #[tokio::test]
+async fn a_webhook_begins_with_the_next_event_whatever_the_clock_says() {
+    let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
+    lab.world.clock.advance(Duration::from_secs(120));
+    let made = lab.done(&lab.ada, "POST ~/webhooks", json!({"name": "All", "url": url})).await;
+    lab.world.clock.set_back(Duration::from_secs(60));
+    lab.say_in(&lab.bob, &lab.general, "Afterwards").await;
+    deliver_after(&lab, 0).await;
+    assert_eq!(texts(&receiver.take(&made["secret"])), json!(["Afterwards"]));
+}
+
+#[tokio::test]
 async fn a_webhook_gets_only_what_its_creator_can_read_now() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     let staff = id(&lab.make_room(json!({"name": "staff", "private": true})).await.body);

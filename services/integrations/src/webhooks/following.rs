@@ -23,7 +23,7 @@ use super::Webhooks;
 /// A webhook with so many waiting deliveries is paused.
 const PENDING_MAX: u64 = 10_000;
 
-fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room) -> bool {
+fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room, shard: ShardId) -> bool {
     let WebhookFilter { events, rooms, words } = &outgoing.filter;
     let has_word = || {
         match Event::decode(&event.push).map(|event| event.body) {
@@ -35,7 +35,7 @@ fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room) -> bool {
         .map(|text| text.to_lowercase())
         .is_some_and(|text| words.iter().any(|word| text.contains(&word.to_lowercase())))
     };
-    event.ts >= outgoing.since
+    outgoing.after.get(shard.0 as usize).map_or(event.ts >= outgoing.since, |head| event.shard_seq > *head)
         && (events.is_empty() || events.iter().any(|name| name == event.kind.as_str()))
         && (rooms.is_empty()
             || rooms.contains(&room.parent.map_or(room.id, |parent| parent.room))
@@ -103,7 +103,7 @@ impl Webhooks {
                 unread.insert(self.sending(community).await?);
             }
             for webhook in webhooks.get(&community).into_iter().flatten() {
-                if webhook.sending().is_some_and(|outgoing| passes(outgoing, event, &room))
+                if webhook.sending().is_some_and(|outgoing| passes(outgoing, event, &room, bits.shard_of(room.id)))
                     && self.may_send(webhook, room.id).await?
                 {
                     deliveries.push(Delivery {
