@@ -56,6 +56,7 @@ pub struct Faults {
     pause: watch::Sender<Pause>,
     message_pause: watch::Sender<Pause>,
     reads: AtomicBool,
+    reads_of: Mutex<Option<&'static str>>,
     writes: AtomicBool,
     asked: AtomicU64,
     delay: OnceLock<Delay>,
@@ -68,6 +69,7 @@ impl Default for Faults {
             pause: watch::Sender::new(Pause::default()),
             message_pause: watch::Sender::new(Pause::default()),
             reads: AtomicBool::new(false),
+            reads_of: Mutex::default(),
             writes: AtomicBool::new(false),
             asked: AtomicU64::new(0),
             delay: OnceLock::new(),
@@ -113,6 +115,11 @@ impl Faults {
         self.reads.store(fail, Ordering::SeqCst);
     }
 
+    /// Lets only the reads of `what` fail, as [`StoreError::Read`] names it.
+    pub fn fail_reads_of(&self, what: Option<&'static str>) {
+        *self.reads_of.lock() = what;
+    }
+
     /// Whether activations and writes of metadata fail, with [`StoreError::Write`].
     pub fn fail_writes(&self, fail: bool) {
         self.writes.store(fail, Ordering::SeqCst);
@@ -149,7 +156,7 @@ impl Faults {
 
     pub(super) fn check_read(&self, what: &'static str) -> Result<(), StoreError> {
         self.asked.fetch_add(1, Ordering::SeqCst);
-        if self.reads.load(Ordering::SeqCst) {
+        if self.reads.load(Ordering::SeqCst) || *self.reads_of.lock() == Some(what) {
             let source = "a test asked reads to fail".into();
             return Err(StoreError::Read { what, source });
         }

@@ -97,8 +97,7 @@ async fn register(
         Ok(user) => user,
         Err(refusal) => repeat_registration(&app, &parts, peer, (&name, &password), refusal).await?,
     };
-    // Without a server or an address there is nothing to confirm, and the link can be asked for again.
-    drop(app.mail.send_confirmation(user.id, language(&parts.headers, None)).await);
+    app.mail.offer_confirmation(user.id, language(&parts.headers, None)).await?;
     let signed = app.auth.begin(&user, device(&parts.headers, peer)).await?;
     Ok(signed_in(&app, &parts, StatusCode::CREATED, signed))
 }

@@ -74,13 +74,12 @@ async fn update_me(
     app.files.reference(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
     let user = app.auth.update(caller.user, caller.device, change).await?;
     app.hub.changed(vec![MetadataChange::User(user.id)]).await;
-    if is_new_address && app.mail.is_on() && app.auth.require_recent(caller).await.is_ok() {
-        // The link can be asked for again.
-        drop(app.mail.send_confirmation(user.id, language(&parts.headers, None)).await);
-    }
     let me = own_account(&user);
     if let Ok(Value::Object(changed)) = serde_json::to_value(&me) {
         app.hub.push(user.id, &Push::User { changed });
+    }
+    if is_new_address && app.mail.is_on() && app.auth.require_recent(caller).await.is_ok() {
+        app.mail.offer_confirmation(user.id, language(&parts.headers, None)).await?;
     }
     Ok(Json(me))
 }

@@ -39,6 +39,20 @@ async fn a_mail_outlasts_the_daily_quota_of_its_server() {
     assert_eq!(mailbox.take(&world).await.len(), 1);
 }
 
+#[tokio::test]
+async fn a_request_whose_confirmation_cannot_be_stored_is_not_acknowledged() {
+    let (Lab { world, bob, .. }, mailbox) = lab().await;
+    world.store.faults().fail_reads_of(Some("jobs"));
+    let account = json!({"name": "eve", "password": PASSWORD, "email": "eve@lab.example"});
+    assert_eq!(world.request("POST", "/v1/auth/register").json(&account).await.status, 503);
+    let change = json!({"email": "robert@lab.example"});
+    assert_eq!(world.request("PATCH", "/v1/users/@me").by(&bob).json(&change).await.status, 503);
+
+    world.store.faults().fail_reads_of(None);
+    register(&world).await;
+    assert_eq!(mailbox.take(&world).await.len(), 1);
+}
+
 /// A community in which bob has a confirmed address, and nobody's token expires.
 async fn lab() -> (Lab, Arc<Mailbox>) {
     let mut config = NodeConfig::default();

@@ -61,6 +61,18 @@ impl Mailer {
         .await
     }
 
+    /// [`Self::send_confirmation`] as part of another request, which only a failure of the store may fail: there may
+    /// be no mail server or address, and a link that a limit has held back can be asked for again.
+    pub async fn offer_confirmation(&self, user: UserId, language: Language) -> Result<(), Refusal> {
+        match self.send_confirmation(user, language).await {
+            Err(refusal) if refusal.code == ErrorCode::Unavailable => {
+                let message = "the address is saved, but its confirmation could not be sent: ask for it again";
+                Err(Refusal { message: message.to_owned(), ..refusal })
+            }
+            _ => Ok(()),
+        }
+    }
+
     pub(super) async fn write_confirmation(
         &self,
         user: UserId,

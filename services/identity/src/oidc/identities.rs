@@ -262,8 +262,7 @@ impl Oidc {
         let is_first =
             self.credentials().replace(&identity, &Identity { gave_email: true, ..identity.value.clone() }).await?;
         if is_first && is_same && !is_verified {
-            // There may be no mail server, and the link can be asked for again.
-            drop(mail.send_confirmation(user.id, language).await);
+            mail.offer_confirmation(user.id, language).await?;
         }
         Ok(())
     }
