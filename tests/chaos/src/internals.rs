@@ -72,12 +72,14 @@ fn elections(logs: &[String]) -> Result<u64> {
     Ok(leaders.len() as u64)
 }
 
-/// Panics, and reports of a rollback, which no fault here causes.
+/// Panics, and reports of a rollback, which no fault here causes. A thread that gets no memory for its stack panics in
+/// the standard library, as `no-memory` intends.
 pub(crate) fn alarms(site: &Site) -> Vec<String> {
     let of = |node| {
         site.log(node)
             .lines()
             .filter(|line| line.contains("panicked at") || line.contains("gone back in time"))
+            .filter(|line| !line.contains("/stack_overflow.rs:"))
             .map(|line| format!("n{node}: {line}"))
             .collect::<Vec<_>>()
     };

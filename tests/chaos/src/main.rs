@@ -85,8 +85,8 @@ struct Round {
     /// Only these faults, by name or kind, such as `kill,F6`.
     #[arg(long, value_delimiter = ',')]
     only: Vec<String>,
-    /// Sends a second that are offered. A third of them must be acknowledged before the first fault.
-    #[arg(long, default_value_t = 300, value_parser = clap::value_parser!(u32).range(10..))]
+    /// Sends a second that are offered. Before the first fault 100 must be acknowledged; below 150, a third.
+    #[arg(long, default_value_t = 170, value_parser = clap::value_parser!(u32).range(10..))]
     rate: u32,
 }
 

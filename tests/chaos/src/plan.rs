@@ -18,7 +18,7 @@ use crate::{
 /// multiply it.
 const HELD_MS: std::ops::Range<u64> = 500..3_500;
 /// The pause before a fault: the shards of a node that has returned may still be moving.
-const BEFORE_MS: std::ops::Range<u64> = 500..2_500;
+const BEFORE_MS: std::ops::Range<u64> = 100..1_500;
 
 /// Which node a fault hits.
 #[derive(Debug, Clone, Copy)]
@@ -41,9 +41,11 @@ pub(crate) struct Step {
 /// How many faults of a kind a round has, so that a cycle of setups has at least five.
 const fn share(setup: Setup, kind: u8) -> usize {
     match (setup, kind) {
-        (Setup::Single, POWER_LOSS) => 20,
+        (_, 19 | 20) => 5,
+        (Setup::Single, POWER_LOSS) => 30,
+        (Setup::Single, _) => 5,
+        (Setup::Mixed, _) => 1,
         (_, POWER_LOSS) => 8,
-        (_, 19 | 20) => 6,
         (_, 3 | 4 | 8 | 9) => 3,
         _ => 2,
     }

@@ -55,7 +55,7 @@ pub(crate) async fn run(setup: Setup, programs: Programs, plan: &[Step], habits:
     let ((end, over), phase, health) =
         (watch::channel(false), watch::Sender::new(Phase::Faults), members.watched());
     let (mut people, mut running) = (Vec::new(), Vec::new());
-    let slowdown = if habits.rate < 100.0 { 3 } else { 1 };
+    let (slowdown, least) = if habits.rate < 150.0 { (3, habits.rate / 3.0) } else { (1, 100.0) };
     for (name, workload) in workloads::ALL.into_iter().filter(|_| setup != Setup::Aging) {
         let (community, receivers) = (Community::create(&api).await?, site.receivers.clone());
         running.push((
@@ -75,7 +75,7 @@ pub(crate) async fn run(setup: Setup, programs: Programs, plan: &[Step], habits:
         people.push(Person::begin(members, &community, &shared, &health, number, habits, over.clone()).await?);
     }
     let (begun, mut outcome) = (Instant::now(), Outcome::default());
-    outcome.doubts.extend(warm_up(&shared, habits.rate / 3.0).await.err().map(|error| format!("{error:#}")));
+    outcome.doubts.extend(warm_up(&shared, least).await.err().map(|error| format!("{error:#}")));
     if setup != Setup::Single {
         members.established().await?;
     }

@@ -73,6 +73,10 @@ impl Site {
         if setup == Setup::Secret {
             environment.push(setting("cluster.secret", "the secret of the cluster in the lab"));
         }
+        if setup == Setup::Aging {
+            // Clients that stay connected have no reason to refresh their tokens while the weeks pass.
+            environment.push(setting("auth.refresh_ttl", "365 days"));
+        }
         let program = match setup {
             Setup::Mixed => programs.previous.clone().context("name the previous release with --previous")?,
             _ => programs.current.clone(),

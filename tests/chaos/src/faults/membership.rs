@@ -55,7 +55,7 @@ pub(crate) async fn join_and_remove(at: &Injection<'_>, is_killed: bool) -> Resu
     if is_killed {
         at.members.start(spare)?;
     }
-    let ended = at.site.exit_code(spare).await;
+    let ended = at.site.exit_code(spare).await.map_err(|error| format!("{error:#}"));
     at.expect(
         matches!(ended, Ok(REFUSED)),
         format_args!("promise 14: a removed node does not stay out: {ended:?}"),
@@ -81,7 +81,7 @@ pub(crate) async fn other_secret(at: &Injection<'_>) -> Result<String> {
 
 async fn refused_start(at: &Injection<'_>, node: usize) -> Result<String> {
     at.members.start(node)?;
-    let ended = at.site.exit_code(node).await;
+    let ended = at.site.exit_code(node).await.map_err(|error| format!("{error:#}"));
     at.members.kill(node);
     at.expect(
         matches!(ended, Ok(Some(4 | 6))),
