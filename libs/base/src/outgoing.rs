@@ -14,7 +14,7 @@ use std::{
 use flate2::read::{MultiGzDecoder, ZlibDecoder};
 use ipnet::IpNet;
 use reqwest::{
-    Client, RequestBuilder, Url,
+    Client, ClientBuilder, RequestBuilder, Url,
     dns::{Addrs, Name, Resolve, Resolving},
     header,
     redirect::Policy,
@@ -117,19 +117,38 @@ fn decoded(body: Vec<u8>, encoding: &str, bytes_max: usize) -> Option<Vec<u8>> {
     Some(plain)
 }
 
+/// An HTTP client that is built at the first request, because reading the root certificates would slow down every start.
+#[derive(Debug, Default)]
+pub struct LazyClient(OnceLock<Client>);
+
+impl LazyClient {
+    /// The client, which `configure` sets up the first time.
+    ///
+    /// # Errors
+    /// [`OutgoingError::NoRoots`]. The next call tries again, since the node may only have lacked a file descriptor.
+    pub fn get(&self, configure: impl FnOnce(ClientBuilder) -> ClientBuilder) -> Result<&Client, OutgoingError> {
+        if let Some(client) = self.0.get() {
+            return Ok(client);
+        }
+        // Another part of the program may have installed the provider already.
+        drop(rustls::crypto::ring::default_provider().install_default());
+        let client = configure(Client::builder()).build().map_err(|_| OutgoingError::NoRoots)?;
+        Ok(self.0.get_or_init(|| client))
+    }
+}
+
 /// See the module.
 #[derive(Debug)]
 pub struct OutgoingClient {
     guard: Guard,
-    /// Built at the first request, because reading the root certificates would slow down every start.
-    client: OnceLock<Option<Client>>,
+    client: LazyClient,
 }
 
 impl OutgoingClient {
     /// A client that may also connect to the `allowed` networks.
     #[must_use]
     pub fn new(allowed: Networks) -> Self {
-        Self { guard: Guard(Arc::new(allowed)), client: OnceLock::new() }
+        Self { guard: Guard(Arc::new(allowed)), client: LazyClient::default() }
     }
 
     /// Checks all but the addresses of a name. Plain HTTP is accepted only for an address that an operator has allowed.
@@ -213,18 +232,9 @@ impl OutgoingClient {
     }
 
     fn client(&self) -> Result<&Client, OutgoingError> {
-        let client = self.client.get_or_init(|| {
-            // Another part of the program may have installed the provider already.
-            drop(rustls::crypto::ring::default_provider().install_default());
-            Client::builder()
-                .no_proxy()
-                .redirect(Policy::none())
-                .timeout(TIMEOUT)
-                .dns_resolver(self.guard.clone())
-                .build()
-                .ok()
-        });
-        client.as_ref().ok_or(OutgoingError::NoRoots)
+        self.client.get(|client| {
+            client.no_proxy().redirect(Policy::none()).timeout(TIMEOUT).dns_resolver(self.guard.clone())
+        })
     }
 }
 

@@ -207,7 +207,9 @@ impl WebPush {
                     continue;
                 }
                 Err(error @ PushError::Busy(rejection)) => (error, rejection.retry_at.or(Some(self.hub.now()))),
-                Err(error @ PushError::Unreachable(_)) => (error, Some(self.hub.now())),
+                Err(error @ (PushError::Unreachable(_) | PushError::Address(OutgoingError::NoRoots))) => {
+                    (error, Some(self.hub.now()))
+                }
                 Err(error) => (error, None),
             };
             let why = format!("{service}: {error}");

@@ -2,7 +2,8 @@
 
 use std::{fs, path::Path, time::Duration};
 
-use hubbub_tests::{Node, PASSWORD, free_port};
+use hubbub_protocol::ids::MessageKey;
+use hubbub_tests::{Node, PASSWORD, authority::Authority, free_port};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::{
@@ -99,4 +100,33 @@ async fn a_mail_outlasts_its_server_and_its_node_and_the_operator_sees_why_it_wa
     for name in names {
         assert!(manual.contains(&format!("`{name}`")), "docs/jobs.md does not list `{name}`");
     }
+}
+
+/// A node that had no file descriptor left at its first push sent no pushes or webhooks until it was restarted.
+#[tokio::test]
+async fn a_push_waits_until_the_root_certificates_can_be_read() {
+    let (folder, authority) = (TempDir::new().expect("a folder"), Authority::new());
+    let roots = folder.path().join("roots.pem").display().to_string();
+    let allowed = ("HUBBUB__OUTGOING__ALLOWED_NETWORKS", "127.0.0.1".to_owned());
+    let variables = [("SSL_CERT_FILE", roots.clone()), ("SSL_CERT_DIR", format!("{roots}.d")), allowed];
+    let node = Node::launched(&folder.path().join("data"), free_port(), &variables);
+    node.ready().await;
+    let (ada, bob) = (node.person("ada").await, node.person("bob").await);
+    let community = ada.rest.create_community("Owls", true).await.expect("a community").id;
+    bob.rest.join(community).await.expect("it is public");
+
+    let service = TcpListener::bind(("127.0.0.1", free_port())).await.expect("a free port");
+    let endpoint = format!("http://{}/push", service.local_addr().expect("an address"));
+    let point = "BGsX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKWT-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU";
+    let subscription = json!({"endpoint": endpoint, "keys": {"p256dh": point, "auth": "A".repeat(22)}});
+    let http = hubbub_client::trust::http().build().expect("a client");
+    let request = http.put(format!("{}/v1/push/subscription", node.url())).bearer_auth(&bob.signed.access_token);
+    assert!(request.json(&subscription).send().await.expect("a response").status().is_success());
+    let room = ada.rest.rooms(community).await.expect("its rooms")[0].id;
+    let (key, mention) = (MessageKey(uuid::Uuid::now_v7()), format!("<@{}>", bob.signed.user.id));
+    ada.rest.send_message(room, key, &mention).await.expect("a message");
+
+    node.log_with(&["no root certificates"]).await;
+    fs::copy(authority.file("ca.pem"), roots).expect("a copy");
+    tokio::time::timeout(WITHIN, service.accept()).await.expect("the push is sent again").expect("a connection");
 }

@@ -2,14 +2,14 @@
 
 use std::{
     ops::RangeInclusive,
-    sync::{Arc, OnceLock},
+    sync::Arc,
     time::{Duration, UNIX_EPOCH},
 };
 
 use hubbub_base::{
     clock::millis,
     limits::Limit,
-    outgoing::{OutgoingError, read_up_to},
+    outgoing::{LazyClient, read_up_to},
 };
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -18,7 +18,7 @@ use hubbub_protocol::{
 use hubbub_storage::ErrorChain;
 use hubbub_textfile as textfile;
 use parking_lot::RwLock;
-use reqwest::{Client, Method, RequestBuilder, StatusCode, Url, header, redirect::Policy};
+use reqwest::{Method, RequestBuilder, StatusCode, Url, header, redirect::Policy};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
@@ -57,7 +57,7 @@ impl Known {
 #[derive(Debug)]
 pub(super) struct Provider {
     pub(super) settings: Settings,
-    client: OnceLock<Option<Client>>,
+    client: LazyClient,
     known: RwLock<Option<Arc<Known>>>,
     /// The bucket of [`FETCHES`]. Locked during a fetch.
     fetching: Mutex<Timestamp>,
@@ -75,7 +75,7 @@ pub(super) struct Answer {
 
 impl Provider {
     pub(super) fn new(settings: Settings) -> Self {
-        Self { settings, client: OnceLock::new(), known: RwLock::default(), fetching: Mutex::default() }
+        Self { settings, client: LazyClient::default(), known: RwLock::default(), fetching: Mutex::default() }
     }
 
     /// Makes a request to an address that the operator or the provider has named.
@@ -85,12 +85,9 @@ impl Provider {
         url: &str,
         fill: impl FnOnce(RequestBuilder) -> RequestBuilder,
     ) -> Result<Answer, String> {
-        let client = self.client.get_or_init(|| {
-            // Another part of the program may have installed the provider already.
-            drop(rustls::crypto::ring::default_provider().install_default());
-            Client::builder().redirect(Policy::none()).timeout(TIMEOUT).user_agent("Hubbub").build().ok()
-        });
-        let request = client.as_ref().ok_or_else(|| OutgoingError::NoRoots.to_string())?.request(method, url);
+        let client =
+            self.client.get(|client| client.redirect(Policy::none()).timeout(TIMEOUT).user_agent("Hubbub"));
+        let request = client.map_err(|error| error.to_string())?.request(method, url);
         let failed = |error: reqwest::Error| match error.is_timeout() {
             true => format!("{url} does not answer within {} s", TIMEOUT.as_secs()),
             false => format!("{url} cannot be reached ({})", ErrorChain(&error.without_url())),

@@ -16,6 +16,9 @@ use crate::{
 const PUBLIC_KEY: &str = "BGsX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKWT-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU";
 const SECRET: &str = "AAAAAAAAAAAAAAAAAAAAAA";
 
+/// The pause before a webhook's third attempt, which it needs if two faults hit it.
+const THIRD_ATTEMPT_S: u64 = 300;
+
 /// A text that must arrive, and the fault during which it was caused.
 type Due = (String, String);
 
@@ -75,7 +78,7 @@ async fn notify(Context { community, receivers, .. }: &Context, member: &Api, en
 }
 
 async fn arrive(context: &Context, due: &[Due]) -> Result<usize> {
-    within(CONVERGES_S, || async {
+    within(CONVERGES_S + THIRD_ATTEMPT_S, || async {
         let missing: Vec<_> = due.iter().filter(|(text, _)| !context.receivers.has(text)).collect();
         ensure!(
             missing.is_empty(),
