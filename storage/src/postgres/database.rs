@@ -30,11 +30,6 @@ pub(super) const TRIES_MAX: u32 = 4;
 /// Maximum attempts for a read whose connection fails. After a server restart, every idle connection does.
 const READS_MAX: u32 = 12;
 
-/// A plan that is kept must walk its indexes, even if it was made while the tables were small.
-const PLAN_ONCE: &str =
-    "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET enable_bitmapscan = off";
-const PLAN_AS_USUAL: &str = "RESET plan_cache_mode; RESET enable_seqscan; RESET enable_bitmapscan";
-
 type Bound = Query<'static, Postgres, PgArguments>;
 
 fn bound(statement: &Statement) -> Bound {
@@ -75,16 +70,6 @@ pub(super) async fn run(
 }
 
 async fn one(connection: &mut PgConnection, statement: &Statement) -> Result<WriteResult<PgRow>, sqlx::Error> {
-    if statement.planning != Planning::Once {
-        return fetch(connection, statement).await;
-    }
-    connection.execute(PLAN_ONCE).await?;
-    let fetched = fetch(connection, statement).await;
-    let reset = connection.execute(PLAN_AS_USUAL).await;
-    fetched.and_then(|fetched| reset.map(|_| fetched))
-}
-
-async fn fetch(connection: &mut PgConnection, statement: &Statement) -> Result<WriteResult<PgRow>, sqlx::Error> {
     use futures_util::TryStreamExt as _;
     let mut written = WriteResult { rows: Vec::new(), affected: 0 };
     let mut steps = connection.fetch_many(bound(statement));
@@ -149,6 +134,10 @@ impl TransactionWork<WriteResult<PgRow>> for Statements {
 
 /// A single statement needs no transaction of its own.
 impl Work<WriteResult<PgRow>> for Statements {
+    fn plans_once(&self) -> bool {
+        self.0.iter().any(|statement| statement.planning == Planning::Once)
+    }
+
     async fn run(self, connection: &mut PgConnection) -> Result<WriteResult<PgRow>, WorkError> {
         for _ in 1..TRIES_MAX {
             match run(connection, &self.0).await {

@@ -46,6 +46,11 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Work on a connection.
 pub(super) trait Work<T>: Send + 'static {
+    /// Whether its statements are [planned once](crate::sql::statement::Statement::planned_once).
+    fn plans_once(&self) -> bool {
+        false
+    }
+
     /// Runs the work.
     fn run(self, connection: &mut PgConnection) -> impl Future<Output = Result<T, WorkError>> + Send;
 }
@@ -219,16 +224,19 @@ impl Permit {
 
 impl Inner {
     async fn run<T>(self: &Arc<Self>, work: impl Work<T>, requested: Instant) -> Result<T, WorkError> {
-        let session = self.session(requested).await?;
+        let plans_once = work.plans_once();
+        let session = self.session(requested, plans_once).await?;
         let mut lease = Lease { pool: self.clone(), session: Some(session) };
-        let Some(Session { connection, name, .. }) = lease.session.as_mut() else {
-            unreachable!("it was just lent")
+        let Some(session) = lease.session.as_mut() else { unreachable!("it was just lent") };
+        let (asked, name) = (Instant::now(), session.name.clone());
+        let working = async {
+            session.set_planning(plans_once).await?;
+            work.run(&mut session.connection).await
         };
-        let asked = Instant::now();
         let done = tokio::select! {
             biased;
-            done = work.run(connection) => done,
-            lost = self.watch.wait_until_lost(&self.options, name) => {
+            done = working => done,
+            lost = self.watch.wait_until_lost(&self.options, &name) => {
                 if lost.is_network() {
                     self.outage.record(asked);
                 }
@@ -241,10 +249,19 @@ impl Inner {
         done
     }
 
-    async fn session(&self, requested: Instant) -> Result<Session, WorkError> {
+    /// The idle session that was used last; if possible, one whose way of planning need not be changed.
+    fn take_idle(&self, plans_once: bool) -> Option<Session> {
+        let mut idle = self.idle.lock();
+        match idle.iter().rposition(|session| session.plans_once == plans_once) {
+            Some(at) => Some(idle.remove(at)),
+            None => idle.pop(),
+        }
+    }
+
+    async fn session(&self, requested: Instant, plans_once: bool) -> Result<Session, WorkError> {
         self.witness.as_deref().map_or(Ok(()), Witness::ensure_intact)?;
         loop {
-            let Some(mut session) = self.idle.lock().pop() else { break };
+            let Some(mut session) = self.take_idle(plans_once) else { break };
             let asked = Instant::now();
             if !self.outage.affects(&session) {
                 if session.last_answer.elapsed() < self.trusted_idle {

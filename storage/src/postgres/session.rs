@@ -27,6 +27,8 @@ pub(super) struct Session {
     pub(super) name: String,
     /// When it last answered.
     pub(super) last_answer: Instant,
+    /// Whether it is set to keep one plan for each statement.
+    pub(super) plans_once: bool,
 }
 
 /// Sets up a session. Another isolation level would break activations, see the page of the store; a
@@ -40,6 +42,11 @@ const SET_UP: &str = "SELECT set_config('application_name', $1, false), \
      set_config('idle_in_transaction_session_timeout', $4, false), set_config('tcp_keepalives_idle', $5, false), \
      set_config('tcp_keepalives_interval', $6, false), set_config('tcp_keepalives_count', $7, false), \
      pg_try_advisory_lock_shared($8, hashtext(current_schema())), set_config('jit', 'off', false)";
+
+/// A plan that is kept must walk its indexes, even if it was made while the tables were small. `NULL` resets a setting.
+const PLAN_ONCE: &str = "SELECT set_config(name, CASE WHEN $1 THEN value END, false) FROM (VALUES \
+     ('plan_cache_mode', 'force_generic_plan'), ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off')) \
+     AS setting(name, value)";
 
 /// Terminates sessions of lost connections that only wait for a lock or for us, and lists the others. A session that is
 /// terminated while it commits stops waiting for the synchronous standby, and its writes become visible before the
@@ -66,7 +73,15 @@ impl Session {
             Ok::<_, sqlx::Error>(connection)
         };
         let connection = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await.map_err(|_| no_answer())??;
-        Ok(Self { connection, name, last_answer: Instant::now() })
+        Ok(Self { connection, name, last_answer: Instant::now(), plans_once: false })
+    }
+
+    pub(super) async fn set_planning(&mut self, once: bool) -> Result<(), sqlx::Error> {
+        if self.plans_once != once {
+            sqlx::query(PLAN_ONCE).bind(once).execute(&mut self.connection).await?;
+            self.plans_once = once;
+        }
+        Ok(())
     }
 
     /// Terminates the sessions of these names where that is safe; returns those still running.

@@ -56,14 +56,17 @@ async fn up_to<D: Database>(
     database: &D,
     ends: &[(RoomId, Seq)],
 ) -> Result<HashMap<RoomId, (NewestMessage, bool)>, StoreError> {
+    // Not a join, for which a plan from the time of a small log would read all of it.
+    let its_row = "FROM message n WHERE n.room_id = newest.room_id AND n.seq = newest.seq";
     let sql = format!(
         "WITH newest AS MATERIALIZED (SELECT wanted.value AS room_id, (SELECT m.seq FROM message m \
          WHERE m.room_id = wanted.value AND m.seq <= wanted.other AND m.kind = 1 AND {} \
          ORDER BY m.seq DESC LIMIT 1) AS seq FROM {}) \
-         SELECT n.room_id, n.seq, n.sender, CASE WHEN {} THEN -1 ELSE (SELECT o.seq FROM message o \
+         SELECT room_id, seq, (SELECT n.sender {its_row}), \
+         (SELECT CASE WHEN {} THEN -1 ELSE (SELECT o.seq FROM message o \
          WHERE o.room_id = newest.room_id AND o.kind = 1 AND o.seq < newest.seq AND o.seq > newest.seq - {} \
-         AND o.sender <> n.sender AND NOT ({}) AND {} ORDER BY o.seq DESC LIMIT 1) END \
-         FROM newest JOIN message n ON n.room_id = newest.room_id AND n.seq = newest.seq",
+         AND o.sender <> n.sender AND NOT ({}) AND {} ORDER BY o.seq DESC LIMIT 1) END {its_row}) \
+         FROM newest WHERE seq IS NOT NULL",
         is_shown::<D>("m", "wanted.value"),
         D::pairs(1),
         is_imported::<D>("n"),
