@@ -61,6 +61,8 @@ struct State {
     /// How often somebody was thrown out.
     removals: u64,
     unsettled: BTreeSet<usize>,
+    /// The end of the latest time in which reads fail.
+    reads_fail_until: Option<Instant>,
 }
 
 /// One run.
@@ -95,7 +97,16 @@ impl Trial {
         nodes.lag(dice.fork());
         let unsettled = (0..people.len()).collect();
         let (phase, isolated) = (Phase::Broken, BTreeSet::new());
-        let state = State { phase, quiet: false, changes: 0, isolated, barred: false, removals: 0, unsettled };
+        let state = State {
+            phase,
+            quiet: false,
+            changes: 0,
+            isolated,
+            barred: false,
+            removals: 0,
+            unsettled,
+            reads_fail_until: None,
+        };
         let (oracle, state) = (Mutex::new(Oracle::new()), Mutex::new(state));
         let trial = Self { nodes, count, people, community, rooms, oracle, begun: Instant::now(), state };
         trial.note(|| format!("{count} nodes, {} people, {} rooms", trial.people.len(), trial.rooms.len()));

@@ -75,7 +75,9 @@ async fn one_fault(trial: &Trial, mut dice: Dice) {
         6 => {
             trial.note(|| "reads fail".into());
             nodes.store.faults().fail_reads(true);
-            sleep(dice.ms(20, 2_500)).await;
+            let time = dice.ms(20, 2_500);
+            trial.state.lock().reads_fail_until = Some(Instant::now() + time);
+            sleep(time).await;
             nodes.store.faults().fail_reads(false);
             trial.note(|| "reads succeed".into());
         }

@@ -172,10 +172,6 @@ impl Person {
         let handle = resumed.await.ok()?;
         let answer = tap.answer(id, ANSWER).await?;
         let rooms = answer["ok"]["rooms"].as_object()?;
-        if let Some((room, _)) = rooms.iter().find(|(_, resumed)| resumed["gap"] == true) {
-            let told = format!("person {} had {seen:?} of {room} and was told of a gap: {answer}", self.who);
-            self.trial.oracle.lock().broken(told);
-        }
         // A room whose relay did not answer in time is left out; then the client tries again.
         (rooms.len() == self.trial.rooms.len()).then_some(handle)
     }

@@ -17,7 +17,7 @@ use hubbub_protocol::{
 };
 use parking_lot::Mutex;
 use serde_json::Value;
-use tokio::sync::Notify;
+use tokio::{sync::Notify, time::Instant};
 
 use super::Trial;
 
@@ -28,6 +28,7 @@ pub(super) struct Tap {
     trial: Arc<Trial>,
     who: usize,
     cursors: Cursors,
+    opened: Instant,
     /// Whether the client still reads from it.
     read: AtomicBool,
     closed: AtomicBool,
@@ -38,12 +39,33 @@ pub(super) struct Tap {
 impl Tap {
     pub(super) fn new(trial: Arc<Trial>, who: usize, cursors: Cursors) -> Arc<Self> {
         let (read, closed) = (AtomicBool::new(true), AtomicBool::new(false));
-        Arc::new(Self { trial, who, cursors, read, closed, answers: Mutex::default(), news: Notify::new() })
+        Arc::new(Self {
+            trial,
+            who,
+            cursors,
+            opened: Instant::now(),
+            read,
+            closed,
+            answers: Mutex::default(),
+            news: Notify::new(),
+        })
     }
 
     fn trace(&self, kind: &str, frame: &Frame) {
         let payload = str::from_utf8(frame.payload()).expect("frames are JSON");
         self.trial.note(|| format!("person {} gets {kind} {payload}", self.who));
+    }
+
+    /// Nobody here is far enough behind for a gap, so only a failed read justifies one. The client then connects again.
+    fn check_for_gap(&self, response: &Value) {
+        let resumed = response["ok"]["rooms"].as_object().into_iter().flat_map(|rooms| rooms.values());
+        if resumed.chain([&response["ok"]]).any(|room| room["gap"] == true) {
+            if self.trial.state.lock().reads_fail_until < Some(self.opened) {
+                self.trial.oracle.lock().broken(format!("person {} was told of a gap: {response}", self.who));
+            }
+            self.leave();
+            self.closed.store(true, Ordering::SeqCst);
+        }
     }
 
     /// The client reads no more from it.
@@ -84,6 +106,7 @@ impl Connection for Tap {
         self.trace("response", &frame);
         let value: Value = serde_json::from_slice(frame.payload()).expect("frames are JSON");
         let id = value["re"].as_u64().and_then(|id| u32::try_from(id).ok()).expect("an answer names its request");
+        self.check_for_gap(&value);
         self.answers.lock().insert(id, value);
         self.news.notify_waiters();
     }
