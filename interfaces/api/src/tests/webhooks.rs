@@ -166,7 +166,8 @@ async fn events_are_signed_filtered_repeated_and_sent_again() {
 async fn a_webhook_begins_with_the_next_event_whatever_the_clock_says() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     lab.world.clock.advance(Duration::from_secs(120));
-    let made = lab.done(&lab.ada, "POST ~/webhooks", json!({"name": "All", "url": url})).await;
+    let filter = json!({"events": ["message.created"]});
+    let made = lab.done(&lab.ada, "POST ~/webhooks", json!({"name": "Ops", "url": url, "filter": filter})).await;
     lab.world.clock.set_back(Duration::from_secs(60));
     lab.say_in(&lab.bob, &lab.general, "Afterwards").await;
     deliver_after(&lab, 0).await;
