@@ -87,7 +87,9 @@ fn begin(audience: &Audience, act: Act, at: Instant, dice: &mut Dice) {
             let Some(member) = viewers.iter().find(|member| !member.state.borrow().has_role) else { return };
             member.state.borrow_mut().has_role = true;
             let (all, user) = (Rc::clone(shared), member.account.borrow().id.clone());
-            shared.spawn(async move { all.community.give_role(&all.nodes[0], &user).await });
+            // The first node, unless it was killed and its members have moved.
+            let node = members[0].state.borrow().node;
+            shared.spawn(async move { all.community.give_role(&all.nodes[node], &user).await });
         }
     }
 }
