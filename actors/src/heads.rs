@@ -110,6 +110,11 @@ impl Heads {
         self.exchange.table.read().activity(room)
     }
 
+    /// The same for its head alone, which is also known when its newest message is not.
+    pub(crate) fn known_head(&self, room: RoomId) -> Option<Seq> {
+        self.exchange.table.read().head(room)
+    }
+
     /// The heads of rooms, in the order asked.
     pub(crate) async fn heads(&self, rooms: &[RoomId]) -> Result<Vec<Seq>, Refusal> {
         self.heads_except(rooms, &self.silent_owners(rooms).await).await
@@ -122,7 +127,7 @@ impl Heads {
 
     /// `seq`, or the room's head if that is lower.
     pub(crate) async fn at_most_head(&self, room: RoomId, seq: Seq) -> Result<Seq, Refusal> {
-        if self.exchange.table.read().head(room).is_some_and(|head| seq <= head) {
+        if self.known_head(room).is_some_and(|head| seq <= head) {
             return Ok(seq);
         }
         Ok(self.heads(&[room]).await?.first().map_or(Seq(0), |head| seq.min(*head)))

@@ -115,6 +115,7 @@ impl Hub {
         let more = [
             tokio::spawn(parts.invalidator.clone().run()),
             tokio::spawn(parts.metadata_cache.heads.clone().run()),
+            tokio::spawn(parts.relays.clone().watch_lag()),
             tokio::spawn(parts.syncer.clone().run()),
             tokio::spawn(put_hints(parts.clone())),
             tokio::spawn(parts.member_lists.clone().run()),

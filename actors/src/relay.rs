@@ -14,12 +14,14 @@
 //!   ones.
 //! * After [`RelayMessage::Revoke`] is answered, nothing more reaches that user from here: a follower
 //!   is judged when it arrives, and whoever takes a permission away changes the metadata before it revokes.
+//! * A follower who is not admitted is told why; one whose permissions are not cached waits until they are read.
 //! * The event that tells of a member's removal is the last of the room that reaches the member.
 
 mod delivery;
 mod ephemeral;
 mod fan_out;
 mod following;
+mod lag;
 mod message;
 mod news;
 mod people;
@@ -40,12 +42,13 @@ use ractor::{Actor, ActorProcessingErr, ActorRef, ActorRuntime};
 
 use self::news::{News, UnreadFollower};
 use crate::{
+    answer::{Answer, busy},
     env::{Counters, Env},
     hot::{CostCounter, HotRooms},
     markers::Markers,
     metadata_cache::MetadataCache,
     peers::{Invalidator, room_links::RoomLinks},
-    permit::{Full, Permit},
+    permit::Permit,
     room::Rooms,
     slots::Slots,
     supervision::{Orphans, Supervisors},
@@ -53,7 +56,7 @@ use crate::{
 
 pub use self::{
     delivery::Delivery,
-    message::{Follower, RelayMessage, RelayStatus, Reply, Subscription},
+    message::{Follower, RelayMessage, RelayStatus, Subscription},
 };
 
 /// Events kept for those who subscribe or heal: a few minutes of a busy room, about 100 KB.
@@ -116,21 +119,27 @@ impl Relays {
         Self { deps: Arc::new(deps) }
     }
 
-    /// Lets a session follow a room; `reply` is called ahead of the first event.
+    /// Lets a session follow a room; `answer` is given ahead of the first event.
     pub(crate) fn follow(
         &self,
         room: RoomId,
         follower: Box<Follower>,
         after: Option<Seq>,
-        reply: Reply,
-    ) -> Result<(), Full> {
+        answer: Answer<Subscription>,
+    ) {
         let deps = &self.deps;
         let start = || {
             let supervisor = deps.supervisors.of_shard(deps.env.shard_of(room));
             let started = ActorRuntime::spawn_linked_instant(None, RelayActor, (deps.clone(), room), supervisor);
             started.expect("an actor without a name can always be spawned").0
         };
-        deps.slots.to_relay(room, start, |permit| RelayMessage::Follow(permit, follower, after, reply))
+        let mut answer = Some(answer);
+        let follow = |permit| RelayMessage::Follow(permit, follower, after, answer.take().expect("taken once"));
+        if deps.slots.to_relay(room, start, follow).is_err()
+            && let Some(answer) = answer
+        {
+            answer.give(Err(busy()));
+        }
     }
 
     /// Lets it follow no more.
@@ -154,7 +163,7 @@ struct PendingFollower {
     _permit: Permit,
     follower: Box<Follower>,
     after: Option<Seq>,
-    reply: Reply,
+    answer: Answer<Subscription>,
 }
 
 /// The state of a relay.
@@ -190,6 +199,8 @@ pub struct RelayState {
     news: News,
     unread_timer: bool,
     unread_sent_at: Timestamp,
+    /// Followers whose permissions are being read.
+    checking: HashMap<SessionId, PendingFollower>,
     /// Followers before the owner has answered.
     waiting: Vec<PendingFollower>,
     /// Followers who know of more than the relay has delivered.
@@ -240,6 +251,7 @@ impl Actor for RelayActor {
             news: News::default(),
             unread_timer: false,
             unread_sent_at: Timestamp(0),
+            checking: HashMap::new(),
             waiting: Vec::new(),
             early: HashMap::new(),
             replaying: HashMap::new(),
@@ -258,9 +270,10 @@ impl Actor for RelayActor {
         state: &mut RelayState,
     ) -> Result<(), ActorProcessingErr> {
         match message {
-            RelayMessage::Follow(permit, follower, after, reply) => {
-                state.follow(PendingFollower { _permit: permit, follower, after, reply });
+            RelayMessage::Follow(permit, follower, after, answer) => {
+                state.follow(PendingFollower { _permit: permit, follower, after, answer });
             }
+            RelayMessage::AccessRead { session, read } => state.access_read(session, *read),
             RelayMessage::Unfollow { session } => state.unfollow(session),
             RelayMessage::Subscribed { head } => state.subscribed(head).await,
             RelayMessage::Deliver(deliveries) => state.deliver(deliveries).await,
@@ -281,6 +294,7 @@ impl Actor for RelayActor {
             RelayMessage::NewestRead(read) => state.newest_read(read),
             RelayMessage::ReportCost => state.cost.timer_fired(),
             RelayMessage::EmptyCheck => state.empty_check(&me),
+            RelayMessage::CheckLag { head } => state.check_lag(head),
             RelayMessage::CheckFollowers { then } => state.check_followers(then),
             RelayMessage::Observe(reply) => drop(reply.send(state.status())),
         }

@@ -14,7 +14,7 @@ use std::{
 };
 
 use hubbub_protocol::{
-    error::{CloseCode, ErrorCode},
+    error::{CloseCode, Refusal},
     ids::{RoomId, Seq},
     time::Timestamp,
 };
@@ -22,10 +22,10 @@ use hubbub_storage::{Aftermath, BatchLoadError, StoreError};
 use ractor::{Actor, ActorProcessingErr, ActorRef, RpcReplyPort, SupervisionEvent};
 
 use crate::{
-    connection::Connection,
+    answer::Answer,
     env::{Counters, Env},
     metadata_cache::MetadataCache,
-    relay::{Follower, Relays},
+    relay::{Follower, Relays, Subscription},
     room::{
         Rooms,
         message::{AppendFailed, NotOwner},
@@ -194,35 +194,18 @@ impl ShardState {
 
 /// Hands one follower on, whose permissions are read anew: it may have lost them while it had no relay.
 async fn follow_again(deps: &Dependencies, room: RoomId, head: Seq, mut follower: Box<Follower>) {
-    let unserved = Unserved(Some(follower.connection.clone()));
-    match deps.metadata_cache.access(follower.user, room).await {
-        Ok(access) => follower.access = access,
-        Err(refusal) if refusal.code == ErrorCode::Unavailable => return,
-        Err(_) => {
-            unserved.no_more();
-            return;
-        }
-    }
-    // An answer was given when the follower began; now there is only the rest to send.
-    let followed = deps.relays.follow(room, follower, Some(head), Box::new(move |_| unserved.no_more()));
-    if followed.is_err() {
-        tracing::error!(room.id = %room, "could not take over a follower of a dead relay");
-    }
-}
-
-/// A follower that no relay has; its client is asked to resume rather than left in silence.
-struct Unserved(Option<Arc<dyn Connection>>);
-
-impl Unserved {
-    fn no_more(mut self) {
-        self.0 = None;
-    }
-}
-
-impl Drop for Unserved {
-    fn drop(&mut self) {
-        if let Some(connection) = self.0.take() {
+    let connection = follower.connection.clone();
+    // The client was answered when it subscribed. After a failure it must resume, or it would wait for events in vain.
+    let answer = Answer::to(move |followed: Result<Subscription, Refusal>| {
+        if followed.is_err_and(|refusal| refusal.retryable) {
             connection.close(CloseCode::GoingAway);
         }
+    });
+    match deps.metadata_cache.access(follower.user, room).await {
+        Ok(access) => {
+            follower.access = access;
+            deps.relays.follow(room, follower, Some(head), answer);
+        }
+        Err(refusal) => answer.give(Err(refusal)),
     }
 }

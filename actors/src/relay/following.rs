@@ -6,6 +6,7 @@ use std::{
 };
 
 use hubbub_protocol::{
+    error::Refusal,
     ids::{Seq, SessionId, UserId},
     limits::REPLAY_EVENTS_MAX,
     op::Mode,
@@ -21,6 +22,7 @@ use super::{
     delivery::{drop_outdated_titles, redact_deleted},
     wants,
 };
+use crate::metadata_cache::Access;
 
 impl RelayState {
     pub(super) fn follow(&mut self, pending: PendingFollower) {
@@ -29,7 +31,7 @@ impl RelayState {
         let Some(permissions) =
             self.deps.metadata_cache.current_permissions(&pending.follower.access, pending.follower.user)
         else {
-            self.end_if_unused();
+            self.read_access(pending);
             return;
         };
         let Some(head) = self.head else {
@@ -48,6 +50,31 @@ impl RelayState {
             self.admit(pending, head, Some(Vec::new()));
         } else {
             self.read_past(pending, after);
+        }
+    }
+
+    /// Reads a follower's permissions, which are either lost or no longer cached.
+    fn read_access(&mut self, pending: PendingFollower) {
+        let (deps, room, me) = (self.deps.clone(), self.room, self.me.clone());
+        let (session, user) = (pending.follower.session, pending.follower.user);
+        self.checking.insert(session, pending);
+        tokio::spawn(async move {
+            let read = Box::new(deps.metadata_cache.access(user, room).await);
+            let _ = me.cast(RelayMessage::AccessRead { session, read });
+        });
+    }
+
+    pub(super) fn access_read(&mut self, session: SessionId, read: Result<Access, Refusal>) {
+        let Some(mut pending) = self.checking.remove(&session) else { return };
+        match read {
+            Ok(access) => {
+                pending.follower.access = access;
+                self.follow(pending);
+            }
+            Err(refusal) => {
+                pending.answer.give(Err(refusal));
+                self.end_if_unused();
+            }
         }
     }
 
@@ -76,7 +103,7 @@ impl RelayState {
             }
             Err(error) => {
                 tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not read how far a room has got");
-                // Unanswered, its client asks again.
+                // It is answered `unavailable`, and its client asks again.
                 self.early.remove(&session);
                 self.end_if_unused();
             }
@@ -156,7 +183,7 @@ impl RelayState {
     /// Answers, sends what was missed, and admits the follower. `past` holds the events after `after` that are older than
     /// the ring; `None` means that what was missed is left out.
     pub(super) fn admit(&mut self, pending: PendingFollower, head: Seq, past: Option<Vec<Delivery>>) {
-        let PendingFollower { follower, after, reply, .. } = pending;
+        let PendingFollower { follower, after, answer, .. } = pending;
         let replay = match (after, past) {
             (Some(after), Some(past)) if follower.mode == Mode::Live => self.replay_of(after, head, past),
             (Some(after), _) if follower.mode == Mode::Live && after != head => None,
@@ -165,7 +192,7 @@ impl RelayState {
         self.update_invisible();
         let online = self.online() + u64::from(!self.is_counted(follower.user));
         let events = replay.as_ref().map_or(0, |events| events.len() as u64);
-        reply(Subscription { head, online, replay: events, gap: replay.is_none() });
+        answer.give(Ok(Subscription { head, online, replay: events, gap: replay.is_none() }));
         for delivery in replay.into_iter().flatten() {
             if wants(&follower, &delivery) {
                 follower.connection.replay(self.room, delivery.seq, &delivery.frame);
@@ -215,6 +242,7 @@ impl RelayState {
         self.waiting.retain(|pending| pending.follower.session != session);
         self.replaying.remove(&session);
         self.early.remove(&session);
+        self.checking.remove(&session);
     }
 
     pub(super) fn end_if_unused(&mut self) {
@@ -230,6 +258,7 @@ impl RelayState {
             && self.waiting.is_empty()
             && self.replaying.is_empty()
             && self.early.is_empty()
+            && self.checking.is_empty()
     }
 
     pub(super) fn empty_check(&mut self, me: &ActorRef<RelayMessage>) {
@@ -274,6 +303,7 @@ impl RelayState {
 
     pub(super) fn list_followers(&self, only: Option<UserId>) -> Option<(Arc<Room>, BTreeSet<UserId>)> {
         let pending = self.waiting.iter().chain(self.replaying.values()).chain(self.early.values());
+        let pending = pending.chain(self.checking.values());
         let all = self.live.iter().chain(self.unread.values().map(|unread| &*unread.follower));
         let all = all.chain(pending.map(|pending| &*pending.follower));
         let mut wanted = all.filter(|follower| only.is_none_or(|user| user == follower.user)).peekable();
@@ -295,6 +325,7 @@ impl RelayState {
         self.waiting.retain(|pending| !gone(&pending.follower));
         self.replaying.retain(|_, pending| !gone(&pending.follower));
         self.early.retain(|_, pending| !gone(&pending.follower));
+        self.checking.retain(|_, pending| !gone(&pending.follower));
         self.typing.remove(&user);
         self.end_if_unused();
     }

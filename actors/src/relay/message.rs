@@ -4,6 +4,7 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use bytes::Bytes;
 use hubbub_protocol::{
+    error::Refusal,
     ids::{Seq, SessionId, UserId},
     op::{Intents, Mode},
     permissions::Permissions,
@@ -16,6 +17,7 @@ use tokio::sync::oneshot;
 
 use super::Delivery;
 use crate::{
+    answer::Answer,
     connection::{Connection, Visibility},
     metadata_cache::Access,
     permit::Permit,
@@ -40,9 +42,6 @@ pub struct Follower {
     pub visibility: Visibility,
 }
 
-/// What a subscriber is told, as far as its session knows it.
-pub type Reply = Box<dyn FnOnce(Subscription) + Send>;
-
 /// What the relay knows of a subscription that has just begun.
 #[derive(Debug, Clone, Copy)]
 pub struct Subscription {
@@ -66,8 +65,10 @@ impl Subscription {
 
 /// The mailbox of a relay.
 pub enum RelayMessage {
-    /// Somebody wants to follow; `reply` is called ahead of the first event.
-    Follow(Permit, Box<Follower>, Option<Seq>, Reply),
+    /// Somebody wants to follow; the answer is given ahead of the first event.
+    Follow(Permit, Box<Follower>, Option<Seq>, Answer<Subscription>),
+    /// The permissions of one who wants to follow were read.
+    AccessRead { session: SessionId, read: Box<Result<Access, Refusal>> },
     /// Somebody stops following.
     Unfollow { session: SessionId },
     /// The room's owner has `head` on disk, and sends all that comes after.
@@ -108,6 +109,8 @@ pub enum RelayMessage {
     ReportCost,
     /// Whether to end.
     EmptyCheck,
+    /// The room had reached `head` a while ago, so the relay should have too.
+    CheckLag { head: Seq },
     /// Judge every follower anew, by metadata read now, and `then` go on to this seq.
     CheckFollowers { then: Option<Seq> },
     /// Tells how the relay stands.

@@ -35,11 +35,11 @@ async fn a_follower_judged_before_a_kick_who_arrives_after_it_is_not_let_in() {
             visibility: Default::default(),
         };
         let told = told.clone();
-        let reply = Box::new(move |_| *told.lock() += 1);
-        world.hub.relays().follow(general, Box::new(follower), None, reply).expect("there is room");
+        let answer = Answer::to(move |followed: Result<_, _>| *told.lock() += u32::from(followed.is_ok()));
+        world.hub.relays().follow(general, Box::new(follower), None, answer);
     }
     world.say(ada, general, "after").await;
     connection.until("told", |frame| frame["data"]["text"] == "after").await;
     let after = connection.frames().iter().filter(|frame| frame["data"]["text"] == "after").count();
-    assert_eq!((*told.lock(), after), (1, 1), "ada alone was answered and is sent events");
+    assert_eq!((*told.lock(), after), (1, 1), "ada alone was admitted and is sent events");
 }

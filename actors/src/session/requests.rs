@@ -21,7 +21,7 @@ use super::{
     state::SessionState,
 };
 use crate::{
-    answer::{Answer, OrUnavailable, busy},
+    answer::{Answer, OrUnavailable},
     connection::Connection,
     heads::table::Activity,
     markers::read_up_to,
@@ -194,17 +194,17 @@ impl SessionState {
         let may_count =
             self.deps.metadata_cache.may_count_people(self.caller.user, &access.room).await.unwrap_or(false);
         let answer: Answer<Subscribed> = answer_to(connection.clone(), id);
-        let reply = move |begun: Subscription| {
+        let subscribed = move |begun: Subscription| {
             // Alone, as far as they may know.
             let online = if may_count { begun.online } else { 1 };
             let read = if without_news >= begun.head { begun.head.max(marker.0) } else { marker.0 };
-            answer.give(Ok(Subscription { online, ..begun }.answer((read, marker.1), permissions, members)));
+            Subscription { online, ..begun }.answer((read, marker.1), permissions, members)
         };
         let follower = self.follower(connection.clone(), access, mode);
         self.change_rooms(|rooms| {
             rooms.insert(room, mode);
         });
-        self.deps.relays.follow(room, follower, after, Box::new(reply)).map_err(|_| busy())?;
+        self.deps.relays.follow(room, follower, after, Answer::to(move |begun| answer.give(begun.map(subscribed))));
         self.deps.syncer.set_live(self.caller.user, self.session, room, mode == Mode::Live);
         Ok(())
     }

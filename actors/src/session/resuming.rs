@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use hubbub_protocol::{
+    error::{CloseCode, Refusal},
     frame::Frame,
     ids::{RoomId, Seq},
     limits::{REPLAY_EVENTS_MAX, SUBSCRIPTIONS_MAX},
@@ -13,12 +14,17 @@ use hubbub_storage::NewestMessage;
 use tokio::sync::oneshot;
 
 use super::{buffering::BufferingConnection, opening::Resume, state::SessionState, threads};
-use crate::{connection::Connection, markers, relay::Subscription};
+use crate::{
+    answer::{Answer, unavailable},
+    connection::Connection,
+    markers,
+    relay::Subscription,
+};
 
 /// Events that one resume may replay over all its rooms; further rooms have a gap.
 /// Ten thousand of about 400 bytes are 4 MB.
 const RESUME_EVENTS_MAX: u64 = 10_000;
-/// How long a resume waits for a room's relay.
+/// How long a resume waits for a room's relay. A slower room is left out of the response, and is followed once it can be.
 const RELAY_WAIT: Duration = Duration::from_secs(5);
 
 /// A room that is followed again, until its relay has answered.
@@ -26,22 +32,12 @@ struct Following {
     room: RoomId,
     /// Whether more was missed than is replayed.
     gap: bool,
-    subscription: oneshot::Receiver<Subscription>,
-}
-
-impl Following {
-    /// What the answer says of the room; `None` when its relay does not answer in time.
-    async fn answer(self) -> Option<(RoomId, ResumedRoom)> {
-        let subscription = tokio::time::timeout(RELAY_WAIT, self.subscription).await.ok()?.ok()?;
-        let gap = self.gap || subscription.gap;
-        let replay = (!gap).then_some(subscription.replay);
-        Some((self.room, ResumedRoom { head: subscription.head, replay, gap }))
-    }
+    subscription: oneshot::Receiver<Result<Subscription, Refusal>>,
 }
 
 impl SessionState {
     /// Follows again what the session followed, and what the cursors name; answers, then lets the
-    /// missed events go.
+    /// missed events go. After a failure that may pass it closes the connection instead, so that the client tries again.
     pub(super) async fn resume(
         &mut self,
         connection: Arc<dyn Connection>,
@@ -58,10 +54,10 @@ impl SessionState {
         }
         // A client that is told of no threads now is told at its next sign-in.
         let threads = threads::with_mentions(&self.deps, self.caller.user).await.unwrap_or_default();
-        let mut resumed = Resumed { session: token, rooms: BTreeMap::new(), markers: BTreeMap::new(), threads };
-        for following in self.follow_again(&buffering, &cursors).await {
-            resumed.rooms.extend(following.answer().await);
-        }
+        let Ok(rooms) = self.restore_rooms(&buffering, &cursors).await else {
+            return self.close(CloseCode::GoingAway);
+        };
+        let mut resumed = Resumed { session: token, rooms, markers: BTreeMap::new(), threads };
         let unread = self.unread_pushes(&resumed).await;
         let markers = self.deps.markers.of_all(self.caller.user, resumed.rooms.keys().copied());
         let markers = markers.into_iter().map(|(read, mentions)| ReadMarker { read, mentions });
@@ -72,12 +68,45 @@ impl SessionState {
         connection.control(Frame::of(&Push::Resumed));
     }
 
+    /// Follows the session's rooms again, and returns what the response says of them.
+    async fn restore_rooms(
+        &mut self,
+        buffering: &Arc<BufferingConnection>,
+        cursors: &BTreeMap<RoomId, Seq>,
+    ) -> Result<BTreeMap<RoomId, ResumedRoom>, Refusal> {
+        let (mut rooms, mut wait) = (BTreeMap::new(), RELAY_WAIT);
+        for Following { room, gap, subscription } in self.follow_again(buffering, cursors).await? {
+            let Ok(answered) = tokio::time::timeout(wait, subscription).await else {
+                // The other relays have had as long.
+                wait = Duration::ZERO;
+                continue;
+            };
+            if let Some(subscription) = self.unless_lost(room, answered.unwrap_or_else(|_| Err(unavailable())))? {
+                let gap = gap || subscription.gap;
+                let replay = (!gap).then_some(subscription.replay);
+                rooms.insert(room, ResumedRoom { head: subscription.head, replay, gap });
+            }
+        }
+        Ok(rooms)
+    }
+
+    /// Drops a room that is refused for good from the session. Any other refusal is returned.
+    fn unless_lost<T>(&mut self, room: RoomId, result: Result<T, Refusal>) -> Result<Option<T>, Refusal> {
+        match result {
+            Err(refusal) if !refusal.retryable => {
+                Arc::make_mut(&mut self.snapshot.rooms).remove(&room);
+                Ok(None)
+            }
+            other => other.map(Some),
+        }
+    }
+
     /// Follows every room that the user may still see, from its cursor on if not too much was missed.
     async fn follow_again(
         &mut self,
         buffering: &Arc<BufferingConnection>,
         cursors: &BTreeMap<RoomId, Seq>,
-    ) -> Vec<Following> {
+    ) -> Result<Vec<Following>, Refusal> {
         let rooms: Vec<(RoomId, Mode)> = self.snapshot.rooms.iter().map(|(room, mode)| (*room, *mode)).collect();
         let ids: Vec<RoomId> =
             rooms.iter().map(|(room, _)| *room).filter(|room| cursors.contains_key(room)).collect();
@@ -86,27 +115,19 @@ impl SessionState {
         let mut budget = RESUME_EVENTS_MAX;
         let mut all = Vec::with_capacity(rooms.len());
         for (room, mode) in rooms {
-            let Ok(access) = self.deps.metadata_cache.access(self.caller.user, room).await else {
-                Arc::make_mut(&mut self.snapshot.rooms).remove(&room);
-                continue;
-            };
+            let access = self.deps.metadata_cache.access(self.caller.user, room).await;
+            let Some(access) = self.unless_lost(room, access)? else { continue };
             let cursor = cursors.get(&room).copied();
             let head = heads.get(&room).copied().unwrap_or_default();
             let missed = cursor.map_or(0, |seq| head.0.saturating_sub(seq.0));
             let is_replayed = missed <= budget.min(REPLAY_EVENTS_MAX);
             budget -= if is_replayed { missed } else { 0 };
-            let (subscribed, subscription) = oneshot::channel();
-            let reply = move |subscription: Subscription| {
-                // A resume that has stopped waiting leaves the room out of its answer.
-                let _ = subscribed.send(subscription);
-            };
+            let (answer, subscription) = Answer::awaited();
             let follower = self.follower(buffering.clone(), access, mode);
-            let after = cursor.filter(|_| is_replayed);
-            if self.deps.relays.follow(room, follower, after, Box::new(reply)).is_ok() {
-                all.push(Following { room, gap: cursor.is_some() && !is_replayed, subscription });
-            }
+            self.deps.relays.follow(room, follower, cursor.filter(|_| is_replayed), answer);
+            all.push(Following { room, gap: cursor.is_some() && !is_replayed, subscription });
         }
-        all
+        Ok(all)
     }
 
     /// What is to be told of rooms that are followed for their counts and have got further: that there is something to

@@ -255,7 +255,7 @@ impl SessionState {
         self.deps.snapshots.pending.change(self.session, self.caller.user, &mut self.snapshot, change);
     }
 
-    fn close(&mut self, code: CloseCode) {
+    pub(super) fn close(&mut self, code: CloseCode) {
         if let Some(connection) = self.connection.clone() {
             connection.close(code);
             self.detach(&connection);

@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
+    error::{CloseCode, Refusal},
     frame::Frame,
     ids::{CommunityId, RoomId, UserId},
     op::{Intents, WatchTarget},
@@ -109,16 +109,24 @@ impl SessionState {
         Ok(user == self.caller.user || self.deps.metadata_cache.share_a_community(self.caller.user, user).await?)
     }
 
-    /// The user has lost these rooms, and the community if one is named: nothing more of them is told.
+    /// The user's subscriptions to these rooms have been ended, and the community is lost if one is named.
+    ///
+    /// A room is also ended when its permissions cannot be read. The session then keeps it and closes the connection, so
+    /// that the client resumes instead of waiting for events.
     pub(super) async fn revoked(&mut self, rooms: &[RoomId], community: Option<CommunityId>) {
-        let mut lost = Vec::new();
+        let (mut lost, mut must_resume) = (Vec::new(), false);
         // No relay lists a session that is away, or one that it dropped at the event of its user's removal.
         for room in self.snapshot.rooms.clone().keys() {
-            let is_refused = |refusal: Refusal| refusal.code != ErrorCode::Unavailable;
-            if rooms.contains(room)
-                || self.deps.metadata_cache.access(self.caller.user, *room).await.is_err_and(is_refused)
+            if self
+                .deps
+                .metadata_cache
+                .access(self.caller.user, *room)
+                .await
+                .is_err_and(|refusal| !refusal.retryable)
             {
                 lost.push(*room);
+            } else {
+                must_resume |= rooms.contains(room);
             }
         }
         if !lost.is_empty() {
@@ -134,6 +142,9 @@ impl SessionState {
         if let (Some(connection), Some(community)) = (&self.connection, community) {
             let push = Push::Community { community, removed: true, changed: serde_json::Map::new() };
             connection.control(Frame::of(&push));
+        }
+        if must_resume {
+            self.close(CloseCode::GoingAway);
         }
     }
 

@@ -16,6 +16,7 @@ mod revocations;
 mod rooms;
 mod simulation;
 mod stopped;
+mod subscriptions;
 mod takeover;
 mod tree;
 

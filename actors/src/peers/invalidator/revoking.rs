@@ -8,7 +8,7 @@
 //! * Metadata is forgotten first. Whoever subscribes during a recheck is judged by the new metadata, by the relay.
 //! * Every room in the scope that a user cannot see is revoked, not only those that this change has hidden: of two
 //!   concurrent changes, each could otherwise leave a room to the other.
-//! * A user whose permissions cannot be read loses the room.
+//! * A user whose permissions cannot be read is disconnected, and is judged again on resuming.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

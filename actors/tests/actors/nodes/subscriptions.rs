@@ -1,0 +1,123 @@
+//! A subscription never ends in silence: the node restores it, or closes the connection so that the client resumes.
+
+use std::{sync::Arc, time::Duration};
+
+use hubbub_actors::{
+    Caller, Connection,
+    peers::wire::{MetadataChange, MetadataChanged, Recheck, Scope, Unsubscribe},
+    session::SessionHandle,
+};
+use hubbub_protocol::{
+    error::CloseCode,
+    ids::{CommunityId, NodeId, RoomId},
+    peer::{Class, Envelope, PeerInbox as _},
+};
+use tokio::time::sleep;
+
+use super::{cluster::Nodes, texts};
+use crate::support::{Client, Recorder};
+
+/// Bob follows a room that the first node owns.
+struct Scene {
+    nodes: Nodes,
+    ada: Caller,
+    bob: Caller,
+    community: CommunityId,
+    general: RoomId,
+    phone: Client,
+}
+
+impl Scene {
+    async fn with_bob_on(node: usize) -> Self {
+        let nodes = Nodes::new(3).await;
+        let one = nodes.node(1);
+        let (ada, bob) = (one.user("ada").await, one.user("bob").await);
+        let (community, general) = one.community(ada, &[bob]).await;
+        let phone = nodes.node(node).connect(bob).await;
+        assert!(phone.follow(2, general).await["ok"].is_object());
+        // The session is stored meanwhile.
+        sleep(Duration::from_secs(5)).await;
+        Self { nodes, ada, bob, community, general, phone }
+    }
+
+    /// Without cursors, so that only the session knows the room.
+    async fn resume(&self, node: usize) -> (Arc<Recorder>, SessionHandle) {
+        let world = self.nodes.node(node);
+        let recorder = world.recorder();
+        let connection: Arc<dyn Connection> = recorder.clone();
+        let (sessions, token) = (world.hub.sessions(), self.phone.session().0);
+        let resumed = sessions.resume(connection, world.hub.now(), 9, self.bob, &token, Vec::new()).await;
+        (recorder, resumed.expect("the session is known"))
+    }
+
+    async fn assert_restored(&self, recorder: &Recorder) {
+        let response = recorder.until("a response", |frame| frame["re"] == 9).await;
+        assert!(response["ok"]["rooms"][self.general.to_string()].is_object(), "{response}");
+        self.nodes.node(2).say(self.ada, self.general, "#0").await;
+        recorder.until("the message", |frame| frame["data"]["text"] == "#0").await;
+    }
+
+    /// Makes the second node forget the room's metadata.
+    async fn invalidate(&self) {
+        let metadata = vec![MetadataChange::Room { room: self.general, community: Some(self.community) }];
+        self.request(Envelope::pack(0, &MetadataChanged { metadata }).expect("small")).await;
+    }
+
+    async fn request(&self, envelope: Envelope) {
+        let inbox = self.nodes.node(2).hub.inbox();
+        inbox.handle_request(NodeId(1), Class::Control.stream_for(0), envelope).await.expect("a known kind");
+    }
+}
+
+/// The `Unsubscribe` of a relay that had ended could reach the owner after its successor's `Subscribe`.
+#[tokio::test(start_paused = true)]
+async fn a_relay_that_its_owner_has_forgotten_subscribes_again() {
+    let Scene { nodes, ada, general, phone, .. } = Scene::with_bob_on(2).await;
+    let late = Envelope::pack(0, &Unsubscribe { room: general }).expect("small");
+    nodes.node(1).hub.inbox().handle_message(NodeId(2), Class::Deliver.stream_for(general.raw()), late).await;
+    nodes.node(1).say(ada, general, "#0").await;
+    sleep(Duration::from_secs(5)).await;
+    assert_eq!(texts(&phone, general), ["#0"]);
+    nodes.node(1).say(ada, general, "#1").await;
+    sleep(Duration::from_millis(100)).await;
+    assert_eq!(texts(&phone, general), ["#0", "#1"], "later events arrive at once");
+}
+
+/// A node forgets its metadata when another dies, and the relay dropped the followers that waited for the new owner.
+#[tokio::test(start_paused = true)]
+async fn a_resume_keeps_a_room_whose_metadata_is_forgotten_while_it_waits_for_the_new_owner() {
+    let scene = Scene::with_bob_on(1).await;
+    scene.nodes.kill(1);
+    let (recorder, _handle) = scene.resume(2).await;
+    sleep(Duration::from_millis(100)).await;
+    scene.invalidate().await;
+    scene.nodes.fail_over(1, || 3);
+    scene.assert_restored(&recorder).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_resume_that_cannot_read_permissions_is_refused_and_keeps_its_rooms() {
+    let scene = Scene::with_bob_on(2).await;
+    scene.invalidate().await;
+    scene.nodes.store.faults().fail_reads(true);
+    let (refused, _handle) = scene.resume(2).await;
+    sleep(Duration::from_secs(1)).await;
+    assert_eq!(refused.closed(), Some(CloseCode::GoingAway));
+    assert!(refused.frames().iter().all(|frame| frame["re"] != 9), "{:?}", refused.frames());
+    scene.nodes.store.faults().fail_reads(false);
+    let (recorder, _handle) = scene.resume(2).await;
+    scene.assert_restored(&recorder).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_follower_whose_permissions_cannot_be_rechecked_is_disconnected_and_resumes() {
+    let scene = Scene::with_bob_on(2).await;
+    scene.nodes.store.faults().fail_reads(true);
+    scene.invalidate().await;
+    let recheck = Recheck { scope: Scope::Room(scene.general), user: None, has_left: false };
+    scene.request(Envelope::pack(0, &recheck).expect("small")).await;
+    assert_eq!(scene.phone.closed(), Some(CloseCode::GoingAway));
+    scene.nodes.store.faults().fail_reads(false);
+    let (recorder, _handle) = scene.resume(2).await;
+    scene.assert_restored(&recorder).await;
+}
