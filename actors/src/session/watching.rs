@@ -136,24 +136,27 @@ impl SessionState {
         if self.member_list.is_some_and(|(_, room)| rooms.contains(&room)) {
             self.unwatch_members();
         }
-        if community.is_some() {
-            self.stop_watching_strangers().await;
-        }
         if let (Some(connection), Some(community)) = (&self.connection, community) {
             let push = Push::Community { community, removed: true, changed: serde_json::Map::new() };
             connection.control(Frame::of(&push));
+        }
+        if community.is_some() {
+            self.stop_watching_strangers().await;
         }
         if must_resume {
             self.close(CloseCode::GoingAway);
         }
     }
 
-    /// Stops watching those with whom the user shares no community any more, or who cannot be judged now.
+    /// Stops watching those with whom the user shares no community any more. If that cannot be read, it closes the
+    /// connection, since the client would otherwise keep an outdated presence.
     async fn stop_watching_strangers(&mut self) {
         let mut strangers = Vec::new();
-        for user in &self.watched {
-            if !self.may_watch(*user).await.unwrap_or(false) {
-                strangers.push(*user);
+        for user in self.watched.clone() {
+            match self.may_watch(user).await {
+                Ok(true) => {}
+                Ok(false) => strangers.push(user),
+                Err(_) => return self.close(CloseCode::GoingAway),
             }
         }
         self.stop_watching(|user| strangers.contains(&user));

@@ -59,6 +59,8 @@ pub struct UserState {
     absences: u64,
     /// What watchers here were told last.
     published: Option<Presence>,
+    /// Whether a new watcher has been answered with something else since.
+    has_diverged: bool,
     /// Whether a change was told a moment ago.
     publish_timer: bool,
     /// At home: what other nodes have.
@@ -174,6 +176,7 @@ impl UserState {
             absence: None,
             absences: 0,
             published: None,
+            has_diverged: false,
             publish_timer: false,
             nodes: BTreeMap::new(),
             from_home: None,
@@ -309,7 +312,7 @@ impl UserState {
     /// Answers a watcher, who is told changes from here on.
     pub(super) fn answer(&mut self, answer: Answer<Presence>) {
         let presence = self.shown();
-        self.published.get_or_insert_with(|| presence.clone());
+        self.has_diverged |= *self.published.get_or_insert_with(|| presence.clone()) != presence;
         answer.give(Ok(presence));
     }
 
@@ -325,7 +328,7 @@ impl UserState {
             return;
         }
         let presence = self.shown();
-        let changed = self.published.as_ref() != Some(&presence);
+        let changed = std::mem::take(&mut self.has_diverged) || self.published.as_ref() != Some(&presence);
         if changed {
             let frame = Arc::new(Frame::of(&Push::Presence { users: vec![presence.clone()] }));
             self.watchers.values().for_each(|watcher| watcher.ephemeral(&frame));

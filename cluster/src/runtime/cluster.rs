@@ -163,7 +163,7 @@ impl Cluster {
         self.core.propose(command).await
     }
 
-    /// Notifies `shard_host` of every later map change, and has it release shards that move away.
+    /// Notifies `shard_host` of the present map and of every change, and has it release shards that move away.
     pub fn set_shard_host(&self, shard_host: Arc<dyn ShardHost>) {
         self.core.shared_map.set_shard_host(shard_host);
     }

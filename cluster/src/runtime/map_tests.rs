@@ -1,6 +1,11 @@
 //! Pieces of a map bring any older map up to date.
 
-use hubbub_protocol::{ids::Epoch, peer::Envelope};
+use hubbub_protocol::{
+    ids::Epoch,
+    peer::{BoxFuture, Envelope},
+    ports::ShardHost,
+};
+use parking_lot::Mutex;
 use proptest::prelude::*;
 
 use super::*;
@@ -111,4 +116,28 @@ fn a_part_that_is_ahead_of_its_version_is_not_taken_back() {
     apply(&mut control, 11, Command::Renew { node: NodeId(1), shards: vec![samples::renewal(0, 1, 3)] });
     follower.replace_if_newer(Map::of(&control));
     assert_eq!(follower.current().shards[0].epoch, Epoch(9));
+}
+
+#[derive(Debug, Default)]
+struct Host(Mutex<Vec<ShardId>>);
+
+impl ShardHost for Host {
+    fn map_changed(&self, shards: &[ShardId]) {
+        self.0.lock().extend(shards);
+    }
+
+    fn release(&self, _: Vec<ShardId>) -> BoxFuture<()> {
+        Box::pin(async {})
+    }
+}
+
+/// A node never took over the users of shards that it got while it was starting, so they stayed online for ever.
+#[test]
+fn a_shard_host_is_told_of_changes_from_before_it_was_set() {
+    let mut control = Control::default();
+    apply(&mut control, 10, samples::bootstrap());
+    let (shared_map, host) = (SharedMap::new(NodeId(1)), Arc::new(Host::default()));
+    shared_map.replace_if_newer(Map::of(&control));
+    shared_map.set_shard_host(host.clone());
+    assert_eq!(*host.0.lock(), (0..8).map(ShardId).collect::<Vec<_>>());
 }

@@ -100,9 +100,11 @@ impl SharedMap {
         self.versions.subscribe()
     }
 
-    /// Tells `shard_host` of later changes; it reads the present state from the map.
+    /// Tells `shard_host` of later changes, and at once of all shards: any may have changed since it first read the map.
     pub(super) fn set_shard_host(&self, shard_host: Arc<dyn ShardHost>) {
-        self.update.lock().shard_host = Some(shard_host);
+        let mut update = self.update.lock();
+        shard_host.map_changed(&self.current().each_shard().map(|(shard, _)| shard).collect::<Vec<_>>());
+        update.shard_host = Some(shard_host);
     }
 
     pub(super) fn shard_host(&self) -> Option<Arc<dyn ShardHost>> {

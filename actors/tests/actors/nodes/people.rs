@@ -369,3 +369,19 @@ async fn a_home_that_was_away_for_a_while_does_not_go_by_what_it_knew_before() {
     };
     tokio::time::timeout(Duration::from_secs(6), gone).await.expect("the first node forgets what it knew");
 }
+
+/// A change that was taken back before it was pushed had still been told to a new watcher, who then kept it.
+#[tokio::test(start_paused = true)]
+async fn a_watcher_who_begins_between_two_changes_is_told_the_last() {
+    let (nodes, ada, bob, _) = acquainted(1).await;
+    let one = nodes.node(1);
+    let (of_bob, first, second) = (one.connect(bob).await, one.connect(ada).await, one.connect(ada).await);
+    let choose = async |id, status| of_bob.ask(id, Op::Presence { status, text: None, emoji: None }).await;
+    watch(&first, 2, bob).await;
+    choose(2, Status::Idle).await;
+    choose(3, Status::Dnd).await;
+    assert_eq!(watch(&second, 2, bob).await, "dnd");
+    choose(4, Status::Idle).await;
+    tokio::time::sleep(TOLD).await;
+    assert_eq!(pushed(&second, bob), ["idle"]);
+}

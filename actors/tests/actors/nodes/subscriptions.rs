@@ -10,6 +10,7 @@ use hubbub_actors::{
 use hubbub_protocol::{
     error::CloseCode,
     ids::{CommunityId, NodeId, RoomId},
+    op::{Op, WatchTarget},
     peer::{Class, Envelope, PeerInbox as _},
 };
 use tokio::time::sleep;
@@ -120,4 +121,15 @@ async fn a_follower_whose_permissions_cannot_be_rechecked_is_disconnected_and_re
     scene.nodes.store.faults().fail_reads(false);
     let (recorder, _handle) = scene.resume(2).await;
     scene.assert_restored(&recorder).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_watcher_whose_communities_cannot_be_read_is_disconnected() {
+    let Scene { nodes, ada, bob, community, phone, .. } = Scene::with_bob_on(1).await;
+    assert!(phone.ask(3, Op::Watch(WatchTarget::Users(vec![ada.user]))).await["ok"].is_object());
+    phone.ask(4, Op::Visibility { hidden: true }).await;
+    nodes.node(1).hub.metadata_cache().forget_member(community, bob.user);
+    nodes.store.faults().fail_reads(true);
+    phone.ask(5, Op::Visibility { hidden: false }).await;
+    assert_eq!(phone.closed(), Some(CloseCode::GoingAway));
 }
