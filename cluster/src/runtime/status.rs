@@ -24,7 +24,7 @@ pub struct ClusterStatus {
     pub leader: Option<NodeId>,
     /// The term of that.
     pub term: u64,
-    /// Who votes; empty while unknown.
+    /// Who votes; empty while unknown. A removed node stays among them until it is replaced.
     pub voters: BTreeSet<NodeId>,
     /// Whether the voters are being replaced, as the log here says: until that is over a majority of the old ones is
     /// needed too.
@@ -53,6 +53,13 @@ pub struct ClusterStatus {
     pub members: Vec<MemberStatus>,
     /// How the links stand.
     pub peers: Vec<PeerStatus>,
+}
+
+impl ClusterStatus {
+    /// The voters that are still members, and can therefore vote.
+    pub fn voting_members(&self) -> impl Iterator<Item = NodeId> {
+        self.members.iter().map(|known| known.node).filter(|node| self.voters.contains(node))
+    }
 }
 
 /// One member.

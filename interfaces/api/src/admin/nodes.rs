@@ -187,7 +187,7 @@ impl ClusterView {
             node: status.node,
             // A leader that has lost contact with the others still reports itself as leader.
             leader: status.leader.filter(|_| missing_voters(status).is_none()),
-            voters: status.voters.iter().copied().collect(),
+            voters: status.voting_members().collect(),
             waits_for: problem(status),
             coasting: status.coasting,
             superseded: status.superseded,
@@ -344,4 +344,19 @@ async fn finalize(
         Ok(_) => Ok(()),
         Err(failure) => Err(OperationError::Propose(failure)),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use hubbub_operations::testing::cluster_status;
+
+    use super::*;
+
+    /// `hubbub status` showed three voters before a removed one was replaced, when no further node could be lost.
+    #[test]
+    fn a_removed_node_is_not_listed_as_a_voter() {
+        let mut status = cluster_status();
+        status.members.retain(|known| known.node != NodeId(3));
+        assert_eq!(ClusterView::from_status("lab".to_owned(), &status, 1).voters, [NodeId(1), NodeId(2)]);
+    }
 }

@@ -161,7 +161,7 @@ pub struct ClusterFacts {
     pub coasting: bool,
     /// A leader has confirmed it since it started.
     pub confirmed: bool,
-    /// The voters are being replaced.
+    /// The voters are being replaced, or a removed one is about to be.
     pub voters_changing: bool,
     /// The format that every node may use.
     pub active_version: u32,

@@ -87,7 +87,7 @@ pub(super) fn cluster_facts(member: &Member) -> ClusterFacts {
         leader: status.leader,
         coasting: status.coasting,
         confirmed: status.last_contact.is_some(),
-        voters_changing: status.voters_changing,
+        voters_changing: status.voters_changing || status.voting_members().count() < status.voters.len(),
         active_version: map.info.active_version,
         members: members.collect(),
         shards: map.shards.len(),

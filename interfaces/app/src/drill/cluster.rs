@@ -49,7 +49,7 @@ pub(super) fn view(app: &App) -> DrillCluster {
     let up = status.members.iter().filter(|known| known.member.state == MemberState::Up);
     DrillCluster {
         leader: status.leader,
-        voters: status.voters.iter().copied().collect(),
+        voters: status.voting_members().collect(),
         up: up.map(|known| known.node).collect(),
     }
 }

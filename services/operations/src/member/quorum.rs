@@ -41,7 +41,9 @@ pub fn missing_voters(status: &ClusterStatus) -> Option<String> {
     }
     let reached = reachable.len();
     (reached < needed).then(|| {
-        let remedy = remedy(status, &away);
+        // A removed node cannot return.
+        let members: Vec<NodeId> = status.voting_members().filter(|node| away.contains(node)).collect();
+        let remedy = remedy(status, if members.is_empty() { &away } else { &members });
         format!("a majority of the voters is missing ({reached} of {all} reached, {needed} needed): {remedy}")
     })
 }
@@ -92,6 +94,14 @@ mod tests {
         );
         // A leader that has lost the others goes on calling itself one.
         assert_eq!(said([false, false], Some(1)), said([false, false], None));
+    }
+
+    #[test]
+    fn a_removed_voter_is_not_asked_for() {
+        let mut status = ClusterStatus { leader: None, peers: vec![peer(2, false)], ..cluster_status() };
+        status.members.retain(|known| known.node != NodeId(3));
+        let said = missing_voters(&status).expect("one of three");
+        assert!(said.contains("start node 2 `n2` (10.0.0.2:7400), or repair"), "{said}");
     }
 
     #[test]

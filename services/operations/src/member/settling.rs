@@ -23,7 +23,7 @@ pub fn pending(status: &ClusterStatus, with_voters: bool) -> Option<String> {
         return Some(format!("this node has no link to node {} `{}` yet", apart.node, apart.member.about.name));
     }
     let wanted = voters_for(up().filter(|known| known.member.about.role == Role::Voter).count());
-    let voters = status.members.iter().filter(|known| status.voters.contains(&known.node)).count();
+    let voters = status.voting_members().count();
     (with_voters && (voters < wanted || status.voters_changing))
         .then(|| format!("the cluster is choosing its voters, and has {voters} of {wanted}"))
 }

@@ -69,7 +69,9 @@ impl Members {
         let mut told = None;
         while Instant::now() < until {
             told = self.status().await;
-            let voters = told.as_ref().and_then(|told| field(told, "voters")?.as_array()).map_or(0, Vec::len);
+            // Earlier releases list a removed node in `voters` until it is replaced.
+            let members = told.as_ref().and_then(|told| field(told, "members")?.as_array());
+            let voters = members.into_iter().flatten().filter(|member| member["votes"] == true).count();
             let moving = told.as_ref().and_then(|told| field(told, "moving")).and_then(number);
             if voters >= wanted && moving == Some(0) {
                 return Ok(());
