@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use hubbub_tests::signal;
 use tokio::time::Instant;
 
-use super::injection::Injection;
+use super::injection::{Injection, RECOVERS_S};
 use crate::{
     setup::Setup,
     shell::{Background, Undo, sh},
@@ -130,7 +130,8 @@ pub(crate) async fn starve_of(at: &Injection<'_>, resource: &str) -> Result<Stri
     // New connections need descriptors, and hashing passwords needs memory.
     let newcomer = crate::api::Api::new(vec![at.members.url(at.node)])?;
     let attempts = futures_util::future::try_join_all((0..8).map(|_| newcomer.register(None)));
-    let refused = within(20, || async {
+    // The allocator has reserves, so a node may last until it next starts a thread.
+    let refused = within(RECOVERS_S, || async {
         ensure!(!at.members.is_ready(at.node).await, "the node is still ready");
         Ok(())
     });
