@@ -2,6 +2,7 @@
 
 pub mod admin_link;
 pub mod commands;
+mod panics;
 pub mod program;
 #[cfg(test)]
 mod tests;

@@ -21,6 +21,7 @@ fn workers() -> usize {
 /// Runs the command line and returns the exit code.
 #[must_use]
 pub fn run() -> ExitCode {
+    crate::panics::abort_if_sqlite_panics();
     if let Some(code) = hubbub_files::worker::run_if_asked() {
         return code;
     }

@@ -72,18 +72,18 @@ fn elections(logs: &[String]) -> Result<u64> {
     Ok(leaders.len() as u64)
 }
 
-/// Panics, and reports of a rollback, which no fault here causes. A thread that gets no memory for its stack panics in
-/// the standard library, as `no-memory` intends.
+/// Panics that `no-memory` does not explain, and reports of a rollback, which no fault here causes.
 pub(crate) fn alarms(site: &Site) -> Vec<String> {
-    let of = |node| {
-        site.log(node)
-            .lines()
-            .filter(|line| line.contains("panicked at") || line.contains("gone back in time"))
-            .filter(|line| !line.contains("/stack_overflow.rs:"))
-            .map(|line| format!("n{node}: {line}"))
-            .collect::<Vec<_>>()
-    };
+    let of =
+        |node| site.log(node).lines().filter(is_alarm).map(|line| format!("n{node}: {line}")).collect::<Vec<_>>();
     (0..site.members.len()).flat_map(of).collect()
+}
+
+fn is_alarm(line: &&str) -> bool {
+    /// Where a thread panics if it gets no memory: for its stack, or for a value of SQLite, which ends the node.
+    const OUT_OF_MEMORY: [&str; 2] = ["/stack_overflow.rs:", "/sqlx-sqlite-0.9.0/src/value.rs:70:"];
+    let has_panicked = line.contains("panicked at") && !OUT_OF_MEMORY.iter().any(|place| line.contains(place));
+    has_panicked || line.contains("gone back in time")
 }
 
 #[cfg(test)]
