@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use hubbub_tests::signal;
+use serde_json::Value;
 use tokio::time::Instant;
 
 use super::injection::{Injection, RECOVERS_S};
@@ -68,14 +69,28 @@ pub(crate) async fn stop(at: &Injection<'_>, node: usize) {
     }
 }
 
+/// What `hubbub status` says of a node.
+async fn member(at: &Injection<'_>, node: usize) -> Result<Value> {
+    let status = at.members.status().await.context("no node gives the status")?;
+    let number = at.members.called_in_cluster(node);
+    let member = crate::api::items(&status["members"]).iter().find(|member| member["node"] == number);
+    member.cloned().context("the status lacks the node")
+}
+
 pub(crate) async fn rolling_restart(at: &Injection<'_>) -> Result<String> {
+    let is_cluster = at.site.setup != Setup::Single;
+    // After an outage of the database, nodes serve again some seconds before they accept shards.
+    for node in at.all().into_iter().filter(|_| is_cluster) {
+        within(RECOVERS_S, || async {
+            ensure!(member(at, node).await?["state"] == "up", "n{node} is not up");
+            Ok(())
+        })
+        .await?;
+    }
     for node in at.all() {
         stop(at, node).await;
-        if at.site.setup != Setup::Single {
-            let status = at.members.status().await.context("no node gives the status")?;
-            let number = at.members.called_in_cluster(node);
-            let left = crate::api::items(&status["members"]).iter().find(|member| member["node"] == number);
-            let shards = left.and_then(|member| member["shards"].as_u64()).context("the status lacks the node")?;
+        if is_cluster {
+            let shards = member(at, node).await?["shards"].as_u64().context("a number of shards")?;
             at.expect(shards == 0, format_args!("n{node} has stopped without handing over {shards} shards"));
         }
         at.recover().await?;
