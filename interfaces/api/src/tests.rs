@@ -10,6 +10,7 @@ mod clocks;
 mod communities;
 mod directory;
 mod doctor;
+mod drills;
 mod factors;
 mod files;
 mod importing;

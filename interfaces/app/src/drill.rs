@@ -36,6 +36,8 @@ const WATCH_EVERY: Duration = Duration::from_secs(5);
 const ABANDONED_AFTER_READS: u32 = 6;
 /// How many seconds a new drill waits for a sign of life from the previous one, which gives one every second.
 const TAKE_OVER_AFTER_S: u32 = 10;
+/// Steps that can still arrive after a drill was killed: a renewal, and one of its checks.
+const LATE_STEPS_MAX: u64 = 2;
 
 fn already_running() -> Refusal {
     Refusal::new(ErrorCode::Conflict, "another drill is running: wait until it has ended, or stop it")
@@ -46,15 +48,7 @@ fn already_running() -> Refusal {
 /// # Errors
 /// `conflict` while another drill runs, `unavailable`.
 pub async fn begin(app: &App, may_disrupt: bool) -> Result<Drill, Refusal> {
-    if let Some(mut previous) = Record::read(app.store()).await?.running {
-        for _ in 0..TAKE_OVER_AFTER_S {
-            sleep(Duration::from_secs(1)).await;
-            match Record::read(app.store()).await?.running {
-                Some(now) if now != previous && !now.is_ending => return Err(already_running()),
-                Some(now) => previous = now,
-                None => break,
-            }
-        }
+    if let Some(previous) = wait_until_abandoned(app).await? {
         remove_abandoned(app, &previous).await?;
     }
     let (nodes, key) = (cluster::nodes(app).await, secrets::token());
@@ -82,6 +76,23 @@ pub async fn begin(app: &App, may_disrupt: bool) -> Result<Drill, Refusal> {
     community::create(app, &running, key, nodes).await
 }
 
+/// The previous drill, once it has stopped taking steps; `None` if there is none, or it is removed meanwhile.
+async fn wait_until_abandoned(app: &App) -> Result<Option<Running>, Refusal> {
+    let Some(first) = Record::read(app.store()).await?.running else { return Ok(None) };
+    let (mut last, mut silent_s) = (first.clone(), 0);
+    while silent_s < TAKE_OVER_AFTER_S {
+        sleep(Duration::from_secs(1)).await;
+        let Some(now) = Record::read(app.store()).await?.running else { return Ok(None) };
+        let has_stepped = now.version > last.version && !now.is_ending;
+        if now.community != first.community || has_stepped && now.version > first.version + LATE_STEPS_MAX {
+            return Err(already_running());
+        }
+        silent_s = if has_stepped { 0 } else { silent_s + 1 };
+        last = now;
+    }
+    Ok(Some(last))
+}
+
 /// Whether `key` is that of the running drill.
 ///
 /// # Errors
@@ -95,8 +106,11 @@ pub async fn has_key(app: &App, key: &str) -> Result<bool, Refusal> {
 /// # Errors
 /// `not_found` once the drill has ended, `forbidden` for a disruption that it may not cause, `conflict`, `unavailable`.
 pub async fn step(app: &App, id: CommunityId, step: DrillStep) -> Result<DrillCluster, Refusal> {
-    let ends = matches!(step, DrillStep::End { .. });
-    let running = Running::change(app.store(), id, |running| running.is_ending |= ends).await?;
+    let count = |running: &mut Running| {
+        running.version += 1;
+        running.is_ending |= matches!(step, DrillStep::End { .. });
+    };
+    let running = Running::change(app.store(), id, count).await?;
     match step {
         DrillStep::End { passed } => remove(app, &running, passed).await?,
         _ if running.is_ending => return Err(Refusal::not_found("drill")),

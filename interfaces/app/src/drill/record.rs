@@ -30,7 +30,7 @@ pub(super) struct Running {
     pub(super) private_room: RoomId,
     pub(super) may_disrupt: bool,
     pub(super) drained: Option<NodeId>,
-    /// Grows with every step.
+    /// Grows by one when a step begins, but not while it is carried out: that goes on after the drill is killed.
     pub(super) version: u64,
     pub(super) is_ending: bool,
 }
@@ -73,7 +73,6 @@ impl Running {
         Record::change(store, |record| {
             let running = record.running.as_mut().filter(|running| running.community == id);
             let running = running.ok_or_else(|| Refusal::not_found("drill"))?;
-            running.version += 1;
             change(running);
             Ok(running.clone())
         })
