@@ -1,6 +1,9 @@
 //! Two regions on one machine, with one node each. `tests/regions/run` adds distance, Patroni and a bucket.
 
-use std::process::Command;
+use std::{
+    io,
+    process::{Child, Command, Output, Stdio},
+};
 
 use hubbub_tests::{Node, postgres::Server, program};
 use serde_json::Value;
@@ -11,14 +14,24 @@ use crate::{
     formation::{Place, eventually, founder, say},
 };
 
-/// Runs `hubbub region` where the node at `place` runs; returns the exit code, and the JSON or the error.
-fn region(place: &Place, arguments: &[&str]) -> (i32, Value) {
+/// `hubbub region`, where the node at `place` runs.
+fn region_command(place: &Place, arguments: &[&str]) -> Command {
     let mut command = Command::new(program());
     command.arg("--data-dir").arg(&place.folder).args(["region", "--json"]).args(arguments);
-    let done = command.envs(place.variables.iter().cloned()).output().expect("the program starts");
+    command.envs(place.variables.iter().cloned()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
+}
+
+/// The exit code, and the JSON or the error.
+fn outcome(done: io::Result<Output>) -> (i32, Value) {
+    let done = done.expect("the program starts");
     let said =
         serde_json::from_slice(&done.stdout).unwrap_or_else(|_| String::from_utf8_lossy(&done.stderr).into());
     (done.status.code().unwrap_or(-1), said)
+}
+
+fn region(place: &Place, arguments: &[&str]) -> (i32, Value) {
+    outcome(region_command(place, arguments).output())
 }
 
 async fn waits(node: &Node, reason: &str) {
@@ -54,7 +67,12 @@ async fn regions_switch_as_planned_and_after_a_disaster_and_never_both_write() {
     assert!(code == 4 && refusal.to_string().contains("synchronous_standby_names"), "{refusal}");
     wait_for("");
 
-    let (code, switched) = region(&west_place, &["switch"]);
+    // The east's node connects to the west before the promotion, and so under the replicated fence. It used to keep that
+    // read-only session, and never recorded what a disaster would lose.
+    let switching = region_command(&west_place, &["switch", "--promote-command", "true"]).spawn();
+    waits(&east, "`west` is").await;
+    west_store.sql("SELECT pg_promote()");
+    let (code, switched) = outcome(switching.and_then(Child::wait_with_output));
     assert_eq!((code, switched["outcome"].as_str()), (0, Some("planned")), "{switched}");
     assert_eq!(east_store.sql("SHOW transaction_read_only"), "on");
     assert_eq!(say(&west, &ada, room, "in the west").await, first + 1, "with the same token");

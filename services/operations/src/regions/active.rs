@@ -128,8 +128,10 @@ impl Observer {
             None => Server::connect(&self.url).await.ok()?,
         };
         let observation = Observation::of(&mut server).await.ok()?;
-        // Among several hosts, another may have become the primary.
-        self.server = (!observation.is_read_only || self.url.addresses().len() == 1).then_some(server);
+        // A session that began under a fence stays read-only after the fence is lifted. And among several hosts, another
+        // may have become the primary.
+        let is_only_standby = observation.is_standby && self.url.addresses().len() == 1;
+        self.server = (!observation.is_read_only || is_only_standby).then_some(server);
         Some(observation)
     }
 }
