@@ -1,6 +1,7 @@
 //! The servers that a URL names, and the search for the primary among them.
 
 use std::{
+    io,
     sync::{
         Arc,
         atomic::{AtomicUsize, Ordering},
@@ -21,6 +22,8 @@ const HEAD_START: Duration = Duration::from_secs(1);
 const PRIMARY_WITHIN: Duration = Duration::from_secs(3);
 /// Stands for "no server has been found yet".
 const NONE: usize = usize::MAX;
+/// The driver's message when a connection is closed before the server's first byte.
+const CLOSED_AT_ONCE: &str = "unexpected response from SSLRequest: 0x00";
 
 /// The timeline of a primary; 0 on a standby. `pg_control_checkpoint()` lags behind a promotion.
 const TIMELINE: &str = "SELECT CASE WHEN pg_is_in_recovery() THEN 0 \
@@ -70,14 +73,14 @@ impl Hosts {
     pub(crate) async fn connect(&self) -> Result<PgConnection, sqlx::Error> {
         match self.connect_to_best().await? {
             (connection, true) => Ok(connection),
-            (_, false) => Err(sqlx::Error::Io(std::io::Error::other(NoPrimary))),
+            (_, false) => Err(sqlx::Error::Io(io::Error::other(NoPrimary))),
         }
     }
 
     /// The same, but settles for a standby. Says whether the server is the only one or a primary.
     pub(super) async fn connect_to_best(&self) -> Result<(PgConnection, bool), sqlx::Error> {
         if let [only] = &*self.all {
-            return Ok((PgConnection::connect_with(only).await?, true));
+            return Ok((connect_to(only).await?, true));
         }
         let (begun, last) = (Instant::now(), self.last.load(Ordering::Relaxed));
         let last_has_answered = SetOnce::new_with((last == NONE).then_some(()));
@@ -120,8 +123,18 @@ impl Hosts {
     }
 }
 
+/// Reports a connection that is closed at once, as by a proxy without a server, like any other that breaks.
+async fn connect_to(options: &PgConnectOptions) -> Result<PgConnection, sqlx::Error> {
+    PgConnection::connect_with(options).await.map_err(|error| match error {
+        sqlx::Error::Protocol(message) if message.starts_with(CLOSED_AT_ONCE) => {
+            io::Error::new(io::ErrorKind::UnexpectedEof, "the connection was closed").into()
+        }
+        other => other,
+    })
+}
+
 async fn ranked(options: &PgConnectOptions) -> Result<(Rank, PgConnection), sqlx::Error> {
-    let mut connection = PgConnection::connect_with(options).await?;
+    let mut connection = connect_to(options).await?;
     let role = sqlx::query(ROLE).fetch_one(&mut connection).await?;
     let timeline = timeline(&mut connection).await?;
     Ok((Rank { is_primary: role.get(0), is_writable: role.get(1), timeline }, connection))

@@ -201,3 +201,22 @@ impl Server {
         within(STATEMENT_WITHIN, &self.url, alter).await
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use tokio::{io::AsyncReadExt as _, net::TcpListener};
+
+    use super::*;
+
+    /// A proxy without a server behind it does this. It counted as a refusal, which ends a node that waits.
+    #[tokio::test]
+    async fn a_server_that_closes_the_connection_before_its_first_byte_is_away() {
+        let listener = TcpListener::bind(("127.0.0.1", hubbub_tests::free_port())).await.expect("a free port");
+        let url = format!("postgres://ada@{}/chat?sslmode=prefer", listener.local_addr().expect("it is bound"));
+        let url: PostgresUrl = url.parse().expect("a URL");
+        let close =
+            async { listener.accept().await.expect("a client").0.read_u64().await.expect("the request for TLS") };
+        let failure = tokio::join!(Server::connect(&url), close).0.expect_err("there is no server");
+        assert!(failure.is_away && failure.to_string().contains("start the server"), "{failure}");
+    }
+}
