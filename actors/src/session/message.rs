@@ -31,6 +31,8 @@ pub enum SessionMessage {
     Revoked { rooms: Vec<RoomId>, community: Option<CommunityId>, done: Option<oneshot::Sender<()>> },
     /// The user shares no community with this one any more.
     StopWatching { user: UserId },
+    /// A watch has ended because the right to it could not be read. The client must reconnect and watch again.
+    WatchFailed,
     /// The device was signed out.
     SignOut,
     /// The client was back on another node at that time, as far as is known: the session ends here, unless the client

@@ -104,6 +104,7 @@ impl ActorState for SessionState {
                 drop(done);
             }
             SessionMessage::StopWatching { user } => self.stop_watching(|watched| watched == user),
+            SessionMessage::WatchFailed => self.close(CloseCode::GoingAway),
             SessionMessage::SignOut => {
                 self.close(CloseCode::SignedOut);
                 self.end();

@@ -298,11 +298,14 @@ impl UserState {
             deps.metadata_cache.read_ahead(&people).await;
             let mut sessions = Vec::new();
             for (session, watcher) in watchers {
-                if deps.metadata_cache.share_a_community(watcher, user).await != Ok(true) {
-                    sessions.push(session);
-                    // One that has ended watches nobody.
-                    let _ = deps.sessions.send(session, SessionMessage::StopWatching { user });
-                }
+                let message = match deps.metadata_cache.share_a_community(watcher, user).await {
+                    Ok(true) => continue,
+                    Ok(false) => SessionMessage::StopWatching { user },
+                    Err(_) => SessionMessage::WatchFailed,
+                };
+                sessions.push(session);
+                // One that has ended watches nobody.
+                let _ = deps.sessions.send(session, message);
             }
             // A busy session must not delay the removal. A user who has left memory has no watchers.
             let _ = deps.registry.send(user, UserMessage::RemoveWatchers { sessions, done });

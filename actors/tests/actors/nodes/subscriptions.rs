@@ -133,3 +133,16 @@ async fn a_watcher_whose_communities_cannot_be_read_is_disconnected() {
     phone.ask(5, Op::Visibility { hidden: false }).await;
     assert_eq!(phone.closed(), Some(CloseCode::GoingAway));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_watcher_who_cannot_be_rechecked_when_the_watched_user_leaves_is_disconnected() {
+    let scene = Scene::with_bob_on(2).await;
+    let (ada, community) = (scene.ada.user, scene.community);
+    assert!(scene.phone.ask(3, Op::Watch(WatchTarget::Users(vec![ada]))).await["ok"].is_object());
+    scene.nodes.node(2).hub.metadata_cache().forget_member(community, ada);
+    scene.nodes.store.faults().fail_reads(true);
+    let recheck = Recheck { scope: Scope::Community(community), user: Some(ada), has_left: true };
+    scene.request(Envelope::pack(0, &recheck).expect("small")).await;
+    sleep(Duration::from_secs(1)).await;
+    assert_eq!(scene.phone.closed(), Some(CloseCode::GoingAway));
+}
