@@ -9,6 +9,7 @@ export * from "./api/files.ts";
 export * from "./api/integrations.ts";
 export * from "./api/link-previews.ts";
 export * from "./api/mail.ts";
+export * from "./api/members.ts";
 export * from "./api/messages.ts";
 export * from "./api/moderation.ts";
 export * from "./api/notifications.ts";
@@ -35,6 +36,7 @@ export { can, permissionsIn, Right, type RightName, type RightsScope } from "./r
 export { isConversation, isUnread, mentionsIn, type RoomEntry } from "./rooms.ts";
 export type { ConnectionState, HeldList, RoomAccess, State } from "./state.ts";
 export { browserStorage, memoryStorage, type Storage } from "./storage.ts";
+export * from "./text-commands.ts";
 export type { Outgoing, Timeline, TimelineMessage } from "./timeline.ts";
 export type { Timers } from "./timers.ts";
 export type * from "./types.ts";

@@ -5,6 +5,7 @@ import type * as server from "./gen/server.ts";
 import type { Community, Me, Room, RoomId, RoomState, Seq, Timestamp, UserId } from "./gen/server.ts";
 
 export type {
+    AcceptedAnswer,
     Account,
     Attachment,
     BackupFile,
@@ -29,6 +30,7 @@ export type {
     CreateWebhook,
     CustomEmoji,
     DoctorReport,
+    Draft,
     Edit,
     Erased,
     ErrorCode,
@@ -67,13 +69,19 @@ export type {
     MailSettings,
     Me,
     Member,
+    MemberActionResults,
+    MemberActions,
     MemberGroup,
+    MemberRecord,
     MemberView,
     MemberWindow,
     MentionSuggestions,
     Mentions,
     Message,
+    Moved,
     MovedMessage,
+    MoveMessages,
+    Moves,
     NamedRoom,
     NamedUsage,
     NewPasskey,
@@ -102,6 +110,7 @@ export type {
     Registration,
     ResetByMail,
     RetentionPreview,
+    RoleCount,
     Room,
     RoomActors,
     RoomId,
@@ -138,11 +147,14 @@ export type {
     UpdateCommunity,
     UpdateMailSettings,
     UpdateMe,
+    UpdateMember,
     UpdateRoom,
     UploadPart,
     UploadSlot,
     User,
     UserId,
+    Voice,
+    Warning,
     Webhook,
     WebhookDelivery,
     Welcome,
@@ -196,11 +208,14 @@ export type RoomEvent = {
 }[EventType];
 
 /** What a `user` push can tell a client to read again. */
-export type UserList = "blocks" | "notification_settings" | "room_preferences" | "saved" | "scheduled" | "threads";
+export type UserList =
+    "blocks" | "notification_settings" | "room_preferences" | "saved" | "scheduled" | "threads" | "warnings";
 
 /** Two pushes carry whatever fields have changed. */
 type Changed =
-    | ({ ev: "user"; conversation?: RoomId } & { [L in UserList as `${L}_changed`]?: boolean } & Partial<Me>)
+    | ({ ev: "user"; conversation?: RoomId } & {
+          [L in UserList as `${L}_changed`]?: boolean;
+      } & Partial<Me>)
     | (Extract<server.Push, { ev: "community" }> & {
           room?: RoomId;
           rooms?: RoomId[];
@@ -208,6 +223,7 @@ type Changed =
           permissions_changed?: boolean;
           roles_changed?: boolean;
           reports?: boolean;
+          raid_mode_changed?: boolean;
           emoji_changed?: boolean;
           claim_requested?: boolean;
           created_at?: Timestamp;

@@ -50,3 +50,7 @@ export const forwardMessage = (
     key: string,
 ): Promise<Message> =>
     api.call("POST", `/v1/rooms/${to}/forwards`, { room, seq }, { headers: { "Idempotency-Key": key } });
+
+/** The first people who chose an answer, given by its position from 0. */
+export const readVoters = (api: Api, room: RoomId, seq: Seq, answer: number): Promise<Page<User>> =>
+    api.call("GET", `${pathOf(room, seq)}/votes/${answer}?limit=100`);

@@ -128,6 +128,7 @@ export type AssignClaim = {
 
 /** A file that is attached to a message. */
 export type Attachment = {
+    voice?: Voice;
     /** Whether a picture has several frames. */
     animated?: boolean;
     /** What it shows, for those who cannot see it. */
@@ -524,6 +525,7 @@ export type CreateBackup = {
 
 /** `PUT /v1/communities/{c}/bans/{user}`. */
 export type CreateBan = {
+    close_reports?: boolean | undefined;
     /** Its length in seconds; permanent when absent. */
     for_s?: number | undefined;
     /** Deletes the user's messages of the last so many seconds, at most 7 days. */
@@ -544,6 +546,7 @@ export type CreateBot = {
 
 /** `POST /v1/communities/{c}/categories`. */
 export type CreateCategory = {
+    visible_to?: RoleId[] | undefined;
     /** Its name, 1–100 characters. */
     name: string;
 };
@@ -576,6 +579,7 @@ export type CreateEmoji = {
 
 /** `POST /v1/files`. */
 export type CreateFile = {
+    voice?: Voice | undefined;
     /** What it shows, at most 1,500 characters. */
     description?: string | undefined;
     /** The name to show. */
@@ -634,6 +638,7 @@ export type CreateReport = {
 
 /** `POST /v1/communities/{c}/roles`. */
 export type CreateRole = {
+    self_assignable?: boolean | undefined;
     /** Its colour, as `#rrggbb`. */
     colour?: string | undefined;
     /** Whether its members have a group of their own in member lists. */
@@ -895,7 +900,7 @@ export type ErrorBody = {
 };
 
 /** Why a request was not carried out, in a word a program can act on. */
-export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "password_change_required" | "confirmation_required" | "registration_closed" | "file_not_ready" | "file_rejected" | "file_storage_failed" | "quota_exceeded" | "unknown";
+export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "wider_audience" | "password_change_required" | "confirmation_required" | "registration_closed" | "file_not_ready" | "file_rejected" | "file_storage_failed" | "quota_exceeded" | "unknown";
 
 /** A page of a log. */
 export type EventPage = {
@@ -1389,6 +1394,8 @@ export type ListChange = {
 
 /** A room in a list: what [`crate::room::Room`] has, without what changes with every event. */
 export type ListedRoom = {
+    request?: boolean;
+    declined?: boolean;
     /** Whether it is closed to new messages. */
     archived: boolean;
     /** Seconds without a message after which its threads are listed as archived. */
@@ -1431,6 +1438,8 @@ export type ListedRoom = {
 
 /** A thread in a list. */
 export type ListedThread = {
+    last_reply?: Message;
+    new_replies?: number;
     /** When its newest message was sent, or else when it was started. */
     active_at: Timestamp;
     /** Whether the caller follows it. */
@@ -1542,6 +1551,7 @@ export type Me = User & {
 
 /** A member of a community or room. */
 export type Member = {
+    nickname?: string;
     /** True for an author of an imported archive, who cannot sign in; absent otherwise. */
     imported?: boolean;
     /** When the member joined, for a community. */
@@ -1628,6 +1638,8 @@ export type Mentions = {
 
 /** A message as returned by history. */
 export type Message = {
+    moved?: Moved;
+    moved_to?: MovedMessage;
     /** In a thread: whether a copy appears in the thread's parent room. */
     also_to_room?: boolean;
     /** Its author. */
@@ -1670,6 +1682,7 @@ export type Message = {
 
 /** The content of `message.created`. */
 export type MessageContent = {
+    moved?: Moved;
     /** In a thread: whether a copy appears in the thread's parent room. */
     also_to_room?: boolean;
     /** Its files. */
@@ -2096,7 +2109,7 @@ export type ProviderLink = {
 };
 
 /** Any push other than a room event. */
-export type Push = {
+export type Push = { ev: "draft"; room: RoomId; text: string; updated_at: Timestamp } | {
     ev: "hello";
     heartbeat_ms: number;
     limits: Limits;
@@ -2115,6 +2128,7 @@ export type Push = {
     ev: "presence";
     users: Presence[];
 } | {
+    changed?: UserId[];
     ev: "members";
     joined: UserId[];
     left: UserId[];
@@ -2452,6 +2466,7 @@ export type RightDecision = {
 
 /** A named set of permissions that members can be given. */
 export type Role = {
+    self_assignable?: boolean;
     /** Its colour, as `#rrggbb`. */
     colour: string | null;
     /** Its id; that of the community for the role of everyone. */
@@ -2475,6 +2490,9 @@ export type RoleId = string;
 
 /** A room, as returned by REST. */
 export type Room = {
+    answer?: Seq;
+    request?: boolean;
+    declined?: boolean;
     /** Whether it is closed to new messages. */
     archived: boolean;
     /** Seconds without a message after which the room's threads are listed as archived, 0 for never; 7 days when absent. */
@@ -2733,6 +2751,8 @@ export type SearchHint = {
 
 /** A message that was found. */
 export type SearchHit = {
+    accepted?: boolean;
+    answer?: AcceptedAnswer;
     /** Its author. */
     by: UserId;
     /** Its files, whose names and descriptions are searched too. */
@@ -2774,6 +2794,7 @@ export type SearchStatus = {
 
 /** A thread in which messages were found. */
 export type SearchedThread = {
+    answer?: Seq;
     /** The message that it grew out of. */
     parent: Parent;
     /** Its room. */
@@ -3226,6 +3247,9 @@ export type UpdateMailSettings = {
 
 /** `PATCH /v1/users/@me`. */
 export type UpdateMe = {
+    bio?: string | undefined;
+    pronouns?: string | undefined;
+    time_zone?: string | undefined;
     /** The id of a picture that the caller has uploaded; empty for none. */
     avatar?: string | undefined;
     /** The password so far. */
@@ -3244,6 +3268,7 @@ export type UpdateMe = {
 
 /** `PATCH /v1/communities/{c}/roles/{role}`. Of the role of everyone, only the permissions can be changed. */
 export type UpdateRole = {
+    self_assignable?: boolean | undefined;
     /** Its colour, as `#rrggbb`; empty for none. */
     colour?: string | undefined;
     /** Whether its members have a group of their own in member lists. */
@@ -3262,6 +3287,7 @@ export type UpdateRole = {
 
 /** `PATCH /v1/rooms/{r}`. */
 export type UpdateRoom = {
+    answer?: Seq | null | undefined;
     /** Whether it takes no more messages. */
     archived?: boolean | undefined;
     /** Seconds without a message after which the room's threads are listed as archived, at most a year; 0 for never. */
@@ -3342,6 +3368,11 @@ export type Usage = {
 
 /** An account as others see it. */
 export type User = {
+    nicknames?: Record<string, string>;
+    imported?: boolean;
+    bio?: string;
+    pronouns?: string;
+    time_zone?: string;
     /** File id of a picture. */
     avatar: string | null;
     /** Whether it is a bot or a webhook. */
@@ -3467,6 +3498,7 @@ export type EventData = {
     };
     /** A message was deleted; it keeps its position. */
     "message.deleted": {
+        moved_to?: MovedMessage;
         reason?: string | undefined;
         target: Seq;
     };
@@ -3595,4 +3627,80 @@ export type EventData = {
         reason: string;
         target: Seq;
     };
+};
+
+export type UpdateMember = {
+    nickname?: string | null | undefined;
+};
+
+export type MemberRecord = {
+    id: EntryId;
+    kind: "note" | "warning" | "timeout" | "kick" | "ban" | "unban";
+    by: UserId | null;
+    text: string | null;
+    created_at: Timestamp;
+    acknowledged_at?: Timestamp;
+};
+
+export type Warning = {
+    id: EntryId;
+    community: CommunityId;
+    text: string;
+    created_at: Timestamp;
+};
+
+export type MemberActions = {
+    users: UserId[];
+    action: "ban" | "kick" | "timeout" | "add_role" | "remove_role";
+    role?: RoleId | undefined;
+    for_s?: number | undefined;
+    purge_s?: number | undefined;
+    close_reports?: boolean | undefined;
+    reason?: string | undefined;
+};
+
+export type MemberActionResults = {
+    done: UserId[];
+    refused: { user: UserId, code: ErrorCode, message: string }[];
+};
+
+export type RoleCount = {
+    role: RoleId;
+    members: number;
+};
+
+export type AcceptedAnswer = {
+    room: RoomId;
+    seq: Seq;
+    by: UserId;
+    text: string;
+};
+
+export type MoveMessages = {
+    seqs: Seq[];
+    to: RoomId;
+    confirm?: boolean | undefined;
+};
+
+export type Moves = {
+    moved: { from: Seq, room: RoomId, seq: Seq }[];
+};
+
+export type Moved = {
+    room: RoomId;
+    seq: Seq;
+    ts: Timestamp;
+    by: UserId;
+    edited_at?: Timestamp;
+};
+
+export type Draft = {
+    room: RoomId;
+    text: string;
+    updated_at: Timestamp;
+};
+
+export type Voice = {
+    duration_ms: number;
+    waveform: number[];
 };
