@@ -1,17 +1,14 @@
 /** Every screen and what opens over it, light and dark, by the rules of WCAG 2.2 AA that a program can judge. */
 
 import assert from "node:assert/strict";
-import axe from "axe-core";
+import { findViolations } from "../axe.mjs";
 import { act, article, choose, chooseFrom, composer, toEnd } from "../room.mjs";
-
-const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-/** What the colours decide; all else is the same in the dark. */
-const COLOURS = ["color-contrast", "link-in-text-block"];
 
 export default async function accessible({ open, as, isShort, community: { community, rooms } }) {
     const findings = [];
+    const judge = async (page, name) => findings.push(...(await findViolations(page, name)));
     const page = await open(null, { path: "/sign-in", reducedMotion: "reduce" });
-    await judge(page, "/sign-in", findings);
+    await judge(page, "/sign-in");
     if (!isShort) {
         const { code } = await as("ana", "POST", `/v1/communities/${community.id}/invites`, {});
         for (const [path, heading] of [
@@ -22,24 +19,24 @@ export default async function accessible({ open, as, isShort, community: { commu
             ["/invite/none", "This invite is no longer valid"],
         ]) {
             await go(page, path, heading);
-            await judge(page, path, findings);
+            await judge(page, path);
         }
     }
 
     const general = `/rooms/${rooms.general}`;
     const ana = await open("ana", { path: general, reducedMotion: "reduce" });
     await toEnd(ana);
-    await judge(ana, "a room", findings);
+    await judge(ana, "a room");
     for (const [name, show] of Object.entries(isShort ? {} : overRoom)) {
         await show(ana);
-        await judge(ana, name, findings);
+        await judge(ana, name);
         await ana.keyboard.press("Escape");
         await ana.locator("dialog[open], [popover]:popover-open").first().waitFor({ state: "detached" });
     }
     const screens = screensOf(community.id, rooms);
     for (const [path, heading] of isShort ? screens.slice(0, 1) : screens) {
         await go(ana, path, heading);
-        await judge(ana, path, findings);
+        await judge(ana, path);
     }
     assert.deepEqual(findings, []);
 }
@@ -138,23 +135,4 @@ async function go(page, path, heading) {
     await page.evaluate((to) => history.pushState(null, "", to), path);
     await page.getByRole("heading", { name: heading }).first().waitFor();
     await page.getByText("Loading…").first().waitFor({ state: "detached" });
-}
-
-/** Looks at what is on top: a dialog, a menu, or the whole page. */
-async function judge(page, name, findings) {
-    if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axe.source);
-    for (const [colorScheme, runOnly] of [
-        ["light", { type: "tag", values: RULES }],
-        ["dark", { type: "rule", values: COLOURS }],
-    ]) {
-        await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
-        const found = await page.evaluate(async (rules) => {
-            const top = document.querySelector("dialog[open], [popover]:popover-open") ?? document;
-            const { violations } = await globalThis.axe.run(top, { runOnly: rules, resultTypes: ["violations"] });
-            return violations.map(
-                ({ id, nodes }) => `${id} at ${nodes.map((node) => node.target.join(" ")).join(" and ")}`,
-            );
-        }, runOnly);
-        findings.push(...found.map((what) => `${name}, ${colorScheme}: ${what}`));
-    }
 }
