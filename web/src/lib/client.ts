@@ -3,6 +3,7 @@
 import {
     backgroundTimers,
     Client,
+    type CommunityId,
     type Readable,
     type RoomEntry,
     type RoomId,
@@ -10,7 +11,7 @@ import {
     type User,
     type UserId,
 } from "@hubbub/sdk";
-import { useEffect, useSyncExternalStore } from "react";
+import { createContext, useContext, useEffect, useSyncExternalStore } from "react";
 import { deviceName } from "./device.ts";
 import { fetchPrefetched } from "./prefetched.ts";
 import { isReadable } from "./soon.ts";
@@ -62,10 +63,31 @@ export const useRoom = (id: RoomId): RoomEntry | undefined => useRooms().get(id)
 export const useTimeline = (room: RoomId): Timeline => useValue(client.state.timelines.of(room));
 export const useAccess = (room: RoomId) => useValue(client.state.access.of(room));
 
-/** Somebody's account; looked up once it is shown. */
-export function useUser(id: UserId): User | null {
+/** The room in which a text was written, where that is not the open room. */
+export const SourceRoom = createContext<RoomId | null>(null);
+
+/** A room or a community; if none is given, the one in the URL. */
+export type Place = RoomId | CommunityId | null | undefined;
+
+/** The community of a place. For a conversation or an unknown room, the result matches no community. */
+export function communityAt(place?: Place): CommunityId {
+    const id = place ?? location.pathname.split("/")[2] ?? "";
+    const room = client.state.rooms.get().get(id);
+    return room?.community ?? (room?.parent ? communityAt(room.parent.room) : id);
+}
+
+/** What a person is called in a place: their nickname in its community, or else their display name. */
+export const nameAt = <U extends User | null | undefined>(user: U, place?: Place) =>
+    (user?.nicknames?.[communityAt(place)] ?? user?.display) as U extends User ? string : undefined;
+
+/** Somebody's account, looked up once it is shown. `display` is their name in `place`, by default the `SourceRoom`. */
+export function useUser(id: UserId, place?: Place): User | null {
     useEffect(() => client.people.need(id), [id]);
-    return useValue(client.state.users.of(id));
+    const user = useValue(client.state.users.of(id));
+    const source = useContext(SourceRoom);
+    // Messages can arrive before the room list says which community they are in.
+    const display = useSyncExternalStore(client.state.rooms.subscribe, () => nameAt(user, place ?? source));
+    return user && display && display !== user.display ? { ...user, display } : user;
 }
 
 /** Somebody's presence, followed for as long as it is shown. */

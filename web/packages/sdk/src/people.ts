@@ -9,7 +9,7 @@ import type { Page, Presence, RoomId, User, UserId } from "./types.ts";
 /** People looked up by one request. */
 const LOOKED_UP_MAX = 100;
 /** The fields of an account that views show. */
-const LOOKS = ["name", "display", "avatar"] as const;
+const looksOf = (user: User) => JSON.stringify([user.name, user.display, user.avatar, user.nicknames, user.imported]);
 /** The protocol's limit for one `watch`. */
 const WATCHED_MAX = 200;
 const WATCH_AFTER_MS = 200;
@@ -63,8 +63,7 @@ export class People {
             this.fresh.add(user.id);
             const known = this.state.users.get(user.id);
             // Each page repeats its authors, which must not cause a redraw.
-            const isSame = known && LOOKS.every((name) => known[name] === user[name]);
-            if (!isSame) this.state.users.set(user.id, user);
+            if (!known || looksOf(known) !== looksOf(user)) this.state.users.set(user.id, user);
         }
         this.learned();
     }

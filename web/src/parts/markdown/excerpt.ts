@@ -1,15 +1,19 @@
 /** A message in plain words, for where nothing can be drawn: notifications, titles, what is read aloud. */
 
-import { client } from "@/lib/client.ts";
+import { client, nameAt, type Place } from "@/lib/client.ts";
 import { text as say } from "@/lib/text/text.ts";
 import { emojiNames } from "@/parts/emoji/names.ts";
 import { parse } from "./parse.ts";
 import { wordsOf } from "./plain-text.ts";
 import type { Inline } from "./tree.ts";
 
-export function excerptOf(text: string, max = 200): string {
+/** `place` is where the text was written, which decides the nicknames of the people it mentions. */
+export function excerptOf(text: string, max = 200, place?: Place): string {
     // All of it is read: a spoiler that is cut before its end would be none.
-    const plain = wordsOf(parse(text)).map(plainOf).join("").trim();
+    const plain = wordsOf(parse(text))
+        .map((node) => plainOf(node, place))
+        .join("")
+        .trim();
     const letters = [...plain];
     return letters.length > max
         ? `${letters
@@ -19,13 +23,13 @@ export function excerptOf(text: string, max = 200): string {
         : plain;
 }
 
-function plainOf(node: Inline): string {
+function plainOf(node: Inline, place: Place): string {
     if (typeof node === "string") return node;
     switch (node.type) {
         case "code":
             return node.text;
         case "user":
-            return `@${client.state.users.get(node.id)?.display ?? say("common.someone")}`;
+            return `@${nameAt(client.state.users.get(node.id), place) ?? say("common.someone")}`;
         case "role":
             return say("markdown.role");
         case "room":
@@ -37,6 +41,6 @@ function plainOf(node: Inline): string {
         case "spoiler":
             return say("markdown.spoiler");
         default:
-            return node.children.map(plainOf).join("");
+            return node.children.map((child) => plainOf(child, place)).join("");
     }
 }
