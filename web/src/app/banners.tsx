@@ -16,7 +16,7 @@ const OPEN_MS_MAX = 5_000;
 /** When the page was last connected, by `performance.now()`. It starts disconnected. */
 let connectedAt = 0;
 
-export function Banners() {
+export default function Banners() {
     const isLost = useIsLost();
     const isStoreAway = useIsStoreAway(isLost);
     const isBlocked = useIsBlocked(isLost && !isStoreAway);

@@ -20,7 +20,7 @@ const Welcome = lazy(() => import("@/features/rooms/welcome.tsx"));
 const JoinOffer = lazy(() => import("@/features/rooms/join-offer.tsx"));
 
 /** `community` comes from the URL; it is `null` for direct messages. */
-export function Home({ community }: { community?: CommunityId | null }) {
+export default function Home({ community }: { community?: CommunityId | null }) {
     const isLoaded = useMe() !== null;
     const communities = useCommunities();
     const rooms = useListedRooms();
@@ -46,7 +46,7 @@ export function Home({ community }: { community?: CommunityId | null }) {
         const room = rooms.get(id);
         return room?.community === place && !room.archived && isListed(room);
     };
-    const first = groupRooms(rooms.values(), place ?? DIRECT).groups[0]?.rooms[0]?.id;
+    const first = groupRooms(rooms.values(), place ?? DIRECT)[0]?.rooms[0]?.id;
     const own = place ? first : [...rooms.keys()].find(isHere);
     const room = recentRooms().find(isHere) ?? own;
     if (room) return <Redirect to={routes.room(room)} replace />;

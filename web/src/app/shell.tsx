@@ -2,7 +2,6 @@
 
 import { lazy, useEffect } from "react";
 import { Route, Switch, useLocation } from "wouter";
-import { CommunityRail } from "@/features/rooms/community-rail.tsx";
 import { RoomList } from "@/features/rooms/room-list.tsx";
 import { useCommunities, useMe } from "@/lib/client.ts";
 import { keepOpeningKey } from "@/lib/early-shortcuts.ts";
@@ -16,9 +15,12 @@ import css from "./shell.module.css";
 
 const SettingsPages = lazy(() => import("./settings-pages.tsx"));
 const Inbox = lazy(() => import("@/features/inbox/inbox.tsx"));
-const Home = lazy(() => import("./home.tsx").then(({ Home }) => ({ default: Home })));
+const Home = lazy(() => import("./home.tsx"));
+const CommunityRail = soon(() =>
+    import("@/features/rooms/menus.ts").then((menus) => ({ default: menus.CommunityRail })),
+);
 const MyCard = soon(() => import("@/features/people/my-card.tsx").then(({ MyCard }) => ({ default: MyCard })));
-const Banners = soon(() => import("./banners.tsx").then(({ Banners }) => ({ default: Banners })));
+const Banners = soon(() => import("./banners.tsx"));
 const DeferredFeatures = soon(() => import("./deferred-features.tsx"));
 
 export function Shell() {
@@ -57,7 +59,9 @@ function Chat() {
             <Boundary instead={<div className={css.banners} />}>
                 <Banners />
             </Boundary>
-            <CommunityRail />
+            <Boundary instead={<nav className={css.rail} aria-hidden="true" />}>
+                <CommunityRail />
+            </Boundary>
             <RoomList>
                 <Boundary instead={<div className={css.card} />}>
                     <MyCard />

@@ -12,6 +12,7 @@ import { tempField } from "@/lib/temp-field.ts";
 import { takeTyped } from "@/lib/typed-ahead.ts";
 import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
 import { takeFind } from "@/parts/search/open-search.ts";
+import { moveByArrows } from "@/ui/arrow-keys.ts";
 
 export function useShortcuts(): void {
     useEffect(() => {
@@ -24,6 +25,8 @@ export function useShortcuts(): void {
 
 function onKeyDown(event: KeyboardEvent): void {
     if (event.defaultPrevented) return;
+    const list = document.activeElement?.closest("nav[data-region]");
+    if (list) moveByArrows(event, list);
     if (follow(event)) event.preventDefault();
     else catchLetter(event);
 }

@@ -1,5 +1,5 @@
 import { useEffect } from "react";
-import { newsOf } from "@/features/rooms/room-groups.ts";
+import { newsOf } from "@/features/rooms/news.ts";
 import { useValue } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";

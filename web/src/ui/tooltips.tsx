@@ -9,7 +9,7 @@ const AFTER_MS = 450;
 /** Whoever has just read one sees the next at once. */
 const STILL_READING_MS = 400;
 
-export function Tooltips() {
+export default function Tooltips() {
     const tip = useRef<HTMLDivElement>(null);
     useEffect(() => {
         let timer: ReturnType<typeof setTimeout> | undefined;

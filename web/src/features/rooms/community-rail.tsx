@@ -5,18 +5,14 @@ import { useCommunities, useMe } from "@/lib/client.ts";
 import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
 import { routes } from "@/lib/routes.ts";
-import { soon } from "@/lib/soon.ts";
-import { text } from "@/lib/text/core.ts";
-import { moveByArrows } from "@/ui/arrow-keys.ts";
+import { text } from "@/lib/text/text.ts";
 import { AvatarPicture, hueOf, initialsOf } from "@/ui/avatar.tsx";
-import { Boundary } from "@/ui/boundary.tsx";
+import { AddMenu } from "./add-menu.tsx";
 import { DIRECT, useChosen } from "./chosen-community.ts";
 import css from "./community-rail.module.css";
-import { type News, newsOf } from "./room-groups.ts";
-
-const AddMenu = soon(() => import("./menus.ts").then((menus) => ({ default: menus.AddMenu })));
-const MentionsBelow = soon(() => import("./menus.ts").then((menus) => ({ default: menus.MentionsBelow })));
-const OperatorButton = soon(() => import("./menus.ts").then((menus) => ({ default: menus.OperatorButton })));
+import { MentionsBelow } from "./mentions-below.tsx";
+import { type News, newsOf } from "./news.ts";
+import { OperatorButton } from "./operator-button.tsx";
 
 /** One tile for each community, and one for direct messages. */
 export function CommunityRail() {
@@ -28,12 +24,7 @@ export function CommunityRail() {
     const news = useMemo(() => newsOf(rooms.values(), levels), [rooms, levels]);
     const isOperator = me !== null && "owner" in me && me.owner;
     return (
-        <nav
-            className={css.rail}
-            data-region="communities"
-            aria-label={text("rooms.communities")}
-            onKeyDown={moveByArrows}
-        >
+        <nav className={css.rail} data-region="communities" aria-label={text("rooms.communities")}>
             <ul>
                 <Tile
                     href={routes.direct}
@@ -55,19 +46,11 @@ export function CommunityRail() {
                     </Tile>
                 ))}
                 <li>
-                    <Boundary instead={<span className={css.plain} />}>
-                        <AddMenu className={css.plain ?? ""} />
-                    </Boundary>
+                    <AddMenu className={css.plain ?? ""} />
                 </li>
             </ul>
-            <Boundary instead={null}>
-                <MentionsBelow />
-            </Boundary>
-            {isOperator && (
-                <Boundary instead={null}>
-                    <OperatorButton className={css.plain ?? ""} />
-                </Boundary>
-            )}
+            <MentionsBelow />
+            {isOperator && <OperatorButton className={css.plain ?? ""} />}
         </nav>
     );
 }

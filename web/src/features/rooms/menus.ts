@@ -1,9 +1,8 @@
-/** The menus of the lists and the header, in one file that loads after they are drawn. */
+/** The parts of the lists and the header that load together, after a room is drawn. */
 
-export { AddMenu } from "./add-menu.tsx";
-export { CommunityMenu } from "./community-menu.tsx";
-export { OtherPerson, WholeTopic } from "./header-details.tsx";
+export { CommunityRail } from "./community-rail.tsx";
+export { About } from "./header-details.tsx";
+export { ListHeader } from "./list-header.tsx";
 export { ListResizer } from "./list-resizer.tsx";
-export { MentionsBelow } from "./mentions-below.tsx";
-export { OperatorButton } from "./operator-button.tsx";
+export { OtherSections } from "./other-sections.tsx";
 export { RoomActions } from "./room-actions.tsx";

@@ -1,7 +1,8 @@
 import type { RoomEntry } from "@hubbub/sdk";
 import { expect, test } from "vitest";
 import { noteHeads, sortDirect } from "./direct-order.ts";
-import { groupRooms, newsOf } from "./room-groups.ts";
+import { newsOf } from "./news.ts";
+import { groupRooms } from "./room-groups.ts";
 
 const room = (id: string, fields: Partial<RoomEntry> = {}): RoomEntry => ({
     id,
@@ -32,13 +33,12 @@ test("categories stand where their first room does, after rooms without one", ()
         room("old", { archived: true }),
         room("elsewhere", { community: "d" }),
     ];
-    const { groups, archived } = groupRooms(rooms, "c");
+    const groups = groupRooms(rooms, "c");
     expect(groups.map(({ name, rooms: members }) => [name, ...members.map(({ id }) => id)])).toEqual([
         ["", "plain"],
         ["B", "first", "late"],
         ["A", "early"],
     ]);
-    expect(archived.map(({ id }) => id)).toEqual(["old"]);
 });
 
 test("a muted room tells of mentions alone", () => {

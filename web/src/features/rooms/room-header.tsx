@@ -1,6 +1,5 @@
-import { isConversation, type RoomEntry, type RoomId } from "@hubbub/sdk";
+import { isConversation, type RoomId } from "@hubbub/sdk";
 import { ChevronLeft } from "lucide-react";
-import { useRef, useState } from "react";
 import { goUp } from "@/lib/back-navigation.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
@@ -16,8 +15,7 @@ import css from "./room-header.module.css";
 const LISTS = /^\/(communities\/[^/]+|direct)$/;
 
 const RoomActions = soon(() => import("./menus.ts").then((menus) => ({ default: menus.RoomActions })));
-const OtherPerson = soon(() => import("./menus.ts").then((menus) => ({ default: menus.OtherPerson })));
-const WholeTopic = soon(() => import("./menus.ts").then((menus) => ({ default: menus.WholeTopic })));
+const About = soon(() => import("./menus.ts").then((menus) => ({ default: menus.About })));
 
 /** The room's name and topic, and the buttons for its panes. */
 export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | undefined }) {
@@ -37,7 +35,9 @@ export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | u
                         <RoomIcon room={room} />
                     </span>
                     <h1>{isConversation(room) ? nameOfRoom(room) : room.name}</h1>
-                    <About key={id} room={room} />
+                    <Boundary instead={room.topic && <span className={css.topic}>{room.topic}</span>}>
+                        <About key={id} room={room} />
+                    </Boundary>
                 </>
             )}
             <div className={css.actions}>
@@ -46,36 +46,5 @@ export function RoomHeader({ room: id, pane }: { room: RoomId; pane?: string | u
                 </Boundary>
             </div>
         </header>
-    );
-}
-
-/** The topic, truncated until it is clicked. A direct conversation shows the other person's status instead. */
-function About({ room }: { room: RoomEntry }) {
-    const [other] = room.people;
-    if (room.kind !== "dm") return room.topic ? <Topic room={room} /> : null;
-    return <Boundary instead={null}>{other && <OtherPerson id={other} />}</Boundary>;
-}
-
-function Topic({ room }: { room: RoomEntry }) {
-    const [isOpen, open] = useState(false);
-    const button = useRef<HTMLButtonElement>(null);
-    return (
-        <>
-            <button
-                ref={button}
-                type="button"
-                className={css.topic}
-                aria-expanded={isOpen}
-                aria-label={`${text("rooms.topic", { room: room.name })}: ${room.topic}`}
-                onClick={() => open(!isOpen)}
-            >
-                {room.topic}
-            </button>
-            {isOpen && button.current && (
-                <Boundary instead={null}>
-                    <WholeTopic room={room} anchor={button.current} onClose={() => open(false)} />
-                </Boundary>
-            )}
-        </>
     );
 }

@@ -1,4 +1,4 @@
-import { Plus, Search } from "lucide-react";
+import { Search } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { useLocation } from "wouter";
 import { useCommunities, useMe, useValue } from "@/lib/client.ts";
@@ -10,20 +10,15 @@ import { roomMarks } from "@/lib/room-marks.ts";
 import { soon } from "@/lib/soon.ts";
 import { text } from "@/lib/text/core.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
-import { moveByArrows } from "@/ui/arrow-keys.ts";
 import { Boundary } from "@/ui/boundary.tsx";
-import { IconButton } from "@/ui/button.tsx";
 import { type Chosen, DIRECT, useChosen } from "./chosen-community.ts";
-import { isListed, useDirect } from "./direct-order.ts";
 import { groupRooms } from "./room-groups.ts";
 import css from "./room-list.module.css";
 import { RoomSection } from "./room-section.tsx";
 
-const CommunityMenu = soon(() => import("./menus.ts").then((menus) => ({ default: menus.CommunityMenu })));
+const ListHeader = soon(() => import("./menus.ts").then((menus) => ({ default: menus.ListHeader })));
 const ListResizer = soon(() => import("./menus.ts").then((menus) => ({ default: menus.ListResizer })));
-
-/** How many conversations are shown below a community's rooms. The full list has its own page. */
-const DIRECT_SHOWN = 6;
+const OtherSections = soon(() => import("./menus.ts").then((menus) => ({ default: menus.OtherSections })));
 
 const COMMAND = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘K" : "Ctrl K";
 
@@ -34,28 +29,11 @@ export function RoomList({ children }: { children: ReactNode }) {
     const { listWidth } = usePreferences();
     const style = listWidth ? ({ "--list-width": `${listWidth}px` } as object) : undefined;
     return (
-        <nav
-            className={css.list}
-            style={style}
-            data-region="rooms"
-            aria-label={text("rooms.rooms")}
-            onKeyDown={moveByArrows}
-        >
+        <nav className={css.list} style={style} data-region="rooms" aria-label={text("rooms.rooms")}>
             <header className={css.header}>
-                {chosen === DIRECT ? (
-                    <>
-                        <h2>{text("rooms.direct")}</h2>
-                        <IconButton
-                            label={text("rooms.newDirect")}
-                            icon={<Plus size={18} />}
-                            onClick={() => openDialog({ kind: "new-direct" })}
-                        />
-                    </>
-                ) : (
-                    <Boundary instead={<CommunityName id={chosen} />}>
-                        <CommunityMenu id={chosen} />
-                    </Boundary>
-                )}
+                <Boundary instead={<CommunityName id={chosen} />}>
+                    <ListHeader chosen={chosen} />
+                </Boundary>
             </header>
             <button type="button" className={css.jump} onClick={() => openDialog({ kind: "switcher" })}>
                 <Search size={16} />
@@ -77,24 +55,15 @@ function Sections({ chosen }: { chosen: Chosen }) {
     const rooms = useListedRooms();
     const levels = useLevels();
     const may = usePermissions({ community: chosen });
-    const [path] = useLocation();
-    /** A thread opens beside its room, so both count as open. */
-    const [, , open = "", pane, thread = ""] = path.split("/");
-    const direct = useDirect().filter((room) => room.id === open || isListed(room));
-    const { groups, archived, threads } = useMemo(() => groupRooms(rooms.values(), chosen), [rooms, chosen]);
+    const [, , open = ""] = useLocation()[0].split("/");
+    const groups = useMemo(() => groupRooms(rooms.values(), chosen), [rooms, chosen]);
     const marks = useValue(roomMarks);
     const common = { open, levels, marks, community: chosen };
-    if (chosen === DIRECT) {
-        if (!direct.length) return <p className={css.empty}>{text("rooms.noDirect")}</p>;
-        return <RoomSection {...common} rooms={direct} />;
-    }
     const favourites = [...rooms.values()].filter(
-        (room) => marks[room.id]?.favourite && (room.community ?? chosen) === chosen,
+        (room) => chosen !== DIRECT && marks[room.id]?.favourite && (room.community ?? chosen) === chosen,
     );
-    const shown = direct.filter((room, at) => at < DIRECT_SHOWN || room.id === open || room.head > room.read);
     return (
         <>
-            {!groups.length && !archived.length && <p className={css.empty}>{text("rooms.empty")}</p>}
             {favourites.length > 0 && <RoomSection {...common} name={text("rooms.favourites")} rooms={favourites} />}
             {groups.map(({ name, rooms: members }) => (
                 <RoomSection
@@ -110,26 +79,9 @@ function Sections({ chosen }: { chosen: Chosen }) {
                     addLabel={text("rooms.newRoomIn", { category: name })}
                 />
             ))}
-            {threads.length > 0 && (
-                <RoomSection
-                    {...common}
-                    open={pane === "thread" ? thread : open}
-                    name={text("rooms.threads")}
-                    rooms={threads}
-                />
-            )}
-            {shown.length > 0 && (
-                <RoomSection
-                    {...common}
-                    name={text("rooms.direct")}
-                    rooms={shown}
-                    onAdd={() => openDialog({ kind: "new-direct" })}
-                    addLabel={text("rooms.newDirect")}
-                />
-            )}
-            {archived.length > 0 && (
-                <RoomSection {...common} name={text("rooms.archived")} rooms={archived} isFoldedFirst />
-            )}
+            <Boundary instead={null}>
+                <OtherSections {...common} />
+            </Boundary>
         </>
     );
 }

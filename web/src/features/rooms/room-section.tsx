@@ -8,14 +8,18 @@ import { IconButton } from "@/ui/button.tsx";
 import { RoomLink } from "./room-link.tsx";
 import css from "./room-section.module.css";
 
-interface RoomSectionProps {
+/** What all sections of one list share. */
+export interface ListContext {
     community: string;
-    /** Without a name it has no heading and does not fold. */
-    name?: string;
-    rooms: readonly RoomEntry[];
     open: RoomId;
     levels: Readonly<Record<RoomId, Level>>;
     marks: RoomMarks;
+}
+
+interface RoomSectionProps extends ListContext {
+    /** Without a name it has no heading and does not fold. */
+    name?: string;
+    rooms: readonly RoomEntry[];
     isFoldedFirst?: boolean;
     onAdd?: (() => void) | undefined;
     addLabel?: string;

@@ -39,25 +39,18 @@ export const coreEnglish = {
     "messages.threadTitle": "Thread",
     "messages.edit": "Edit",
 
-    "rooms.communities": "Communities",
+    "people.imported": "imported",
+
     "rooms.rooms": "Rooms",
-    "rooms.direct": "Direct messages",
     "rooms.conversation": "Conversation",
     "rooms.unread": "unread",
     "rooms.mentions": "{count|one:# mention|other:# mentions}",
-    "rooms.conversations": "{count|one:# unread conversation|other:# unread conversations}",
 
     "rooms.jump": "Jump to…",
     "rooms.newRoomIn": "New room in {category}",
-    "rooms.newDirect": "New message…",
-    "rooms.noDirect": "No direct messages yet.",
-    "rooms.archived": "Archived",
     "rooms.favourites": "Favourites",
-    "rooms.threads": "Threads",
-    "rooms.empty": "No rooms to show.",
     "rooms.muted": "muted",
     "rooms.back": "Back to the list",
-    "rooms.topic": "Topic of {room}",
 
     "shell.skip": "Skip to message box",
     "shell.reload": "Reload",

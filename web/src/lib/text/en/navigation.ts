@@ -183,6 +183,15 @@ export const navigation = {
     "room.deleteAsk":
         "All messages in {room} will be permanently deleted for everyone. To keep them readable, archive the room instead.",
 
+    "rooms.communities": "Communities",
+    "rooms.direct": "Direct messages",
+    "rooms.conversations": "{count|one:# unread conversation|other:# unread conversations}",
+    "rooms.newDirect": "New message…",
+    "rooms.noDirect": "No direct messages yet.",
+    "rooms.archived": "Archived",
+    "rooms.threads": "Threads",
+    "rooms.empty": "No rooms to show.",
+    "rooms.topic": "Topic of {room}",
     "rooms.members": "Members",
     "rooms.operator": "Manage this server",
     "rooms.pins": "Pinned messages",
