@@ -2016,6 +2016,8 @@ export type PostMessage = {
 
 /** A user's account and choices, as the routes below `/v1/users/@me` have them. A list of more than 1,000 entries is null, and has to be read from its route. */
 export type Preferences = {
+    drafts?: Draft[] | null;
+    has_warnings?: boolean;
     /** The blocked users. */
     blocks: UserId[] | null;
     /** Names these contents. */
