@@ -6,13 +6,10 @@ import { type ReactNode, useLayoutEffect, useMemo, useState } from "react";
 import { createPortal } from "react-dom";
 import { client, useConnection, useValue } from "@/lib/client.ts";
 import { replies, setReply, takeReply } from "@/lib/reply.ts";
-import { load, save } from "@/lib/storage.ts";
-import { createStore } from "@/lib/store.ts";
 import { takeTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
 import { draftFiles, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
-import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import { CommandAnswer } from "./command-answer.tsx";
 import { runOrSend } from "./commands.ts";
@@ -20,6 +17,7 @@ import frame from "./composer.module.css";
 import { editLast } from "./edit-last.ts";
 import { EmojiButton } from "./emoji-button.tsx";
 import type { FieldProps } from "./field-props.ts";
+import { Formatting } from "./formatting.tsx";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
 import { withMentions } from "./look-up.ts";
@@ -29,7 +27,6 @@ import { ReplyBar } from "./reply-bar.tsx";
 import { resumeTyping } from "./resume-typing.ts";
 import { sendFinished, sendText } from "./send.ts";
 import { AlsoToRoom, MoreMenu } from "./send-options.tsx";
-import { Toolbar } from "./toolbar.tsx";
 import css from "./tools.module.css";
 import { useMessageDraft } from "./use-message-draft.ts";
 import { useRich } from "./use-rich.ts";
@@ -38,13 +35,6 @@ import type { Writing } from "./use-writing.ts";
 
 /** The counter appears when fewer characters than this are left. */
 const COUNTER_FROM = 500;
-
-const preview = createStore(load("composer", { preview: false }).preview);
-
-function togglePreview(): void {
-    preview.set(!preview.get());
-    save("composer", { preview: preview.get() });
-}
 
 export interface ComposerToolsProps extends Pick<FieldProps, "room" | "area"> {
     label: string;
@@ -140,26 +130,6 @@ function useTempField(room: RoomId, writing: Writing): void {
         const taken = takeTempField(room);
         if (taken) resumeTyping(writing, sendFinished(room, taken.parts()), taken);
     }, [room, awaited]);
-}
-
-function Formatting({ writing, source, isUnfolded }: { writing: Writing; source: string; isUnfolded: boolean }) {
-    const isPreviewed = useValue(preview);
-    return (
-        <>
-            <Toolbar
-                field={writing.field}
-                held={writing.held}
-                isUnfolded={isUnfolded}
-                isPreviewed={isPreviewed}
-                onPreview={togglePreview}
-            />
-            {isPreviewed && (
-                <div className={css.preview}>
-                    {source.trim() ? <Markdown text={source} /> : <p>{text("composer.previewEmpty")}</p>}
-                </div>
-            )}
-        </>
-    );
 }
 
 /** Shows the toolbar in a narrow composer. */

@@ -37,7 +37,8 @@ export const EmojiButton = memo(function EmojiButton({ field }: Pick<Writing, "f
                             />
                         </Suspense>
                     </Floating>,
-                    document.body,
+                    // Everything outside a modal dialog is inert.
+                    field.current?.element.closest("dialog") ?? document.body,
                 )}
         </>
     );

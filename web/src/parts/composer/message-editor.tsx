@@ -1,7 +1,7 @@
 /** Edits a message in place. */
 
 import { asRefusal, type RoomId, type Seq } from "@hubbub/sdk";
-import { useLayoutEffect, useMemo, useRef, useState } from "react";
+import { useLayoutEffect, useState } from "react";
 import { client, useConnection, useValue } from "@/lib/client.ts";
 import { editorOf } from "@/lib/editing.ts";
 import { errorMessage } from "@/lib/error-message.ts";
@@ -10,18 +10,15 @@ import { takeTempField, tempField } from "@/lib/temp-field.ts";
 import { text as say } from "@/lib/text/text.ts";
 import { Button } from "@/ui/button.tsx";
 import frame from "./composer.module.css";
+import { EditorField } from "./editor-field.tsx";
 import { EmojiButton } from "./emoji-button.tsx";
-import type { FieldProps } from "./field-props.ts";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
 import { lookUpNames, withMentions } from "./look-up.ts";
-import { MarkdownTools } from "./markdown-tools.tsx";
-import { namesIn, toShown } from "./names.ts";
+import { toShown } from "./names.ts";
 import { resumeTyping } from "./resume-typing.ts";
 import { sendFinished } from "./send.ts";
-import { TextArea } from "./text-area.tsx";
 import css from "./tools.module.css";
-import { useRich } from "./use-rich.ts";
 import { useWriting } from "./use-writing.ts";
 
 interface MessageEditorProps {
@@ -96,7 +93,13 @@ export default function MessageEditor({ room, seq, text, mayBeEmpty, onSave, onD
         <div className={css.editor}>
             <div className={frame.card} data-field="">
                 <div className={frame.row}>
-                    <EditorField writing={writing} room={room} onSubmit={() => void save()} onKeyDown={onKeyDown} />
+                    <EditorField
+                        label={say("composer.edit")}
+                        writing={writing}
+                        room={room}
+                        onSubmit={() => void save()}
+                        onKeyDown={onKeyDown}
+                    />
                     <EmojiButton field={writing.field} />
                 </div>
             </div>
@@ -112,19 +115,5 @@ export default function MessageEditor({ room, seq, text, mayBeEmpty, onSave, onD
                 </p>
             </div>
         </div>
-    );
-}
-
-function EditorField(props: Omit<FieldProps, "area">) {
-    const { writing, room } = props;
-    const area = useRef<HTMLTextAreaElement>(null);
-    const named = useMemo(() => namesIn(writing.text, knownNames(room)), [room, writing.text]);
-    const [RichField, leaveRich] = useRich(writing, room);
-    const label = say("composer.edit");
-    if (RichField) return <RichField {...props} area={area} label={label} onLeave={leaveRich} />;
-    return (
-        <TextArea area={area} defaultValue={writing.text} aria-label={label}>
-            <MarkdownTools {...props} area={area} named={named} />
-        </TextArea>
     );
 }

@@ -3,7 +3,7 @@
 import { can, type RoomId, type User } from "@hubbub/sdk";
 import { AtSign, Shield, Smile } from "lucide-react";
 import type { ReactNode } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { customEmojiIn } from "@/parts/emoji/custom.ts";
 import { EmojiPicture } from "@/parts/emoji/custom-emoji.tsx";
@@ -45,7 +45,9 @@ export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
     }
     const named = client.state.users.get(knownNames(room).userOf(query.toLowerCase()) ?? "");
     const earlier = lastFound?.room === room ? lastFound.users : [];
-    const known = [...(named ? [named] : []), ...peopleHere(room), ...earlier].filter((user) => isCalled(user, query));
+    const known = [...(named ? [named] : []), ...peopleHere(room), ...earlier].filter((user) =>
+        isCalled(user, query, room),
+    );
     return {
         now: peopleAndAll(known, query, room),
         later: async (signal) => {
@@ -83,11 +85,11 @@ function peopleHere(room: RoomId): User[] {
 
 const plain = (name: string): string => name.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
 
-function isCalled({ name, display }: User, query: string): boolean {
+function isCalled(user: User, query: string, room: RoomId): boolean {
     const asked = plain(query);
     return (
-        name.startsWith(asked) ||
-        plain(display)
+        user.name.startsWith(asked) ||
+        plain(`${nameAt(user, room)} ${user.display}`)
             .split(/\s+/)
             .some((part) => part.startsWith(asked))
     );
@@ -97,12 +99,12 @@ function peopleAndAll(people: readonly User[], query: string, room: RoomId): Sug
     const all = ["everyone", "here"].filter((word) => word.startsWith(query.toLowerCase()));
     const isAllowed = can(client.state.access.get(room)?.permissions, "mentionEveryone");
     const everybody = [...new Map(people.map((user) => [user.id, user])).values()].map(
-        ({ id, name, display }): Suggestion => ({
-            key: id,
-            words: `@${name} `,
-            icon: <PersonAvatar id={id} size={24} presence />,
-            label: display,
-            note: name,
+        (user): Suggestion => ({
+            key: user.id,
+            words: `@${user.name} `,
+            icon: <PersonAvatar id={user.id} size={24} presence />,
+            label: nameAt(user, room),
+            note: user.name,
         }),
     );
     const roles = (knownNames(room).roles ?? [])

@@ -101,7 +101,7 @@ export function AddFiles({ room }: { room: RoomId }) {
                     >
                         {text("files.drop")}
                     </div>,
-                    document.body,
+                    input.current?.closest("dialog") ?? document.body,
                 )}
         </>
     );
