@@ -13,6 +13,7 @@ import { Button } from "@/ui/button.tsx";
 import { CopyField } from "@/ui/copy-field.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { Badge, Panel, Row } from "@/ui/panel.tsx";
+import { Progress } from "@/ui/progress.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import css from "./backups.module.css";
 import { bytesOf } from "./metrics.ts";
@@ -76,11 +77,9 @@ function LastBackup({ standing: { last, running }, onStart }: LastBackupProps) {
                     icon={<DatabaseBackup size={20} />}
                     title={text("backups.running")}
                     hint={
-                        <progress
-                            className={css.progress}
-                            aria-label={text("backups.running")}
-                            max={1}
-                            {...(running.rows_total ? { value: running.rows / running.rows_total } : {})}
+                        <Progress
+                            label={text("backups.running")}
+                            share={running.rows_total ? running.rows / running.rows_total : undefined}
                         />
                     }
                 />

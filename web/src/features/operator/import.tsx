@@ -7,17 +7,17 @@ import { numberOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { FileInput, type FileProgress } from "@/parts/files/file-input.tsx";
+import { sizeOf } from "@/parts/files/size.ts";
 import { attempt } from "@/ui/attempt.ts";
-import { Field } from "@/ui/field.tsx";
 import { Panel } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import css from "./import.module.css";
 import { PreviewForm } from "./import-preview.tsx";
 
-function Status({ upload, isSending }: { upload: ImportUpload; isSending: boolean }) {
-    const { step, file, received, lines, progress, total_bytes, community } = upload;
-    const name = file.name;
-    if (step === "uploading" && !isSending) return <p>{text("import.interrupted", { name })}</p>;
+function Outcome({ upload }: { upload: ImportUpload }) {
+    const { step, file, progress, community } = upload;
+    if (step === "uploading") return <p>{text("import.interrupted", { name: file.name })}</p>;
     if (step === "failed") return <p role="alert">{asSentence(upload.error ?? "")}</p>;
     if (step === "done" && progress && community) {
         const [messages, changed, skipped] = [progress.messages, progress.changed ?? 0, progress.skipped].map(
@@ -38,21 +38,20 @@ function Status({ upload, isSending }: { upload: ImportUpload; isSending: boolea
             </>
         );
     }
-    const [words, share] =
-        step === "uploading"
-            ? [text("import.uploading", { name }), received / (file.size || 1)]
-            : step === "reading"
-              ? [text("import.reading", { name, lines: numberOf(lines) }), undefined]
-              : [
-                    text("import.importing", { count: numberOf(progress?.messages ?? 0) }),
-                    (progress?.bytes ?? 0) / (total_bytes || 1),
-                ];
-    return (
-        <label>
-            {words}
-            <progress key={step} value={share} />
-        </label>
-    );
+    return null;
+}
+
+function progressOf({ step, file, received, lines, progress, total_bytes }: ImportUpload): FileProgress {
+    if (step === "reading") return { words: text("import.reading", { lines: numberOf(lines) }) };
+    if (step === "importing")
+        return {
+            words: text("import.importing", { count: numberOf(progress?.messages ?? 0) }),
+            share: (progress?.bytes ?? 0) / (total_bytes || 1),
+        };
+    return {
+        words: text("files.upload.sending", { sent: sizeOf(received), size: sizeOf(file.size) }),
+        share: received / (file.size || 1),
+    };
 }
 
 /** Takes another platform's export in: upload, preview, import. The node does the work, and the page only watches. */
@@ -67,12 +66,10 @@ export function Import() {
     } = useLoaded("import", () => importUpload(client.api), isWatching ? 1_000 : 0);
     useEffect(() => setWatching(!!upload), [upload]);
     const [isSending, setSending] = useState(false);
-    const [isOver, setOver] = useState(false);
     const [errorText, setErrorText] = useState<string>();
     if (upload === undefined) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
     const isBusy = isSending || upload?.step === "reading" || upload?.step === "importing";
-    const take = async (file: File | undefined) => {
-        if (!file || isBusy) return;
+    const take = async (file: File) => {
         setErrorText(undefined);
         setSending(true);
         try {
@@ -87,36 +84,17 @@ export function Import() {
     const isOffered = upload?.step === "previewed" || upload?.step === "failed";
     return (
         <div className={css.form}>
-            {/* biome-ignore lint/a11y/noStaticElementInteractions: the field inside is the way for a keyboard */}
-            <div
-                className={css.drop}
-                data-over={isOver || undefined}
-                onDragOver={(event) => {
-                    event.preventDefault();
-                    setOver(true);
-                }}
-                onDragLeave={() => setOver(false)}
-                onDrop={(event) => {
-                    event.preventDefault();
-                    setOver(false);
-                    void take(event.dataTransfer?.files[0]);
-                }}
-            >
-                <Panel isForm>
-                    <Field
-                        type="file"
-                        label={text("import.file")}
-                        hint={text("import.fileHint")}
-                        error={errorText}
-                        disabled={isBusy}
-                        onChange={({ currentTarget: field }) => {
-                            void take(field.files?.[0]);
-                            field.value = "";
-                        }}
-                    />
-                    {upload && upload.step !== "previewed" && <Status upload={upload} isSending={isSending} />}
-                </Panel>
-            </div>
+            <Panel isForm>
+                <FileInput
+                    label={text("import.file")}
+                    hint={text("import.fileHint")}
+                    error={errorText}
+                    file={upload?.file}
+                    progress={isBusy ? { ...(upload && progressOf(upload)) } : null}
+                    onFile={take}
+                />
+                {upload && !isBusy && <Outcome upload={upload} />}
+            </Panel>
             {isOffered && upload.preview && (
                 <PreviewForm
                     preview={upload.preview}

@@ -9,6 +9,7 @@ import { text } from "@/lib/text/text.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { TextArea } from "@/ui/field.tsx";
+import { Progress } from "@/ui/progress.tsx";
 import { sizeOf } from "./size.ts";
 import css from "./uploads.module.css";
 import { describe, remove, retry, type Upload, uploads } from "./uploads.ts";
@@ -56,7 +57,7 @@ function Item({ upload }: { upload: Upload }) {
             <div>
                 <bdi>{name}</bdi>
                 <small role={state === "failed" ? "alert" : undefined}>{noteOf(upload)}</small>
-                {state !== "done" && state !== "failed" && <progress value={sent} max={file.size} aria-label={name} />}
+                {state !== "done" && state !== "failed" && <Progress label={name} share={sent / (file.size || 1)} />}
             </div>
             {state === "failed" && (
                 <IconButton

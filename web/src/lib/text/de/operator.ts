@@ -113,11 +113,9 @@ export const operator: Record<keyof typeof english, string> = {
     "hot.perSecond": "{value} pro Sekunde",
 
     "import.file": "Export",
-    "import.fileHint":
-        "Wähle die Datei oder zieh sie hierher; Ordner vorher zippen. Vor dem Import siehst du eine Vorschau.",
-    "import.uploading": "{name} wird hochgeladen",
+    "import.fileHint": "Packe einen Ordner zuerst in ein ZIP-Archiv. Vor dem Import siehst du eine Vorschau.",
     "import.interrupted": "Das Hochladen von {name} wurde unterbrochen. Wähle die Datei noch einmal, um fortzufahren.",
-    "import.reading": "{name} wird gelesen: {lines} Zeilen",
+    "import.reading": "Wird gelesen: {lines} Zeilen",
     "import.importing": "Import läuft: {count} Nachrichten. Er geht weiter, wenn du die Seite schließt.",
     "import.done": "{messages} Nachrichten wurden importiert, {changed} geändert, und {skipped} waren schon da.",
     "import.next": "Importierte Personen einladen",

@@ -44,6 +44,7 @@ export const writing: Record<keyof typeof english, string> = {
     "customEmoji.add": "Emoji hinzufügen",
     "customEmoji.none": "Noch keine Emoji.",
     "customEmoji.delete": ":{name}: löschen",
+    "customEmoji.picture": "Bild",
     "customEmoji.pictureHint": "Ohne Bild erscheint das Emoji als sein Name.",
 
     "emoji.search": "Emoji suchen",
@@ -68,6 +69,11 @@ export const writing: Record<keyof typeof english, string> = {
     "emoji.tone.4": "Mitteldunkel",
     "emoji.tone.5": "Dunkel",
     "emoji.own": "Diese Community",
+
+    "fileInput.choose": "Datei auswählen",
+    "fileInput.drop": "oder hierher ziehen",
+    "fileInput.replace": "{size} · Andere Datei auswählen",
+    "fileInput.wrongType": "{name} lässt sich hier nicht verwenden. Wähle einen dieser Typen: {types}.",
 
     "files.state.uploading": "Wird hochgeladen …",
     "files.state.checking": "Wird geprüft …",

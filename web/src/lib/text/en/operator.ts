@@ -108,11 +108,9 @@ export const operator = {
     "hot.perSecond": "{value} per second",
 
     "import.file": "Export",
-    "import.fileHint":
-        "Choose the file or drop it here; zip a folder first. You see a preview before anything is imported.",
-    "import.uploading": "Uploading {name}",
+    "import.fileHint": "Zip a folder first. You see a preview before anything is imported.",
     "import.interrupted": "The upload of {name} was interrupted. Choose the file again to continue.",
-    "import.reading": "Reading {name}: {lines} lines",
+    "import.reading": "Reading: {lines} lines",
     "import.importing": "Importing: {count} messages. The import continues if you close this page.",
     "import.done": "{messages} messages were imported, {changed} changed, and {skipped} were there already.",
     "import.next": "Invite imported people",

@@ -42,6 +42,7 @@ export const writing = {
     "customEmoji.add": "Add emoji",
     "customEmoji.none": "No emoji yet.",
     "customEmoji.delete": "Delete :{name}:",
+    "customEmoji.picture": "Picture",
     "customEmoji.pictureHint": "Without one, the emoji is shown as its name.",
 
     "emoji.search": "Find an emoji",
@@ -66,6 +67,11 @@ export const writing = {
     "emoji.tone.4": "Medium-dark",
     "emoji.tone.5": "Dark",
     "emoji.own": "This community",
+
+    "fileInput.choose": "Choose a file",
+    "fileInput.drop": "or drop it here",
+    "fileInput.replace": "{size} · Choose another file",
+    "fileInput.wrongType": "{name} cannot be used here. Choose one of these types: {types}.",
 
     "files.state.uploading": "Uploading…",
     "files.state.checking": "Checking…",
