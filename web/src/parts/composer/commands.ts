@@ -1,6 +1,6 @@
 /** Slash commands: which there are, sending one, and the answers that only their user sees. */
 
-import { asRefusal, type Command, listCommands, type RoomId, readRoom, runCommand } from "@hubbub/sdk";
+import { asRefusal, type Command, isTextCommand, listCommands, type RoomId, readRoom, runCommand } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { errorMessage } from "@/lib/error-message.ts";
 import { createStore } from "@/lib/store.ts";
@@ -54,10 +54,10 @@ export async function commandsIn(room: RoomId): Promise<Command[]> {
     return community ? listCommands(client.api, community) : [];
 }
 
-/** Runs `written` if it is a command, and else calls `send`. If that cannot be told, it returns to the draft. */
+/** Runs `written` if it is a bot's command, and else calls `send`. If that cannot be told, it returns to the draft. */
 export function runOrSend(room: RoomId, written: string, send: () => void): void {
     const [, name, rest = ""] = COMMAND.exec(written.trim()) ?? [];
-    if (!name) {
+    if (!name || isTextCommand(written)) {
         send();
         return;
     }

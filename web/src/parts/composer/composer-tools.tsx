@@ -1,6 +1,6 @@
 /** Everything around the composer's textarea: formats, preview, suggestions, emoji, the reply bar and rich text. */
 
-import type { Attachment, RoomId } from "@hubbub/sdk";
+import { type Attachment, applyTextCommand, type RoomId } from "@hubbub/sdk";
 import { SendHorizontal, Type } from "lucide-react";
 import { type ReactNode, useLayoutEffect, useMemo, useState } from "react";
 import { createPortal } from "react-dom";
@@ -20,7 +20,7 @@ import type { FieldProps } from "./field-props.ts";
 import { Formatting } from "./formatting.tsx";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
-import { withMentions } from "./look-up.ts";
+import { toMessage } from "./look-up.ts";
 import { MarkdownTools } from "./markdown-tools.tsx";
 import { namesIn, withSources } from "./names.ts";
 import { ReplyBar } from "./reply-bar.tsx";
@@ -60,7 +60,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const { limits } = useConnection();
     const hasFiles = draftFiles(room, useValue(uploads)).length > 0;
     const named = useMemo(() => namesIn(writing.text, knownNames(room)), [room, writing.text]);
-    const source = useMemo(() => withSources(writing.text, named), [writing.text, named]);
+    const source = useMemo(() => applyTextCommand(withSources(writing.text, named)), [writing.text, named]);
     const left = limits.text_chars - (source.length > limits.text_chars - COUNTER_FROM ? lengthOf(source) : 0);
     const [RichField, leaveRich] = useRich(writing, room);
     useLayoutEffect(() => onRichChange(RichField !== null), [RichField, onRichChange]);
@@ -69,8 +69,9 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const send = () => {
         const written = writing.current();
         const withFiles = draftFiles(room).length > 0;
-        if ((!written.trim() && !withFiles) || lengthOf(withMentions(written, room)) > limits.text_chars || wait)
-            return;
+        if ((!written.trim() && !withFiles) || lengthOf(toMessage(written, room)) > limits.text_chars || wait) return;
+        // Enter completes this command, which is nothing without its words.
+        if (written.trim() === "/me") return writing.field.current?.insert(written === "/me" ? " " : "");
         writing.put("");
         const replyTo = takeReply(room);
         const sendNow = (files?: readonly Attachment[]) =>

@@ -9,7 +9,7 @@ import css from "./draft-editor.module.css";
 import { EditorField } from "./editor-field.tsx";
 import { EmojiButton } from "./emoji-button.tsx";
 import { Formatting } from "./formatting.tsx";
-import { withMentions } from "./look-up.ts";
+import { toMessage } from "./look-up.ts";
 import { useMessageDraft } from "./use-message-draft.ts";
 
 interface DraftEditorProps {
@@ -44,7 +44,7 @@ export function DraftEditor({ room, name, label, error }: DraftEditorProps) {
             <b aria-hidden="true">{label}</b>
             <input ref={value} type="hidden" name={name} value={writing.text} required />
             <div className={frame.card} data-field="">
-                <Formatting writing={writing} source={withMentions(writing.text, room)} isUnfolded />
+                <Formatting writing={writing} source={toMessage(writing.text, room)} isUnfolded />
                 <div className={frame.row}>
                     <EditorField
                         writing={writing}

@@ -1,6 +1,6 @@
 /** Resolves typed names on the server, so that mentions also work for people who have not been loaded. */
 
-import { type RoomId, suggestMentions, type User } from "@hubbub/sdk";
+import { applyTextCommand, type RoomId, suggestMentions, type User } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { knownNames, learnRoles } from "./known-names.ts";
 import { toSource, unknownNames } from "./names.ts";
@@ -10,8 +10,11 @@ const NAMES_MAX = 50;
 /** After this time a message goes out with the names that are known. */
 const LOOK_UP_MS_MAX = 8_000;
 
-/** The text as it is sent, with the names of known people and rooms turned into mentions. */
+/** The text with the names of known people and rooms turned into mentions. */
 export const withMentions = (text: string, room: RoomId): string => toSource(text, knownNames(room));
+
+/** The text as it is sent: with mentions, and with `/me` or `/shrug` applied. */
+export const toMessage = (text: string, room: RoomId): string => applyTextCommand(withMentions(text, room));
 
 /** The first members of the room whose name begins with `query`. The roles that do become known too. */
 export async function findMembers(room: RoomId, query: string, signal: AbortSignal): Promise<User[]> {

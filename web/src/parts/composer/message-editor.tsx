@@ -14,7 +14,7 @@ import { EditorField } from "./editor-field.tsx";
 import { EmojiButton } from "./emoji-button.tsx";
 import { knownNames } from "./known-names.ts";
 import { lengthOf } from "./length.ts";
-import { lookUpNames, withMentions } from "./look-up.ts";
+import { lookUpNames, toMessage } from "./look-up.ts";
 import { toShown } from "./names.ts";
 import { resumeTyping } from "./resume-typing.ts";
 import { sendFinished } from "./send.ts";
@@ -50,7 +50,7 @@ export default function MessageEditor({ room, seq, text, mayBeEmpty, onSave, onD
 
     const save = async () => {
         const written = writing.current();
-        const sourceNow = () => withMentions(written, room).trimEnd();
+        const sourceNow = () => toMessage(written, room).trimEnd();
         const excess = lengthOf(sourceNow()) - limits.text_chars;
         if (excess > 0) return setProblem(say("composer.tooLong", { count: excess }));
         if (!written.trim() && !mayBeEmpty) return onDone("delete");

@@ -1,4 +1,4 @@
-/** Sends typed messages in the order they were written, with names turned into mentions. */
+/** Sends typed messages in the order they were written, with names turned into mentions and text commands applied. */
 
 import type { Attachment, RoomId, Seq } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
@@ -29,7 +29,7 @@ export function sendText(
     files?: readonly Attachment[],
 ): void {
     if (!text.trim() && !files) return;
-    const message = { room, replyTo, alsoToRoom, files, source: () => text, isReady: !/[@#]/.test(text) };
+    const message = { room, replyTo, alsoToRoom, files, source: () => text, isReady: !/[@#]|^\//.test(text) };
     waiting.push(message);
     sendReady();
     if (message.isReady) return;
@@ -40,7 +40,7 @@ export function sendText(
     setTimeout(release, WAIT_MS_MAX);
     import("./look-up.ts")
         .then((names) => {
-            message.source = () => names.withMentions(text, room);
+            message.source = () => names.toMessage(text, room);
             return names.lookUpNames(text, room);
         })
         .then(release, release);

@@ -1,6 +1,6 @@
 /** What fits a word that was begun with `@`, `#`, `:` or `/`. */
 
-import { can, type RoomId, type User } from "@hubbub/sdk";
+import { can, isTextCommand, type RoomId, TEXT_COMMANDS, type User } from "@hubbub/sdk";
 import { AtSign, Shield, Smile } from "lucide-react";
 import type { ReactNode } from "react";
 import { client, nameAt } from "@/lib/client.ts";
@@ -35,7 +35,7 @@ export interface Suggested {
 let lastFound: { room: RoomId; users: readonly User[] } | null = null;
 
 export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
-    if (kind === "/") return { now: [], later: () => suggestCommands(query, room) };
+    if (kind === "/") return suggestCommands(query, room);
     if (kind === "#") return { now: suggestRooms(query, room) };
     if (kind === ":") {
         const withCustom = (standard: Suggestion[]) => [...suggestCustom(query, room), ...standard].slice(0, SHOWN_MAX);
@@ -58,15 +58,25 @@ export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
     };
 }
 
-async function suggestCommands(query: string, room: RoomId): Promise<Suggestion[]> {
-    const fitting = (await commandsIn(room)).filter(({ name }) => name.startsWith(query)).slice(0, SHOWN_MAX);
-    return fitting.map(({ name, description }) => ({
-        key: name,
-        words: `/${name} `,
-        icon: "/",
-        label: name,
-        note: description,
-    }));
+function suggestCommands(query: string, room: RoomId): Suggested {
+    const own = TEXT_COMMANDS.map((name) => ({ name, description: text(`composer.command.${name}`) }));
+    const fitting = (commands: readonly { name: string; description: string }[]) => {
+        const items = commands
+            .filter(({ name }) => name.startsWith(query))
+            .map(({ name, description }) => ({
+                key: name,
+                words: `/${name} `,
+                icon: "/",
+                label: name,
+                note: description,
+            }));
+        return wholeFirst(items, `/${query}`).slice(0, SHOWN_MAX);
+    };
+    return {
+        now: fitting(own),
+        later: async () =>
+            fitting([...own, ...(await commandsIn(room)).filter(({ name }) => !isTextCommand(`/${name}`))]),
+    };
 }
 
 /** A name that was typed in full comes before those that only begin so. */

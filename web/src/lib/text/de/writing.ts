@@ -37,6 +37,8 @@ export const writing: Record<keyof typeof english, string> = {
     "composer.editHint": "Escape bricht ab, Enter speichert",
     "composer.more": "Umfrage oder geplante Nachricht",
     "composer.alsoToRoom": "Auch an {room} senden",
+    "composer.command.me": "Sagt kursiv, was du gerade tust",
+    "composer.command.shrug": "Hängt ¯\\_(ツ)_/¯ an",
     "composer.role": "Benachrichtigt diese Rolle",
     "composer.here": "Benachrichtigt alle, die online sind",
 

@@ -35,6 +35,8 @@ export const writing = {
     "composer.editHint": "Escape to cancel, Enter to save",
     "composer.more": "Poll or scheduled message",
     "composer.alsoToRoom": "Also send to {room}",
+    "composer.command.me": "Says what you are doing, in italics",
+    "composer.command.shrug": "Appends ¯\\_(ツ)_/¯",
     "composer.role": "Notifies this role",
     "composer.here": "Notifies those who are online",
 
