@@ -36,6 +36,8 @@ export interface Drafts {
 export interface ClientEvents {
     /** Every push, after `state` has it. */
     push: Push;
+    /** `drafts.set` was called for this room. */
+    draft: RoomId;
     /** A message wants the person's attention. */
     notify: Extract<Push, { ev: "notify" }>;
     /** The server was restored from a backup at this time: a seq from before may now name another message. */

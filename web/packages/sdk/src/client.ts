@@ -3,12 +3,12 @@
 import { Api } from "./api.ts";
 import { patiently } from "./backoff.ts";
 import { until } from "./cell.ts";
-import type { ClientEvents, ClientOptions, Drafts } from "./client-options.ts";
+import { ClientActions } from "./client-actions.ts";
+import type { ClientOptions, Drafts } from "./client-options.ts";
 import { Clock } from "./clock.ts";
 import { Connection } from "./connection.ts";
 import type { Phase } from "./connection-options.ts";
 import { Directory } from "./directory.ts";
-import { Emitter } from "./emitter.ts";
 import { LazyChanges } from "./lazy-changes.ts";
 import { LazyThreads } from "./lazy-threads.ts";
 import type { OfflineCache } from "./offline-cache.ts";
@@ -16,49 +16,32 @@ import { Outbox } from "./outbox.ts";
 import { People } from "./people.ts";
 import { Pushes } from "./pushes.ts";
 import { ReadMarkers } from "./read-markers.ts";
-import { Refusal } from "./refusal.ts";
-import type { RoomEntry } from "./rooms.ts";
 import { socketUrl } from "./socket-url.ts";
 import { State } from "./state.ts";
 import type { TimelineAction } from "./timeline.ts";
 import { Timelines } from "./timelines.ts";
 import { plainTimers, type Timer, type Timers } from "./timers.ts";
-import type {
-    AnswerOf,
-    Attachment,
-    FieldsOf,
-    Hello,
-    Identified,
-    Op,
-    Preferences,
-    Resumed,
-    RoomId,
-    Seq,
-    SignedIn,
-    Status,
-    Synced,
-    UserId,
-} from "./types.ts";
+import type { Hello, Identified, Preferences, Resumed, RoomId, SignedIn, Synced } from "./types.ts";
 
 /** A look at another tab that is shorter than this changes no subscription. */
 const PAUSE_AFTER_MS = 10_000;
 /** The longest that connecting waits for the stored cursors, which save reading whole lists. */
 const CURSORS_MS_MAX = 1_000;
 
-export class Client extends Emitter<ClientEvents> {
+export class Client extends ClientActions {
     readonly api: Api;
     readonly state: State;
     readonly people: People;
     readonly directory: Directory;
     readonly timelines: Timelines;
-    private connection: Connection | null = null;
-    /** Drafts by room, kept across restarts. */
+    protected connection: Connection | null = null;
+    /** Drafts by room, kept across restarts. `DraftSync` shares them with other devices. */
     readonly drafts: Drafts;
     private readonly clock: Clock;
     /** Loaded on demand, so that it does not delay the first paint. */
     private readonly cache: Promise<OfflineCache | null>;
-    private readonly changes: LazyChanges;
-    private readonly markers: ReadMarkers;
+    protected readonly changes: LazyChanges;
+    protected readonly markers: ReadMarkers;
     /** From the last `hello`. */
     private restoredAt = "";
     private readonly now: () => number;
@@ -126,11 +109,10 @@ export class Client extends Emitter<ClientEvents> {
             set: (room, text) => {
                 this.state.drafts.set(room, text);
                 this.keep((cache) => cache.draft(room));
+                this.emit("draft", room);
             },
         };
     }
-
-    // ── Signing in and out ───────────────────────────────────────────────────────────────────────
 
     async signIn(body: { name: string; password: string; totp?: string }): Promise<SignedIn> {
         const answer = await this.api.signIn(body);
@@ -364,84 +346,5 @@ export class Client extends Emitter<ClientEvents> {
 
     private keep(use: (cache: OfflineCache) => void): void {
         void this.cache.then((cache) => cache && use(cache));
-    }
-
-    // ── Actions ──────────────────────────────────────────────────────────────────────────────────
-
-    /** Makes a request on the WebSocket; refuses with `disconnected` while there is none. */
-    request<O extends Op, F extends FieldsOf<O>, T = AnswerOf<O>>(op: O, fields: F): Promise<T>;
-    /** For ops and fields that this SDK's contract does not have. Nothing is checked. */
-    request<T>(op: string, fields: object): Promise<T>;
-    request(op: Op, fields: object): Promise<unknown> {
-        return this.connection?.request(op, fields) ?? Promise.reject(Refusal.disconnected());
-    }
-
-    /** Shows a message at once, sends it and returns its key. The row is later confirmed or shows a refusal. */
-    send(
-        room: RoomId,
-        text: string,
-        replyTo: Seq | null = null,
-        alsoToRoom?: boolean,
-        files?: readonly Attachment[],
-    ): string {
-        return this.outbox.send(room, text, replyTo, alsoToRoom, files);
-    }
-
-    /** Sends a refused message once more, under the same key. */
-    retry(room: RoomId, key: string): void {
-        this.outbox.retry(room, key);
-    }
-
-    discard(room: RoomId, key: string): void {
-        this.outbox.discard(room, key);
-    }
-
-    /** Refused without a connection. Once sent, it is applied exactly once, even across a disconnect or reload. */
-    edit(room: RoomId, seq: Seq, text: string): Promise<unknown> {
-        return this.changes.add({ op: "edit", room, seq, text });
-    }
-
-    /** Like `edit`. */
-    delete(room: RoomId, seq: Seq, reason?: string): Promise<unknown> {
-        return this.changes.add({ op: "delete", room, seq, ...(reason ? { reason } : {}) });
-    }
-
-    /** Shown at once, sent when there is a connection, and rolled back if the server refuses it. */
-    async react(room: RoomId, seq: Seq, emoji: string, on = true): Promise<void> {
-        await this.changes.add({ op: on ? "react" : "unreact", room, seq, emoji });
-    }
-
-    /** Like `react`. */
-    pin(room: RoomId, seq: Seq, on = true): Promise<unknown> {
-        return this.changes.add({ op: on ? "pin" : "unpin", room, seq });
-    }
-
-    /** A room or thread by its id, looked up and added to `state.rooms` if it is not there. */
-    findRoom(id: RoomId): Promise<RoomEntry | undefined> {
-        return this.directory.find(id);
-    }
-
-    /** The thread of a message, created if there is none. */
-    thread(room: RoomId, seq: Seq, title?: string): Promise<AnswerOf<"thread">> {
-        return this.request("thread", { room, seq, ...(title ? { title } : {}) });
-    }
-
-    /** Marks a room as read up to `seq`. */
-    read(room: RoomId, seq: Seq): void {
-        this.markers.read(room, seq);
-    }
-
-    async setPresence(status: Exclude<Status, "offline">, text?: string, emoji?: string): Promise<void> {
-        const told = { status, ...(text ? { text } : {}), ...(emoji ? { emoji } : {}) };
-        await this.request("presence", told);
-        const me = this.state.me.get();
-        if (me) this.state.presence.set(me.id, { user: me.id, ...told });
-    }
-
-    /** The direct conversation with these people, created if there is none. */
-    async openDirect(users: readonly UserId[]): Promise<RoomId> {
-        const room = await this.api.call<{ id: RoomId }>("POST", "/v1/dms", { users });
-        await this.directory.read(null);
-        return room.id;
     }
 }

@@ -67,7 +67,7 @@ export interface OfflineCacheOptions extends CachedRoomsOptions {
 
 export class OfflineCache implements AccountStorage {
     /** Resolves once everything except timelines has been read. */
-    readonly loaded: Promise<void>;
+    loaded: Promise<void>;
     onChangeNews: ((news: ChangeNews) => void) | undefined;
     private readonly state: State;
     private readonly timers: Timers;
@@ -157,7 +157,14 @@ export class OfflineCache implements AccountStorage {
     }
 
     /** Called once the server has identified the account. Clears any other account's data. */
-    async own(me: Me | User): Promise<void> {
+    own(me: Me | User): Promise<void> {
+        const owned = this.setOwner(me);
+        // The unsent data of a person who signs in again is read once more.
+        if (this.isLeft) this.loaded = owned;
+        return owned;
+    }
+
+    private async setOwner(me: Me | User): Promise<void> {
         const isNew = this.owner !== me.id;
         this.owner = me.id;
         const before = (await this.storage.get("account").catch(() => undefined)) as Me | undefined;

@@ -1,7 +1,7 @@
-/** What a person keeps: favourites, marks as unread, saved and scheduled messages. */
+/** What a person keeps: favourites, marks as unread, drafts, saved and scheduled messages. */
 
-import type { Api } from "../api.ts";
-import type { Page, RoomId, RoomPreference, SavedMessage, ScheduledMessage, Seq, Timestamp } from "../types.ts";
+import type { Api, CallOptions } from "../api.ts";
+import type { Draft, Page, RoomId, RoomPreference, SavedMessage, ScheduledMessage, Seq, Timestamp } from "../types.ts";
 
 export const listRoomPreferences = (api: Api): Promise<RoomPreference[]> => api.list("/v1/users/@me/room-preferences");
 
@@ -13,6 +13,15 @@ export const setUnreadFrom = (api: Api, room: RoomId, seq: Seq | null): Promise<
     seq === null
         ? api.call("DELETE", `/v1/rooms/${room}/unread`)
         : api.call("PUT", `/v1/rooms/${room}/unread`, { seq });
+
+export const listDrafts = (api: Api): Promise<Draft[]> => api.list("/v1/users/@me/drafts");
+
+/** Replaces the draft on the server; an empty text removes it. `DraftSync` does this for `client.drafts`. */
+export const saveDraft = (api: Api, room: RoomId, text: string, options?: CallOptions): Promise<Draft> =>
+    api.call("PUT", `/v1/users/@me/drafts/${room}`, { text }, options);
+
+export const deleteDraft = (api: Api, room: RoomId): Promise<null> =>
+    api.call("DELETE", `/v1/users/@me/drafts/${room}`);
 
 export const listSaved = (api: Api, cursor = ""): Promise<Page<SavedMessage>> =>
     api.page("/v1/users/@me/saved", cursor);

@@ -7,7 +7,7 @@
 
 import type { Api } from "../api.ts";
 import { asRefusal, Refusal } from "../refusal.ts";
-import type { Attachment, RoomId, StoredFile, UploadPart, UploadSlot } from "../types.ts";
+import type { Attachment, RoomId, StoredFile, UploadPart, UploadSlot, Voice } from "../types.ts";
 
 /** The pauses before attempts in a row, in milliseconds: about two minutes in all. */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000, 30_000, 60_000];
@@ -27,6 +27,8 @@ export interface UploadOptions {
     name: string;
     /** The room that it is meant for, so that rights and quota are checked before the upload. */
     room?: RoomId;
+    /** Makes it a voice message. */
+    voice?: Voice | undefined;
     /** An upload to go on with. */
     id?: string | undefined;
     signal?: AbortSignal;
@@ -102,9 +104,9 @@ class Job {
                 throw error;
             });
         }
-        const { name, room } = this.options;
+        const { name, room, voice } = this.options;
         const { type, size } = this.content;
-        const slot = await this.call<UploadSlot>("POST", "/v1/files", { name, type, size, room });
+        const slot = await this.call<UploadSlot>("POST", "/v1/files", { name, type, size, room, voice });
         this.id = slot.id;
         this.options.onSlot?.(slot.id);
         return slot;
