@@ -14,8 +14,18 @@ export type OpenDialog =
     | { kind: "room-settings" | "add-people" | "rename-group" | "new-poll" | "post-tags"; room: RoomId }
     | { kind: "forward" | "remind"; room: RoomId; seq: Seq }
     | { kind: "schedule"; room: RoomId; text: string; scheduled?: ScheduledMessage }
-    | { kind: "roles"; community: CommunityId; member: Member }
-    | { kind: "sanction"; community: CommunityId; user: UserId; action: "timeout" | "kick" | "ban" }
+    | { kind: "roles" | "nickname"; community: CommunityId; member: Member }
+    | {
+          kind: "sanction";
+          community: CommunityId;
+          user: UserId;
+          action: "warn" | "timeout" | "kick" | "ban";
+          messages?: readonly { room: RoomId; seq: Seq; text: string }[];
+          reports?: readonly string[];
+      }
+    | { kind: "member-history"; community: CommunityId; user: UserId }
+    | { kind: "new-category"; community: CommunityId }
+    | { kind: "rename-category"; community: CommunityId; category: string }
     | { kind: "report"; community: CommunityId; user: UserId; message?: { room: RoomId; seq: Seq } };
 
 export const openedDialog = createStore<OpenDialog | null>(null);
