@@ -22,6 +22,7 @@ export const updateRole = (api: Api, id: CommunityId, role: string, changes: Upd
 export const deleteRole = (api: Api, id: CommunityId, role: string, reason = ""): Promise<null> =>
     api.call("DELETE", `/v1/communities/${id}/roles/${role}${query({ reason })}`);
 
+/** Any member may take or drop a role that is `self_assignable`. */
 export const setMemberRole = (api: Api, id: CommunityId, user: UserId, role: string, on: boolean): Promise<null> =>
     api.call(on ? "PUT" : "DELETE", `/v1/communities/${id}/members/${user}/roles/${role}`);
 
@@ -44,8 +45,13 @@ const pathOf = (place: OverwritePlace): string =>
 export const listCategories = (api: Api, id: CommunityId): Promise<Category[]> =>
     api.list(`/v1/communities/${id}/categories`);
 
-export const createCategory = (api: Api, id: CommunityId, name: string): Promise<Category> =>
-    api.call("POST", `/v1/communities/${id}/categories`, { name });
+/** With `visibleTo` the category is private: only these roles can see its rooms. */
+export const createCategory = (
+    api: Api,
+    id: CommunityId,
+    name: string,
+    visibleTo?: readonly string[],
+): Promise<Category> => api.call("POST", `/v1/communities/${id}/categories`, { name, visible_to: visibleTo });
 
 /** Refused while the category has rooms. */
 export const deleteCategory = (api: Api, community: CommunityId, category: string): Promise<null> =>
