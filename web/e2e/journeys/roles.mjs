@@ -14,6 +14,7 @@ export default function roles({ node, open }) {
 
         await button(odile, "New role").click();
         await odile.getByLabel("Name", { exact: true }).fill("Crew");
+        await odile.getByRole("dialog").getByText("Moderating", { exact: true }).click();
         await odile.getByRole("switch", { name: "Pin messages" }).check();
         await odile.getByLabel("Reason").fill("For the regatta & more");
         await confirm(odile, "Save");

@@ -13,7 +13,7 @@ interface ConfirmProps {
     /** The button that declines, where "Cancel" would mislead. */
     cancel?: string;
     isDanger?: boolean;
-    size?: "small" | "medium";
+    size?: "small" | "medium" | "large";
     /** What cannot be taken back is confirmed by typing this. */
     typed?: string;
     /** What will happen, and fields for what has to be known for it. */

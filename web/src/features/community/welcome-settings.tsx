@@ -3,6 +3,7 @@ import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { useSelfAssignableRoles } from "@/parts/roles/use-roles.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { Button } from "@/ui/button.tsx";
 import { TextArea } from "@/ui/field.tsx";
@@ -24,6 +25,9 @@ export function WelcomeSettings({ id }: SectionProps) {
 
 function Form({ id, page }: { id: CommunityId; page: WelcomePage }) {
     const rooms = useCommunityRooms(id).filter((room) => !room.archived && !room.private);
+    const offered = useSelfAssignableRoles(id)
+        .map(({ name }) => name)
+        .join(", ");
     const form = useForm({
         run: async (values) => {
             const rules = (values.rules ?? "")
@@ -63,6 +67,9 @@ function Form({ id, page }: { id: CommunityId; page: WelcomePage }) {
                         defaultChecked={page.rooms.includes(room.id)}
                     />
                 ))}
+                <p className={css.small}>
+                    {offered ? text("welcomePage.roles", { names: offered }) : text("welcomePage.noRoles")}
+                </p>
                 <FormNote form={form} />
                 <div>
                     <Button kind="primary" type="submit" busy={form.isBusy}>

@@ -5,6 +5,8 @@ import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
+import { OwnRoles } from "@/parts/roles/own-roles.tsx";
+import { useSelfAssignableRoles } from "@/parts/roles/use-roles.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
@@ -12,11 +14,12 @@ import { Dialog } from "@/ui/dialog.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import css from "./welcome-dialog.module.css";
 
-/** A community's greeting, its rules, and rooms to begin with. */
+/** A community's greeting, its rules, roles to choose, and rooms to begin with. */
 export default function WelcomeDialog({ community, onClose }: { community: CommunityId; onClose: () => void }) {
     const name = useCommunities().get(community)?.name ?? "";
     const { value: page, refusal, reload } = useLoaded(community, () => readWelcome(client.api, community));
     const rooms = useRooms();
+    const roles = useSelfAssignableRoles(community);
     const accept = () => attempt(acceptRules(client.api, community).then(onClose));
     const visit = (room: RoomId) => {
         navigate(routes.room(room));
@@ -34,7 +37,13 @@ export default function WelcomeDialog({ community, onClose }: { community: Commu
                             {text("welcomePage.accept")}
                         </Button>
                     </>
-                ) : undefined
+                ) : (
+                    roles.length > 0 && (
+                        <Button kind="primary" onClick={onClose}>
+                            {text("welcomePage.done")}
+                        </Button>
+                    )
+                )
             }
         >
             {!page && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
@@ -43,7 +52,7 @@ export default function WelcomeDialog({ community, onClose }: { community: Commu
                     {page.text ? (
                         <Markdown text={page.text} />
                     ) : (
-                        !page.rules.length && <p>{text("welcomePage.none")}</p>
+                        !page.rules.length && !roles.length && <p>{text("welcomePage.none")}</p>
                     )}
                     {page.rules.length > 0 && (
                         <>
@@ -57,6 +66,7 @@ export default function WelcomeDialog({ community, onClose }: { community: Commu
                             </ol>
                         </>
                     )}
+                    {roles.length > 0 && <OwnRoles community={community} roles={roles} />}
                     {page.rooms.length > 0 && (
                         <>
                             <h3>{text("welcomePage.rooms")}</h3>

@@ -19,14 +19,19 @@ export interface FoundPeople {
 export const nameIn = (typed: string): string => typed.trim().replace(/^@/, "");
 
 /** Whether the server would find this person for `word`, so that an earlier answer may still be shown. */
-export const isFoundBy = (word: string, { name, display }: User): boolean =>
-    [name, display].some((one) => one.toLowerCase().startsWith(word.toLowerCase()));
+export const isFoundBy = (word: string, { name, display, nicknames = {} }: User): boolean =>
+    [name, display, ...Object.values(nicknames)].some((one) => one.toLowerCase().startsWith(word.toLowerCase()));
 
 /** People who can answer come before imported authors, and an exact name before a longer one. */
 export function byMatch(word: string): (one: Person, other: Person) => number {
     const wanted = word.toLowerCase();
-    const rank = ({ name, display, isImported }: Person) =>
-        (isImported ? 3 : 0) + (name === wanted ? 0 : display.toLowerCase() === wanted ? 1 : 2);
+    const rank = ({ name, display, nicknames = {}, isImported }: Person) =>
+        (isImported ? 3 : 0) +
+        (name === wanted
+            ? 0
+            : [display, ...Object.values(nicknames)].some((one) => one.toLowerCase() === wanted)
+              ? 1
+              : 2);
     return (one, other) => rank(one) - rank(other) || one.display.localeCompare(other.display);
 }
 

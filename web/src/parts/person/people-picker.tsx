@@ -1,7 +1,7 @@
 import type { CommunityId, User, UserId } from "@hubbub/sdk";
 import { X } from "lucide-react";
 import { type KeyboardEvent, useEffect, useRef, useState } from "react";
-import { useMe } from "@/lib/client.ts";
+import { nameAt, useMe } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -21,16 +21,28 @@ interface PeoplePickerProps {
     max: number;
     /** People who are already members. */
     without?: ReadonlySet<UserId>;
+    /** Whether the person may choose themselves. */
+    includesMe?: boolean;
     /** Reports whether an entered name is still being looked up, in which case `chosen` is not final. */
     onPending?: (isPending: boolean) => void;
 }
 
 /** Chooses people by name. Matches appear below the field, chosen people above it. */
-export function PeoplePicker({ label, communities, chosen, onChange, max, without, onPending }: PeoplePickerProps) {
+export function PeoplePicker({
+    label,
+    communities,
+    chosen,
+    onChange,
+    max,
+    without,
+    includesMe,
+    onPending,
+}: PeoplePickerProps) {
     const me = useMe()?.id;
     const [query, setQuery] = useState("");
-    const isOffered = ({ id }: User) => id !== me && !without?.has(id);
+    const isOffered = ({ id }: User) => (includesMe || id !== me) && !without?.has(id);
     const found = useFound(communities, nameIn(query))?.filter(isOffered);
+    const nameOf = (user: User) => (communities.length === 1 ? nameAt(user, communities[0]) : user.display);
     const isChosen = (id: UserId) => chosen.some((user) => user.id === id);
     const toggle = (user: User) => {
         if (isChosen(user.id)) onChange(chosen.filter(({ id }) => id !== user.id));
@@ -76,10 +88,10 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
                         <li key={user.id}>
                             <button
                                 type="button"
-                                aria-label={text("people.unpick", { name: user.display })}
+                                aria-label={text("people.unpick", { name: nameOf(user) })}
                                 onClick={() => toggle(user)}
                             >
-                                {user.display}
+                                {nameOf(user)}
                                 <X size={14} />
                             </button>
                         </li>
@@ -101,9 +113,9 @@ export function PeoplePicker({ label, communities, chosen, onChange, max, withou
                 {found?.length === 0 && <p>{text("people.pickerEmpty")}</p>}
                 {found?.slice(0, SHOWN_MAX).map((user) => (
                     <label key={user.id}>
-                        <Avatar id={user.id} image={user.avatar} name={user.display} size={32} />
+                        <Avatar id={user.id} image={user.avatar} name={nameOf(user)} size={32} />
                         <span>
-                            <b>{user.display}</b>
+                            <b>{nameOf(user)}</b>
                             <small>
                                 @{user.name}
                                 {user.isImported && ` · ${text("people.imported")}`}

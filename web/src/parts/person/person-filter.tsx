@@ -1,6 +1,6 @@
 import type { CommunityId, User } from "@hubbub/sdk";
 import { useState } from "react";
-import { useMe } from "@/lib/client.ts";
+import { nameAt, useMe } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
@@ -26,7 +26,7 @@ export function PersonFilter({ label, community, value, onChange, none }: Person
     return (
         <>
             <Button aria-haspopup="dialog" onClick={() => setOpen(true)}>
-                {label}: <bdi>{value?.display ?? none}</bdi>
+                {label}: <bdi>{nameAt(value, community) ?? none}</bdi>
             </Button>
             {isOpen && (
                 <Dialog

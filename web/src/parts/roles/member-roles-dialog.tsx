@@ -1,11 +1,12 @@
 import { type CommunityId, type Member, setMemberRole, setPersonalRights } from "@hubbub/sdk";
 import { useState } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { Confirm } from "@/ui/confirm.tsx";
-import { Choices } from "./choices.tsx";
+import { learnMembers } from "./held-roles.ts";
 import { PermissionSwitches } from "./permission-groups.tsx";
+import { RolePicker } from "./role-picker.tsx";
 import css from "./roles.module.css";
 import { useRank } from "./use-roles.ts";
 
@@ -27,19 +28,20 @@ export default function MemberRolesDialog({ community, member, onClose }: Member
             const on = roles.includes(id);
             if (on !== member.roles.includes(id)) await setMemberRole(client.api, community, member.user.id, id, on);
         }
+        learnMembers(community, [{ ...member, roles }]);
         if (personal !== saved) await setPersonalRights(client.api, community, member.user.id, String(personal));
     };
     return (
         <Confirm
-            title={text("roles.of", { name: member.user.display })}
+            title={text("roles.of", { name: nameAt(member.user, community) })}
             action={text("common.save")}
             size="medium"
             run={save}
             onClose={onClose}
         >
-            <Choices label={text("community.roles")} options={lowerRoles} chosen={roles} onChange={setRoles} />
+            <RolePicker label={text("community.roles")} roles={lowerRoles} chosen={roles} onChange={setRoles} />
             {!lowerRoles.length && <p>{text("roles.noneToGive")}</p>}
-            <details className={css.reserved} open={saved !== 0n}>
+            <details className={css.personal} open={saved !== 0n}>
                 <summary>{text("roles.personal")}</summary>
                 <div className={css.group}>
                     <p>{text("roles.personalHint")}</p>

@@ -3,7 +3,7 @@ import { Fragment, type ReactNode } from "react";
 import type { May } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { Switch } from "@/ui/switch.tsx";
-import { GROUPS, hasPermission, hintOf, isOfRoom, RESERVED, withPermission } from "./permissions.ts";
+import { GROUP_NAMES, GROUPS, hasPermission, hintOf, isOfRoom, withPermission } from "./permissions.ts";
 import css from "./roles.module.css";
 
 interface PermissionGroupsProps {
@@ -12,51 +12,44 @@ interface PermissionGroupsProps {
     children: (permission: RightName) => ReactNode;
 }
 
-/** One row for each permission, under headings. Reserved permissions are collapsed. */
+/** One row for each permission, under headings. */
 export function PermissionGroups({ isRoom = false, children }: PermissionGroupsProps) {
-    const rows = (permissions: readonly RightName[]) =>
-        permissions
-            .filter((permission) => !isRoom || isOfRoom(permission))
-            .map((permission) => <Fragment key={permission}>{children(permission)}</Fragment>);
-    return (
-        <>
-            {(Object.keys(GROUPS) as (keyof typeof GROUPS)[]).map((group) => (
-                <fieldset key={group} className={css.group} data-form="">
-                    <legend>{text(`permissionGroups.${group}`)}</legend>
-                    {rows(GROUPS[group])}
-                </fieldset>
-            ))}
-            <details className={css.reserved}>
-                <summary>{text("permissionGroups.reserved")}</summary>
-                <div className={css.group} data-form="">
-                    {rows(RESERVED)}
-                </div>
-            </details>
-        </>
-    );
+    return GROUP_NAMES.map((group) => (
+        <fieldset key={group} className={css.group} data-form="">
+            <legend>{text(`permissionGroups.${group}`)}</legend>
+            {GROUPS[group]
+                .filter((permission) => !isRoom || isOfRoom(permission))
+                .map((permission) => (
+                    <Fragment key={permission}>{children(permission)}</Fragment>
+                ))}
+        </fieldset>
+    ));
 }
 
-/** A switch for each permission. Nobody can change a permission that they lack themselves. */
-export function PermissionSwitches({
-    value,
-    may,
-    onChange,
-}: {
+interface PermissionSwitchProps {
+    permission: RightName;
+    /** The set that the switch changes. */
     value: bigint;
     may: May;
     onChange: (set: bigint) => void;
-}) {
+}
+
+/** Nobody can change a permission that they lack themselves. */
+export function PermissionSwitch({ permission, value, may, onChange }: PermissionSwitchProps) {
     return (
-        <PermissionGroups>
-            {(permission) => (
-                <Switch
-                    label={text(`permission.${permission}`)}
-                    hint={hintOf(permission)}
-                    checked={hasPermission(value, permission)}
-                    disabled={!may(permission)}
-                    onChange={(event) => onChange(withPermission(value, permission, event.currentTarget.checked))}
-                />
-            )}
-        </PermissionGroups>
+        <Switch
+            label={text(`permission.${permission}`)}
+            hint={hintOf(permission)}
+            checked={hasPermission(value, permission)}
+            disabled={!may(permission)}
+            onChange={(event) => onChange(withPermission(value, permission, event.currentTarget.checked))}
+        />
+    );
+}
+
+/** A switch for each permission. */
+export function PermissionSwitches(props: Omit<PermissionSwitchProps, "permission">) {
+    return (
+        <PermissionGroups>{(permission) => <PermissionSwitch permission={permission} {...props} />}</PermissionGroups>
     );
 }

@@ -1,13 +1,15 @@
 /** Sets of permissions, and how the editors group them. */
 
 import { Right, type RightName } from "@hubbub/sdk";
-import { isKey, text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/text.ts";
 
 export const bitOf = (permission: RightName): bigint => 1n << BigInt(Right[permission]);
 /** Unlike `can`, it does not treat `administrator` as all permissions. */
 export const hasPermission = (set: bigint, permission: RightName): boolean => (set & bitOf(permission)) !== 0n;
 export const withPermission = (set: bigint, permission: RightName, on: boolean): bigint =>
     on ? set | bitOf(permission) : set & ~bitOf(permission);
+export const setOf = (permissions: readonly RightName[]): bigint =>
+    permissions.reduce((set, permission) => set | bitOf(permission), 0n);
 
 const ALL = Object.keys(Right) as RightName[];
 
@@ -21,29 +23,42 @@ export const namesOf = (set: bigint): string =>
 export const permissionOf = (name: string): RightName =>
     name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase()) as RightName;
 
-export function hintOf(permission: RightName): string | undefined {
-    const key = `permission.${permission}Hint`;
-    return isKey(key) ? text(key) : undefined;
-}
+export const hintOf = (permission: RightName): string => text(`permission.${permission}Hint`);
 
-/** The permissions that the server acts on. */
-export const GROUPS = {
-    reading: ["view", "history"],
-    writing: [
+export const GROUP_NAMES = ["basic", "moderating", "managing"] as const;
+export type Group = (typeof GROUP_NAMES)[number];
+
+/** All permissions. A self-assignable role can have only the basic ones. */
+export const GROUPS: Record<Group, readonly RightName[]> = {
+    basic: [
+        "view",
+        "history",
         "send",
-        "attach",
         "react",
-        "createPoll",
-        "useCommands",
         "createThread",
         "sendInThreads",
+        "attach",
+        "embed",
+        "createPoll",
+        "useCommands",
+        "changeName",
+        "invite",
+    ],
+    moderating: [
+        "manageMessages",
+        "manageThreads",
+        "pin",
+        "moveMessages",
         "mentionEveryone",
         "publish",
         "bypassSlowMode",
+        "manageNames",
+        "timeout",
+        "kick",
+        "ban",
+        "viewAudit",
     ],
-    moderating: ["pin", "manageMessages", "manageThreads", "timeout", "kick", "ban", "viewAudit"],
     managing: [
-        "invite",
         "manageInvites",
         "manageRoom",
         "manageRoles",
@@ -52,10 +67,7 @@ export const GROUPS = {
         "manageCommunity",
         "administrator",
     ],
-} satisfies Record<string, RightName[]>;
-
-/** Permissions that are stored, but belong to features that do not exist yet. */
-export const RESERVED = ALL.filter((permission) => !Object.values<RightName[]>(GROUPS).flat().includes(permission));
+};
 
 const COMMUNITY_WIDE: readonly RightName[] = [
     "timeout",

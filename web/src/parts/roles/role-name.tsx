@@ -1,9 +1,8 @@
 import { readRoom } from "@hubbub/sdk";
 import { useContext } from "react";
-import { client } from "@/lib/client.ts";
+import { client, SourceRoom } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
-import { SourceRoom } from "./source-room.ts";
 import { useRoles } from "./use-roles.ts";
 
 /** The name in a role mention. */

@@ -11,12 +11,16 @@ const { lists } = client.state;
 export const useRoles = (id: CommunityId): readonly Role[] | undefined =>
     useSyncExternalStore(lists.subscribe, () => lists.get().get(id)?.roles);
 
+/** The roles that members may choose for themselves. */
+export const useSelfAssignableRoles = (id: CommunityId): readonly Role[] =>
+    useRoles(id)?.filter((role) => role.self_assignable) ?? [];
+
 /** Whether a push changes a community's roles, its owner or the person's permissions in it. */
 export const changesRanks = (push: Push, id: CommunityId | null | undefined): boolean =>
     push.ev === "sync" && !!push.lists?.some((list) => list.community === id && (list.roles || list.details));
 
 export interface Rank {
-    /** The position of the person's highest role; infinite for the owner. */
+    /** The position of the person's highest role that is not self-assignable; infinite for the owner. */
     position: number;
     outranks: (member: Member) => boolean;
     /** The roles that the person's rank allows them to give. */
@@ -34,7 +38,7 @@ export function useRank(id: CommunityId): Rank {
     const positionOf = (user: string, held: readonly string[] = []) =>
         user === community?.owner
             ? Number.POSITIVE_INFINITY
-            : (roles.find((role) => held.includes(role.id))?.position ?? 0);
+            : (roles.find((role) => !role.self_assignable && held.includes(role.id))?.position ?? 0);
     const position = positionOf(me, mine?.roles);
     return {
         position,

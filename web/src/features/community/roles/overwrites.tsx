@@ -1,13 +1,20 @@
-import { type CommunityId, deleteOverwrite, type Overwrite, type OverwritePlace, setOverwrite } from "@hubbub/sdk";
+import {
+    type CommunityId,
+    deleteOverwrite,
+    type Overwrite,
+    type OverwritePlace,
+    type RightName,
+    setOverwrite,
+} from "@hubbub/sdk";
 import { Pencil, Shield, Trash2, UserRound } from "lucide-react";
 import { useEffect, useState } from "react";
-import { client, useValue } from "@/lib/client.ts";
+import { client, nameAt, useValue } from "@/lib/client.ts";
 import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { PeoplePicker } from "@/parts/person/people-picker.tsx";
 import { PermissionGroups } from "@/parts/roles/permission-groups.tsx";
-import { hasPermission, hintOf, namesOf, withPermission } from "@/parts/roles/permissions.ts";
+import { GROUPS, hasPermission, hintOf, namesOf, withPermission } from "@/parts/roles/permissions.ts";
 import { useRank, useRoles } from "@/parts/roles/use-roles.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
@@ -112,7 +119,7 @@ function useSubjectName(community: CommunityId, { id, kind }: Overwrite): string
     useEffect(() => {
         if (kind === "member") client.people.need(id);
     }, [id, kind]);
-    return role?.name ?? user?.display ?? "…";
+    return role?.name ?? nameAt(user, community) ?? "…";
 }
 
 interface OverwriteRowProps {
@@ -164,6 +171,9 @@ function OverwriteDialog({ community, place, overwrite, onChanged, onClose }: Ov
     const may = usePermissions("room" in place ? place : { community });
     const [allow, setAllow] = useState(BigInt(overwrite.allow));
     const [deny, setDeny] = useState(BigInt(overwrite.deny));
+    const isSelfAssignable = useRoles(community)?.find(({ id }) => id === overwrite.id)?.self_assignable;
+    const choicesFor = (permission: RightName) =>
+        CHOICES.filter((choice) => choice !== "allow" || !isSelfAssignable || GROUPS.basic.includes(permission));
     const body = { allow: String(allow), deny: String(deny) };
     return (
         <Confirm
@@ -175,6 +185,7 @@ function OverwriteDialog({ community, place, overwrite, onChanged, onClose }: Ov
         >
             {(errors) => (
                 <>
+                    {isSelfAssignable && <p>{text("permissions.selfAssignable")}</p>}
                     <PermissionGroups isRoom>
                         {(permission) => (
                             <Row title={text(`permission.${permission}`)} hint={hintOf(permission)}>
@@ -188,7 +199,7 @@ function OverwriteDialog({ community, place, overwrite, onChanged, onClose }: Ov
                                                   ? "deny"
                                                   : "inherit"
                                         }
-                                        options={CHOICES.map((value) => ({
+                                        options={choicesFor(permission).map((value) => ({
                                             value,
                                             label: text(`permissions.${value}`),
                                         }))}

@@ -3,7 +3,6 @@ import {
     type CommunityId,
     can,
     copyOverwrites,
-    createCategory,
     deleteCategory,
     listOverwrites,
     type RoomEntry,
@@ -16,7 +15,7 @@ import { isSynced } from "@/parts/room/categories.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Button } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
-import { Field, Select } from "@/ui/field.tsx";
+import { Select } from "@/ui/field.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import css from "../community.module.css";
@@ -39,7 +38,6 @@ export function Permissions({ id, permissions: { may } }: SectionProps) {
     /** Waits for the change, so that the form does not show the old state in between. */
     const reload = () => client.directory.read(id);
     const [chosen, choose] = useState("");
-    const [isCreating, setCreating] = useState(false);
     const category = categories.find(({ name }) => keyOf(name) === chosen);
     const room = category ? undefined : (rooms.find((one) => one.id === chosen) ?? rooms[0]);
     return (
@@ -62,9 +60,6 @@ export function Permissions({ id, permissions: { may } }: SectionProps) {
                         </option>
                     ))}
                 </Select>
-                {mayList && may("manageRoom") && (
-                    <Button onClick={() => setCreating(true)}>{text("permissions.newCategory")}</Button>
-                )}
             </div>
             {room && (
                 <RoomPermissions
@@ -92,29 +87,6 @@ export function Permissions({ id, permissions: { may } }: SectionProps) {
                         </div>
                     )}
                 </>
-            )}
-            {isCreating && (
-                <Confirm
-                    title={text("permissions.newCategory")}
-                    action={text("common.save")}
-                    run={async ({ name = "" }) => {
-                        await createCategory(client.api, id, name.trim());
-                        await reload();
-                        choose(keyOf(name.trim()));
-                    }}
-                    onClose={() => setCreating(false)}
-                >
-                    {(errors) => (
-                        <Field
-                            name="name"
-                            label={text("community.categoryName")}
-                            error={errors.name}
-                            maxLength={100}
-                            autoComplete="off"
-                            required
-                        />
-                    )}
-                </Confirm>
             )}
         </>
     );

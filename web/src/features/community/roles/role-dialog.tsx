@@ -1,19 +1,19 @@
 import { type CommunityId, createRole, type Role, updateRole } from "@hubbub/sdk";
 import { useState } from "react";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
-import { usePermissions } from "@/lib/permissions.ts";
+import { type May, usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
-import { PermissionSwitches } from "@/parts/roles/permission-groups.tsx";
-import { Button } from "@/ui/button.tsx";
+import { PermissionSwitch } from "@/parts/roles/permission-groups.tsx";
+import { GROUP_NAMES, GROUPS, type Group, hasPermission, namesOf } from "@/parts/roles/permissions.ts";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
+import { Segments } from "@/ui/segments.tsx";
 import { Switch } from "@/ui/switch.tsx";
-import css from "../community.module.css";
-
-/** A colour input cannot be empty. */
-const NO_COLOUR = "#9aa3ad";
+import { ColourField } from "./colour-field.tsx";
+import css from "./role-dialog.module.css";
+import { draftFrom, draftOf, type Preset, permissionsOf, presetsFor, type RoleDraft } from "./role-draft.ts";
 
 interface RoleDialogProps {
     community: CommunityId;
@@ -24,84 +24,165 @@ interface RoleDialogProps {
 
 export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
     const may = usePermissions({ community });
-    const [permissions, setPermissions] = useState(BigInt(role?.permissions ?? 0));
-    const [colour, setColour] = useState(role?.colour ?? "");
     const isEveryone = role?.id === community;
     const isOwner = useCommunities().get(community)?.owner === useMe()?.id;
-    const save = async (values: Values) => {
-        const basics = {
-            name: values.name?.trim() ?? "",
-            permissions: String(permissions),
-            listed_separately: values.separate === "on",
-            mentionable: values.mentionable === "on",
-        };
-        if (!role) await createRole(client.api, community, colour ? { ...basics, colour } : basics, values.reason);
-        else {
-            const changes = isEveryone
-                ? { permissions: basics.permissions }
-                : { ...basics, colour, ...(isOwner ? { needs_second_factor: values.factor === "on" } : {}) };
-            await updateRole(client.api, community, role.id, changes, values.reason);
-        }
+    const [draft, setDraft] = useState(() => draftOf(role));
+    const [preset, setPreset] = useState<Preset | null>(null);
+    const [typed, setTyped] = useState(role?.name ?? null);
+    const [section, setSection] = useState<Group | "general">(isEveryone ? "basic" : "general");
+    // A preset suggests a name, but never replaces one that was typed.
+    const name = typed ?? (preset && preset !== "interest" ? text(`rolePreset.${preset}`) : "");
+    const change = (changes: Partial<RoleDraft>) => setDraft({ ...draft, ...changes });
+    const startFrom = (preset: Preset) => {
+        setPreset(preset);
+        setDraft(draftFrom(preset));
     };
+
+    const save = ({ reason }: Values) => {
+        const { colour, needs_second_factor, ...settings } = draft;
+        const permissions = String(permissionsOf(draft));
+        const body = { ...settings, name: name.trim(), permissions };
+        if (!role) return createRole(client.api, community, { ...body, colour: colour || undefined }, reason);
+        const changes = isEveryone ? { permissions } : { ...body, colour, ...(isOwner && { needs_second_factor }) };
+        return updateRole(client.api, community, role.id, changes, reason);
+    };
+    const sections = [
+        ...(isEveryone ? [] : [{ value: "general" as const, label: text("roles.general") }]),
+        ...GROUP_NAMES.map((value) => ({ value, label: <GroupLabel group={value} granted={permissionsOf(draft)} /> })),
+    ];
     return (
         <Confirm
             title={role ? text("forms.editOf", { name: role.name }) : text("roles.new")}
             action={text("common.save")}
-            size="medium"
+            size="large"
             run={save}
             onClose={onClose}
         >
             {(errors) => (
                 <>
-                    {!isEveryone && (
-                        <>
+                    <div className={css.columns}>
+                        {!isEveryone && (
                             <Field
                                 name="name"
                                 label={text("community.name")}
                                 error={errors.name}
-                                defaultValue={role?.name ?? ""}
+                                value={name}
+                                onChange={(event) => setTyped(event.currentTarget.value)}
                                 maxLength={100}
                                 autoComplete="off"
                                 required
                             />
-                            <div className={css.bar}>
-                                <label className={css.colour}>
-                                    {text("roles.colour")}
-                                    <input
-                                        type="color"
-                                        value={colour || NO_COLOUR}
-                                        onChange={(event) => setColour(event.currentTarget.value)}
-                                    />
-                                </label>
-                                <Button kind="quiet" disabled={!colour} onClick={() => setColour("")}>
-                                    {text("roles.noColour")}
-                                </Button>
-                            </div>
-                            <Switch
-                                name="separate"
-                                label={text("roles.separate")}
-                                defaultChecked={role?.listed_separately ?? false}
-                            />
-                            <Switch
-                                name="mentionable"
-                                label={text("roles.mentionable")}
-                                defaultChecked={role?.mentionable ?? false}
-                            />
-                            {role && (
-                                <Switch
-                                    name="factor"
-                                    label={text("roles.factor")}
-                                    hint={text("roles.factorHint")}
-                                    defaultChecked={role.needs_second_factor ?? false}
-                                    disabled={!isOwner}
-                                />
-                            )}
-                        </>
-                    )}
-                    <PermissionSwitches value={permissions} may={may} onChange={setPermissions} />
-                    <ReasonField errors={errors} />
+                        )}
+                        <ReasonField errors={errors} />
+                    </div>
+                    <div className={css.sections}>
+                        <Segments
+                            label={text("roles.section")}
+                            value={section}
+                            options={sections}
+                            onChange={setSection}
+                        />
+                    </div>
+                    <div className={css.section}>
+                        {section === "general" ? (
+                            <>
+                                {!role && <Presets offered={presetsFor(may)} chosen={preset} onChoose={startFrom} />}
+                                <General draft={draft} change={change} isNew={!role} isOwner={isOwner} />
+                            </>
+                        ) : (
+                            <Permissions draft={draft} change={change} group={section} may={may} />
+                        )}
+                    </div>
                 </>
             )}
         </Confirm>
+    );
+}
+
+function GroupLabel({ group, granted }: { group: Group; granted: bigint }) {
+    const count = GROUPS[group].filter((permission) => hasPermission(granted, permission)).length;
+    return (
+        <span>
+            {text(`permissionGroups.${group}`)} {count > 0 && <b className={css.count}>{count}</b>}
+        </span>
+    );
+}
+
+interface PresetsProps {
+    offered: readonly Preset[];
+    chosen: Preset | null;
+    onChoose: (preset: Preset) => void;
+}
+
+function Presets({ offered, chosen, onChoose }: PresetsProps) {
+    return (
+        <fieldset className={css.presets}>
+            <legend>{text("rolePreset.title")}</legend>
+            {offered.map((preset) => (
+                <button key={preset} type="button" aria-pressed={preset === chosen} onClick={() => onChoose(preset)}>
+                    <b>{text(`rolePreset.${preset}`)}</b> <small>{text(`rolePreset.${preset}Hint`)}</small>
+                </button>
+            ))}
+        </fieldset>
+    );
+}
+
+interface DraftProps {
+    draft: RoleDraft;
+    change: (changes: Partial<RoleDraft>) => void;
+}
+
+function General({ draft, change, isNew, isOwner }: DraftProps & { isNew: boolean; isOwner: boolean }) {
+    const bind = (field: Exclude<keyof RoleDraft, "colour" | "permissions">) => ({
+        checked: draft[field],
+        onChange: () => change({ [field]: !draft[field] }),
+    });
+    const lost = namesOf(draft.permissions & ~permissionsOf(draft));
+    return (
+        <div className={css.columns}>
+            <ColourField value={draft.colour} onChange={(colour) => change({ colour })} />
+            <div className={css.switches} data-form="">
+                <Switch label={text("roles.separate")} {...bind("listed_separately")} />
+                <Switch label={text("roles.mentionable")} {...bind("mentionable")} />
+                <Switch
+                    label={text("roles.selfAssignable")}
+                    hint={text("roles.selfAssignableHint")}
+                    {...bind("self_assignable")}
+                />
+                {!isNew && (
+                    <Switch
+                        label={text("roles.factor")}
+                        hint={text("roles.factorHint")}
+                        disabled={!isOwner}
+                        {...bind("needs_second_factor")}
+                    />
+                )}
+            </div>
+            {lost && (
+                <p className={css.note} role="alert">
+                    {text("roles.loses", { names: lost })}
+                </p>
+            )}
+        </div>
+    );
+}
+
+function Permissions({ draft, change, group, may }: DraftProps & { group: Group; may: May }) {
+    const isRuledOut = draft.self_assignable && group !== "basic";
+    const isImplied = hasPermission(permissionsOf(draft), "administrator") && group !== "managing";
+    return (
+        <div className={css.columns} data-form="">
+            {isRuledOut && <p className={css.note}>{text("roles.ruledOut")}</p>}
+            {isImplied && <p className={css.note}>{text("roles.implied")}</p>}
+            {GROUPS[group].map((permission) => (
+                <PermissionSwitch
+                    key={permission}
+                    permission={permission}
+                    value={isRuledOut ? 0n : draft.permissions}
+                    may={isRuledOut ? () => false : may}
+                    onChange={(permissions) => change({ permissions })}
+                />
+            ))}
+        </div>
     );
 }

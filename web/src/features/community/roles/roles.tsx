@@ -1,8 +1,10 @@
-import { deleteRole, type Role, updateRole } from "@hubbub/sdk";
-import { ArrowDown, ArrowUp, Pencil, Plus, Trash2 } from "lucide-react";
+import { deleteRole, listRoleCounts, type Role, updateRole } from "@hubbub/sdk";
+import { ArrowDown, ArrowUp, Pencil, Plus, Trash2, Users } from "lucide-react";
 import { useRef, useState } from "react";
 import { client } from "@/lib/client.ts";
+import { numberOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { namesOf } from "@/parts/roles/permissions.ts";
 import { RoleDot } from "@/parts/roles/role-badges.tsx";
@@ -10,11 +12,12 @@ import { useRank, useRoles } from "@/parts/roles/use-roles.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
-import { Panel, Row } from "@/ui/panel.tsx";
+import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Loading } from "@/ui/states.tsx";
 import css from "../community.module.css";
 import type { SectionProps } from "../section-props.ts";
 import { RoleDialog } from "./role-dialog.tsx";
+import { RoleMembersDialog } from "./role-members-dialog.tsx";
 import { swapped } from "./role-order.ts";
 
 export function Roles({ id }: SectionProps) {
@@ -22,6 +25,8 @@ export function Roles({ id }: SectionProps) {
     const { lowerRoles } = useRank(id);
     const [edited, edit] = useState<Role | "new" | null>(null);
     const [asked, ask] = useState<Role | null>(null);
+    const [listed, list] = useState<Role | null>(null);
+    const counts = useLoaded(id, () => listRoleCounts(client.api, id));
     const isMoving = useRef(false);
     /** Swaps the role at this index with the one below it. */
     const swap = async (at: number) => {
@@ -42,13 +47,29 @@ export function Roles({ id }: SectionProps) {
         const { name } = role;
         const at = lowerRoles.indexOf(role);
         const permissions = namesOf(BigInt(role.permissions)) || text("roles.noPermissions");
+        const count = counts.value?.find((one) => one.role === role.id)?.members ?? 0;
         return (
             <Row
                 key={role.id}
                 icon={<RoleDot role={role} />}
-                title={<bdi>{name}</bdi>}
+                title={
+                    <>
+                        <bdi>{name}</bdi>
+                        {role.self_assignable && <Badge>{text("roles.selfAssigned")}</Badge>}
+                    </>
+                }
                 hint={<span className={css.clamped}>{role.id === id ? text("roles.everyoneHint") : permissions}</span>}
             >
+                {role.id !== id && (
+                    <Button
+                        kind="quiet"
+                        aria-label={text(counts.value ? "roles.count" : "roles.membersOf", { name, count })}
+                        onClick={() => list(role)}
+                    >
+                        <Users size={16} />
+                        {counts.value && numberOf(count)}
+                    </Button>
+                )}
                 {at >= 0 && (
                     <>
                         <IconButton
@@ -93,6 +114,17 @@ export function Roles({ id }: SectionProps) {
                 {roles?.map(row) ?? <Loading />}
             </Panel>
             {edited && <RoleDialog community={id} role={edited === "new" ? null : edited} onClose={() => edit(null)} />}
+            {listed && (
+                <RoleMembersDialog
+                    community={id}
+                    role={listed}
+                    isEditable={lowerRoles.some((role) => role.id === listed.id)}
+                    onClose={() => {
+                        list(null);
+                        void counts.reload();
+                    }}
+                />
+            )}
             {asked && (
                 <Confirm
                     title={text("forms.deleteOf", { name: asked.name })}

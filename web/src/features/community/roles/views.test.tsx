@@ -1,7 +1,8 @@
+import { Right } from "@hubbub/sdk";
 import { fireEvent, screen, waitFor, within } from "@testing-library/preact";
 import { expect, test } from "vitest";
 import { click, ME, node, page, refusal, show, textsOf, type, user } from "@/testing/views.ts";
-import { bitOf } from "../../../parts/roles/permissions.ts";
+import { bitOf, GROUPS } from "../../../parts/roles/permissions.ts";
 import CommunitySettings from "../community-settings.tsx";
 
 const C = "/v1/communities/c";
@@ -32,15 +33,47 @@ test("only lower roles can be edited, and only with permissions that one has", a
     await showSection("roles");
     await click("button", "Edit Crew");
     expect(screen.queryByRole("button", { name: /Edit (Captain|Steward)/ })).toBeNull();
+    await click("radio", "Moderating");
     expect(screen.getByRole<HTMLInputElement>("switch", { name: "Ban members" }).disabled).toBe(true);
     await click("switch", "Remove members");
     await click("button", "Save");
     const permissions = String(bitOf("view") | bitOf("kick"));
     await waitFor(() =>
         expect(saved.map(({ body }) => body)).toEqual([
-            { name: "Crew", colour: "", permissions, mentionable: false, listed_separately: false },
+            {
+                name: "Crew",
+                colour: "",
+                permissions,
+                mentionable: false,
+                listed_separately: false,
+                self_assignable: false,
+            },
         ]),
     );
+});
+
+test("every permission is in exactly one group", () => {
+    expect(Object.values(GROUPS).flat().sort()).toEqual(Object.keys(Right).sort());
+});
+
+test("a preset is offered only to those who have all of its permissions", async () => {
+    await showSection("roles");
+    await click("button", "New role");
+    const presets = within(screen.getByRole("group", { name: "Start from a preset" })).getAllByRole("button");
+    expect(presets.map((preset) => preset.firstChild?.textContent)).toEqual(["Interest group"]);
+});
+
+test("a role that becomes self-assignable keeps only its basic permissions, and says so", async () => {
+    const saved = node.on(`PATCH ${C}/roles/crew`, () => ({}));
+    await showSection("roles");
+    await click("button", "Edit Crew");
+    await click("radio", "Moderating");
+    await click("switch", "Remove members");
+    await click("radio", "General");
+    await click("switch", "Members can choose it themselves");
+    await screen.findByText("Saving removes these permissions: Remove members.");
+    await click("button", "Save");
+    await waitFor(() => expect(saved[0]?.body).toMatchObject({ self_assignable: true, permissions: "1" }));
 });
 
 test("a refused role keeps its dialog open and says why", async () => {
