@@ -64,8 +64,9 @@ export default function files({ node, open }) {
         await fiona.waitForFunction(() => document.querySelector("main textarea").value === "This text is kept");
 
         await fiona.goto(`${node.url}/settings/profile`);
-        await chooseFiles(fiona, "Choose picture", picture("me.png", 200, 200));
-        await button(fiona, "Remove picture").waitFor();
+        await fiona.getByLabel("Picture", { exact: true }).setInputFiles(picture("me.png", 200, 200));
+        await confirm(fiona, "Use picture");
+        await button(fiona, "Remove Picture").waitFor();
         await section(fiona, "Files");
         await button(fiona, "Delete dusk.png").click();
         await confirm(fiona, "Delete file");

@@ -1,10 +1,9 @@
-import { type ReactNode, useRef, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import { text } from "@/lib/text/text.ts";
-import { Button } from "@/ui/button.tsx";
-import { Panel, Row } from "@/ui/panel.tsx";
+import { CropDialog } from "@/parts/crop/crop-dialog.tsx";
+import { PICTURE_TYPES } from "./accept.ts";
+import { FileInput } from "./file-input.tsx";
 import { uploadErrorMessage, uploadFile } from "./transport.ts";
-
-export const PICTURE_TYPES = "image/png,image/jpeg,image/gif,image/webp";
 
 interface PictureChooserProps {
     /** The avatar as it is now. */
@@ -16,48 +15,45 @@ interface PictureChooserProps {
 
 /** Sets or removes the avatar of a person or a community. */
 export function PictureChooser({ avatar, hasPicture, save }: PictureChooserProps) {
-    const input = useRef<HTMLInputElement>(null);
-    const [isBusy, setBusy] = useState(false);
     const [problem, setProblem] = useState("");
-    const choose = async (file?: File) => {
-        setBusy(true);
+    const [chosen, setChosen] = useState<{ file: File; picture: HTMLImageElement } | null>(null);
+    useEffect(() => (chosen ? () => URL.revokeObjectURL(chosen.picture.src) : undefined), [chosen]);
+    const choose = (file: File) => {
+        setProblem("");
+        const picture = new Image();
+        picture.onload = () => setChosen({ file, picture });
+        picture.onerror = () => {
+            URL.revokeObjectURL(picture.src);
+            setProblem(text("avatar.unreadable"));
+        };
+        picture.src = URL.createObjectURL(file);
+    };
+    const remove = async () => {
         setProblem("");
         try {
-            await save(file ? (await uploadFile(file)).id : "");
+            await save("");
         } catch (error) {
             setProblem(uploadErrorMessage(error));
         }
-        setBusy(false);
     };
     return (
-        <Panel>
-            <Row
-                icon={avatar}
-                title={text("avatar.title")}
-                hint={problem ? <b role="alert">{problem}</b> : text("avatar.hint")}
-            >
-                <input
-                    ref={input}
-                    type="file"
-                    accept={PICTURE_TYPES}
-                    hidden
-                    onChange={({ currentTarget }) => {
-                        const file = currentTarget.files?.[0];
-                        if (file)
-                            void choose(file).then(() => {
-                                currentTarget.value = "";
-                            });
-                    }}
+        <>
+            <FileInput
+                label={text("avatar.title")}
+                hint={text("avatar.hint")}
+                error={problem}
+                accept={PICTURE_TYPES}
+                preview={avatar}
+                onFile={choose}
+                onRemove={hasPicture ? remove : undefined}
+            />
+            {chosen && (
+                <CropDialog
+                    {...chosen}
+                    save={async (file, options) => save((await uploadFile(file, options)).id)}
+                    onClose={() => setChosen(null)}
                 />
-                <Button busy={isBusy} onClick={() => input.current?.click()}>
-                    {text("avatar.choose")}
-                </Button>
-                {hasPicture && (
-                    <Button kind="quiet" disabled={isBusy} onClick={() => void choose()}>
-                        {text("avatar.remove")}
-                    </Button>
-                )}
-            </Row>
-        </Panel>
+            )}
+        </>
     );
 }
