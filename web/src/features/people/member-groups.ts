@@ -1,7 +1,7 @@
 /** Members as their list shows them. Pure. */
 
 import type { Presence, User } from "@hubbub/sdk";
-import type { Members } from "./use-members.ts";
+import type { ListedUser, Members } from "./use-members.ts";
 
 export type MemberRow =
     | { readonly kind: "heading"; readonly name: "online" | "offline"; readonly count: number }
@@ -18,10 +18,14 @@ const byName = new Intl.Collator();
 const isThere = (presence: Presence | null | undefined) => !!presence && presence.status !== "offline";
 
 /** By name, those who are there first. */
-export function rowsOf(users: readonly User[], query: string, presenceOf: PresenceOf): MemberRow[] {
+export function rowsOf(users: readonly ListedUser[], query: string, presenceOf: PresenceOf): MemberRow[] {
     const word = query.trim().toLocaleLowerCase();
     const found = users
-        .filter(({ name, display }) => name.startsWith(word) || display.toLocaleLowerCase().includes(word))
+        .filter(
+            ({ name, display, accountDisplay = "" }) =>
+                name.startsWith(word) ||
+                [display, accountDisplay].some((one) => one.toLocaleLowerCase().includes(word)),
+        )
         .sort((one, other) => byName.compare(one.display, other.display));
     return [
         ...group(

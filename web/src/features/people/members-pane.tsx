@@ -106,7 +106,7 @@ export default function MembersPane({ room: id }: { room: RoomId }) {
                                 user={row.user}
                                 community={room?.community ?? ""}
                                 colour={colourOf(roles, members?.details?.get(row.user.id)?.roles)}
-                                isImported={!!members?.details?.get(row.user.id)?.imported}
+                                isImported={!!(row.user.imported || members?.details?.get(row.user.id)?.imported)}
                                 hasNamesake={namesakes.has(row.user.display)}
                             />
                         ),

@@ -1,5 +1,5 @@
 import { asRefusal, type Me } from "@hubbub/sdk";
-import { Inbox, Settings, SmilePlus, X } from "lucide-react";
+import { Settings, SmilePlus, X } from "lucide-react";
 import { useEffect } from "react";
 import { useLocation } from "wouter";
 import { useMe, usePresence } from "@/lib/client.ts";
@@ -79,11 +79,6 @@ function Card({ id, name }: { id: string; name: string }) {
                         </span>
                     </button>
                 )}
-            />
-            <IconButton
-                label={text("inbox.title")}
-                icon={<Inbox size={18} />}
-                onClick={() => navigate(routes.inbox())}
             />
             <IconButton
                 label={text("people.settings")}

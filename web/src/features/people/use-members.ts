@@ -10,10 +10,11 @@ import {
     type User,
 } from "@hubbub/sdk";
 import { useEffect, useRef, useState } from "react";
-import { client } from "@/lib/client.ts";
+import { client, communityAt, nameAt } from "@/lib/client.ts";
 import { useReload } from "@/lib/on-change.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { type Loaded, useLoaded } from "@/lib/use-loaded.ts";
+import { learnMembers } from "@/parts/roles/held-roles.ts";
 import { changesRanks } from "@/parts/roles/use-roles.ts";
 
 const WINDOW = 100;
@@ -31,6 +32,15 @@ export interface Members {
     readonly details?: ReadonlyMap<string, Member>;
 }
 
+/** `display` is what the person is called in the room. A search also matches the display name of their account. */
+export type ListedUser = User & { readonly accountDisplay?: string };
+
+const named = (user: User, room: RoomId): ListedUser => ({
+    ...user,
+    display: nameAt(user, room),
+    accountDisplay: user.display,
+});
+
 async function read(room: RoomId, near: number): Promise<Members> {
     const [users, from] = [new Map<number, User>(), Math.max(0, near - 1) * WINDOW];
     const details = new Map<string, Member>();
@@ -38,11 +48,11 @@ async function read(room: RoomId, near: number): Promise<Members> {
     let start = from;
     do {
         window = await readMemberWindow(client.api, room, start);
-        window.members.forEach(({ user }, at) => void users.set(start + at, user));
+        window.members.forEach(({ user }, at) => void users.set(start + at, named(user, room)));
         for (const member of window.members) details.set(member.user.id, member);
         start += WINDOW;
     } while (start < Math.min(window.total, (near + 2) * WINDOW));
-    client.people.learn(users.values());
+    learnMembers(communityAt(room), [...details.values()]);
     if (window.total <= SHORT_MAX) await client.people.glance([...users.values()].map(({ id }) => id));
     return { total: window.total, groups: window.groups, users, details };
 }
@@ -80,7 +90,7 @@ export function useFoundMembers(room: RoomId, query: string, isNeeded: boolean):
         const gone = new AbortController();
         const timer = setTimeout(() => {
             listRoomMembers(client.api, room, { q: word }, { signal: gone.signal }).then(
-                ({ items }) => setFound(items.map(({ user }) => user)),
+                ({ items }) => setFound(items.map(({ user }) => named(user, room))),
                 () => {
                     // Those who are read already are searched all the same.
                 },
