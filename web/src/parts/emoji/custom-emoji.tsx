@@ -1,5 +1,4 @@
-import { type ReactNode, useContext } from "react";
-import { SourceRoom } from "@/parts/roles/source-room.ts";
+import { type ReactNode } from "react";
 import { useCustomEmoji } from "./custom.ts";
 import css from "./custom-emoji.module.css";
 
@@ -9,6 +8,6 @@ export function EmojiPicture({ name, image }: { name: string; image: string }) {
 
 /** The picture of the community's emoji with this name, or else `children`. */
 export default function CustomEmoji({ name, children }: { name: string; children: ReactNode }) {
-    const image = useCustomEmoji(useContext(SourceRoom)).find((emoji) => emoji.name === name)?.image;
+    const image = useCustomEmoji().find((emoji) => emoji.name === name)?.image;
     return image ? <EmojiPicture name={name} image={image} /> : children;
 }

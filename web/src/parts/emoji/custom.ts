@@ -1,7 +1,8 @@
 /** Each community's own emoji. */
 
 import { type CommunityId, type CustomEmoji, listEmoji, type RoomId } from "@hubbub/sdk";
-import { client, useValue } from "@/lib/client.ts";
+import { useContext } from "react";
+import { client, SourceRoom, useValue } from "@/lib/client.ts";
 import { createStore } from "@/lib/store.ts";
 
 const NONE: readonly CustomEmoji[] = [];
@@ -34,5 +35,6 @@ export function customEmojiIn(room?: RoomId | null): readonly CustomEmoji[] {
 
 export function useCustomEmoji(room?: RoomId | null): readonly CustomEmoji[] {
     useValue(known);
-    return customEmojiIn(room);
+    const source = useContext(SourceRoom);
+    return customEmojiIn(room ?? source);
 }
