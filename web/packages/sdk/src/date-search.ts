@@ -8,7 +8,7 @@ const SAMPLES = 16;
 const DAY_MS = 86_400_000;
 
 const sentAt = ({ ts }: Message) => Date.parse(ts);
-const writtenAt = ({ ts, imported }: Message) => Date.parse(imported?.ts ?? ts);
+const writtenAt = ({ ts, imported, moved }: Message) => Date.parse(imported?.ts ?? moved?.ts ?? ts);
 
 /**
  * The first message written at `date` or later, in milliseconds; null if there is none.

@@ -24,6 +24,7 @@ export function messageOf(event: Extract<RoomEvent, { type: "message.created" }>
     return {
         ...PLAIN,
         ...rest,
+        edited_at: data.moved?.edited_at ?? null,
         ...(poll && { poll: { counts: [], voters: 0, mine: [], ...poll } }),
         room,
         seq,
@@ -49,8 +50,10 @@ export function applyEvent<M extends Message & { readonly asOf?: number }>(
     switch (event.type) {
         case "message.edited":
             return { ...message, text: event.data.text, edited_at: event.ts, mentions: event.data.mentions };
-        case "message.deleted":
-            return { ...message, ...DELETED };
+        case "message.deleted": {
+            const { moved_to } = event.data;
+            return { ...message, ...DELETED, ...(moved_to && { moved_to }) };
+        }
         case "reaction.added": {
             const { emoji, count = 1 } = event.data;
             return { ...message, reactions: counted(message.reactions, emoji, count, event.by === me) };

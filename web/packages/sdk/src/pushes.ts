@@ -46,8 +46,11 @@ export class Pushes {
                 if (/_changed/.test(`${Object.keys(push)}`)) break;
                 const { ev: _, ...changed } = push;
                 const me = this.state.me.get();
-                if (me) this.state.me.set({ ...me, ...changed });
-                if (me) this.people.learn([{ ...me, ...changed }]);
+                if (!me) break;
+                // With an id it is the whole account, in which a removed field is absent.
+                const account = changed.id ? (changed as typeof me) : { ...me, ...changed };
+                this.state.me.set(account);
+                this.people.learn([account]);
                 break;
             }
             case "notification_level":
@@ -73,7 +76,7 @@ export class Pushes {
         const before = this.timelines.get(room).messages.find(({ seq }) => seq === target);
         this.timelines.event(event);
         const me = this.state.me.get()?.id;
-        const isNews = type === "message.created" && event.by !== me && !data.imported;
+        const isNews = type === "message.created" && event.by !== me && !data.imported && !data.moved;
         this.state.changeRoom(room, (entry) => {
             const mentions = me && event.seq > entry.head ? newMentions(event, before, me, entry.read) : 0;
             // What is no news leaves a room read that was read.

@@ -1,7 +1,19 @@
-/** What a room's messages have beside their text: earlier texts, pins, who reacted, polls and forwards. */
+/** What a room's messages have beside their text: earlier texts, pins, who reacted, polls, forwards and moves. */
 
 import type { Api, CallOptions } from "../api.ts";
-import type { Edit, History, Message, NewPoll, Page, RoomId, Seq, User } from "../types.ts";
+import type {
+    Edit,
+    History,
+    Message,
+    MovedMessage,
+    MoveMessages,
+    Moves,
+    NewPoll,
+    Page,
+    RoomId,
+    Seq,
+    User,
+} from "../types.ts";
 import { query } from "./query.ts";
 
 const pathOf = (room: RoomId, seq: Seq) => `/v1/rooms/${room}/messages/${seq}`;
@@ -54,3 +66,25 @@ export const forwardMessage = (
 /** The first people who chose an answer, given by its position from 0. */
 export const readVoters = (api: Api, room: RoomId, seq: Seq, answer: number): Promise<Page<User>> =>
     api.call("GET", `${pathOf(room, seq)}/votes/${answer}?limit=100`);
+
+/** How many messages one call can move or delete. */
+export const BULK_MESSAGES_MAX = 100;
+
+export const deleteMessages = (api: Api, room: RoomId, seqs: readonly Seq[], reason?: string): Promise<null> =>
+    api.call("POST", `/v1/rooms/${room}/deletions`, { seqs, ...(reason && { reason }) });
+
+/** Safe to repeat. If more people can read `to`, it is refused with `wider_audience` unless `confirm` is set. */
+export const moveMessages = (api: Api, room: RoomId, move: MoveMessages): Promise<Moves> =>
+    api.call("POST", `/v1/rooms/${room}/moves`, move);
+
+/** Each move that is followed costs a request. */
+const MOVES_FOLLOWED_MAX = 20;
+
+/** Reads a message where it is now. After 20 moves it gives up, and the result still has `moved_to`. */
+export async function locateMessage(api: Api, { room, seq }: MovedMessage): Promise<Message> {
+    let message = await readMessage(api, room, seq);
+    for (let moves = 0; message.moved_to && moves < MOVES_FOLLOWED_MAX; moves++) {
+        message = await readMessage(api, message.moved_to.room, message.moved_to.seq);
+    }
+    return message;
+}
