@@ -24,7 +24,7 @@ import { Failed } from "@/ui/states.tsx";
 import css from "./room-page.module.css";
 
 const SidePane = lazy(() => import("./side-pane.tsx"));
-const Forum = lazy(() => import("@/features/threads/forum.tsx"));
+const ForumPage = lazy(() => import("./room-page-forum.tsx"));
 const NoRoom = lazy(() => import("@/features/rooms/no-room.tsx"));
 const FirstSteps = lazy(() => import("@/features/rooms/first-steps.tsx"));
 
@@ -56,10 +56,11 @@ export function RoomPage({ room, path }: RoomPageProps) {
     const me = useMe()?.id;
     // The empty first room of a community whose only member is its owner shows the first steps.
     const isNew = useIsEmpty(room) && entry?.position === 0 && community?.member_count === 1 && community.owner === me;
-    const pane = first && seqOf(first) === null ? first : undefined;
+    const isForum = entry?.kind === "forum";
+    const isPost = isForum && (first === "thread" || first === "new");
+    const pane = first && !isPost && seqOf(first) === null ? first : undefined;
     // The results of a search stay while one of them is shown.
     const seq = seqOf(pane === "search" ? second : first);
-    const isForum = entry?.kind === "forum" && !seq;
     const hasMessages = !isGone && !failure && !isNew && !isForum;
     useEffect(() => {
         if (!hasMessages) roomIsReadable();
@@ -77,15 +78,15 @@ export function RoomPage({ room, path }: RoomPageProps) {
             data-pane={pane ? "open" : undefined}
             style={{ "--pane-width": `${paneWidth}px` } as object}
         >
-            {pane === "thread" && second && <ThreadTakesCaret thread={second} />}
+            {first === "thread" && second && <ThreadTakesCaret thread={second} />}
             <main className={css.room}>
                 <RoomHeader room={room} pane={pane} />
-                <div className={css.messages} data-region="messages">
+                <div className={css.messages} data-region={isForum ? undefined : "messages"}>
                     {failure ? (
                         <Failed refusal={failure} onRetry={() => void client.timelines.enter(room)} />
                     ) : isForum ? (
-                        <Boundary>
-                            <Forum room={room} />
+                        <Boundary key={restores}>
+                            <ForumPage room={room} path={path} />
                         </Boundary>
                     ) : isNew ? (
                         <Boundary>

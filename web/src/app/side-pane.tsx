@@ -33,10 +33,10 @@ interface SidePaneProps {
 export default function SidePane({ room, path: [pane = "", second = "", third] }: SidePaneProps) {
     const label = LABELS[pane as keyof typeof LABELS];
     // The member list changes when the room becomes private or public.
-    const isPrivate = useRoom(room)?.private;
+    const { private: isPrivate, kind } = useRoom(room) ?? {};
     return (
         <>
-            {pane === "search" && third && (
+            {pane === "search" && third && kind !== "forum" && (
                 // A reply found by search opens in the message area, so that the results stay visible.
                 <main className={css.thread} data-region="messages">
                     <Boundary key={second}>

@@ -36,11 +36,16 @@ export function allowedOn({ room, by, deleted, thread, poll, forwarded }: Messag
 /** The menu or dialog that is open over the list. There is at most one. */
 export type Tool =
     | { kind: "menu"; room: RoomId; seq: Seq; at: DOMRect; list: RoomId }
-    | { kind: "delete" | "edits" | "reactions"; room: RoomId; seq: Seq }
+    | { kind: "edits" | "reactions"; room: RoomId; seq: Seq }
+    /** With `selected`, it acts on all of those. */
+    | { kind: "delete" | "move"; room: RoomId; seq: Seq; selected?: readonly Message[] }
     | { kind: "calendar" | "emoji"; room: RoomId; seq: Seq; at: DOMRect };
 
 export const openedTool = createStore<Tool | null>(null);
 client.on("restored", () => openedTool.set(null));
+
+/** The room or thread whose messages are being selected. `selection.ts` holds which ones. */
+export const selectingIn = createStore<RoomId | null>(null);
 
 export function react(room: RoomId, seq: Seq, emoji: string, on = true): void {
     attempt(client.react(room, seq, emoji, on));

@@ -1,6 +1,6 @@
 import type { RoomEvent, RoomId } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
@@ -31,7 +31,7 @@ export function Announcer({ room }: { room: RoomId }) {
         };
         const end = client.on("push", (push) => {
             if (push.ev !== "room" || push.type !== "message.created" || push.room !== room) return;
-            if (push.data.imported || push.by === client.state.me.get()?.id) return;
+            if (push.data.imported || push.data.moved || push.by === client.state.me.get()?.id) return;
             waiting.push(push);
             timer ??= setTimeout(tell, Math.max(COLLECT_MS, saidAt + EVERY_MS - Date.now()));
         });
@@ -48,6 +48,6 @@ export function Announcer({ room }: { room: RoomId }) {
 }
 
 function line({ by, data }: Created): string {
-    const name = client.state.users.get(by)?.display ?? text("common.someone");
+    const name = nameAt(client.state.users.get(by)) ?? text("common.someone");
     return text("messages.came", { name, words: excerptOf(wordsOf(data)) });
 }

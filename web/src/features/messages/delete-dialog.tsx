@@ -1,68 +1,60 @@
-import { asRefusal, type Message } from "@hubbub/sdk";
-import { useEffect, useRef, useState } from "react";
+import { deleteMessages, type Message } from "@hubbub/sdk";
 import { client, useMe, useUser } from "@/lib/client.ts";
-import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
-import { Button } from "@/ui/button.tsx";
-import { Dialog } from "@/ui/dialog.tsx";
+import type { Values } from "@/lib/use-form.ts";
+import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
-import css from "./dialogs.module.css";
-import { Excerpt } from "./excerpt.tsx";
+import { Excerpt, Excerpts } from "./excerpt.tsx";
+import { endSelection } from "./selection.ts";
+import { useRefocus } from "./use-refocus.ts";
 
-/** Asks before a message goes for good. Whoever deletes somebody else's can say why. */
-export function DeleteDialog({ message, onClose }: { message: Message; onClose: () => void }) {
+interface DeleteDialogProps {
+    message: Message;
+    /** A selection that begins with `message`. */
+    selected?: readonly Message[] | undefined;
+    onClose: () => void;
+}
+
+/** Asks before messages go for good. Whoever deletes somebody else's can say why. */
+export function DeleteDialog({ message, selected, onClose }: DeleteDialogProps) {
     const { room, seq, by } = message;
-    const reason = useRef<HTMLDivElement>(null);
-    const [failure, setFailure] = useState("");
-    const [isBusy, setBusy] = useState(false);
-    const isMine = by === useMe()?.id;
+    const messages = selected ?? [message];
+    const count = messages.length;
+    const me = useMe()?.id;
+    const isMine = messages.every((one) => one.by === me);
     const name = useUser(by)?.display ?? "";
-    useEffect(
-        () => () => {
-            // The menu that opened it has gone; go on from the message, or from the list once that is deleted.
-            setTimeout(() => {
-                if (document.activeElement !== document.body) return;
-                const row = document.querySelector<HTMLElement>(`[data-room="${room}"][data-seq="${seq}"]`);
-                (row ?? document.querySelector<HTMLElement>(`[data-list="${room}"]`))?.focus({ preventScroll: true });
-            });
-        },
-        [room, seq],
-    );
-    const remove = async () => {
-        setBusy(true);
-        try {
-            await client.delete(room, seq, reason.current?.querySelector("input")?.value.trim());
-            onClose();
-        } catch (error) {
-            setFailure(errorMessage(asRefusal(error)));
-            setBusy(false);
-        }
+    useRefocus(room, seq);
+    const remove = async ({ reason = "" }: Values) => {
+        if (!selected) return client.delete(room, seq, reason.trim());
+        const seqs = selected.map((one) => one.seq);
+        await deleteMessages(client.api, room, seqs, reason.trim());
+        return endSelection(room);
     };
+    const warning = count > 1 ? "messages.deleteMany" : isMine ? "messages.deleteMine" : "messages.deleteTheirs";
     return (
-        <Dialog
-            title={text("messages.deleteTitle")}
+        <Confirm
+            title={text("messages.deleteTitle", { count })}
+            action={text("messages.delete")}
+            size="medium"
+            isDanger
+            run={remove}
             onClose={onClose}
-            actions={
-                <>
-                    <Button onClick={onClose}>{text("common.cancel")}</Button>
-                    <Button kind="danger" busy={isBusy} onClick={remove}>
-                        {text("messages.delete")}
-                    </Button>
-                </>
-            }
         >
-            <p>{isMine ? text("messages.deleteMine") : text("messages.deleteTheirs", { name })}</p>
-            <Excerpt message={message} />
-            {!isMine && (
-                <div ref={reason}>
-                    <Field label={text("messages.reason")} maxLength={512} />
-                </div>
+            {(errors) => (
+                <>
+                    <p>{text(warning, { name })}</p>
+                    {count > 1 ? <Excerpts messages={messages} /> : <Excerpt message={message} />}
+                    {!isMine && (
+                        <Field
+                            name="reason"
+                            label={text("messages.reason")}
+                            error={errors.reason}
+                            maxLength={512}
+                            autoComplete="off"
+                        />
+                    )}
+                </>
             )}
-            {failure && (
-                <p className={css.failure} role="alert">
-                    {failure}
-                </p>
-            )}
-        </Dialog>
+        </Confirm>
     );
 }

@@ -33,3 +33,9 @@ it("deleted, imported and own messages are not new", () => {
     expect(firstUnread(messages, 1, "me")).toBe(4);
     expect(countAfter(messages, 1, "me")).toBe(1);
 });
+
+it("a moved message is not new, and begins a group that says where it is from", () => {
+    const moved = (seq: number) => row(seq, { moved: { room: "old", ts: row(1).ts } });
+    expect(firstUnread([moved(2)], 1, "me")).toBe(-1);
+    expect([isContinued(row(1), moved(2), "me"), isContinued(moved(2), moved(3), "me")]).toEqual([false, true]);
+});

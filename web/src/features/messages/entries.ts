@@ -12,9 +12,9 @@ export const isMessage = (entry: Entry): entry is TimelineMessage => "by" in ent
 /** What an archive has for somebody who joined, or for a notice. */
 export const isQuiet = (entry: Entry): boolean =>
     isMessage(entry) && ["join", "system"].includes(entry.imported?.kind ?? "");
-/** When it was written. An imported message has its own time, which may be earlier than that of the row above. */
+/** When it was written. An imported or moved message has its own time, which may be earlier than that of the row above. */
 export const timeOfEntry = (entry: Message | Outgoing): Timestamp =>
-    "by" in entry ? (entry.imported?.ts ?? entry.ts) : entry.at;
+    "by" in entry ? (entry.imported?.ts ?? entry.moved?.ts ?? entry.ts) : entry.at;
 
 /** A deleted message keeps its row only as the way to its thread. */
 export function entriesOf({ messages, outgoing }: Pick<Timeline, "messages" | "outgoing">): readonly Entry[] {
@@ -22,7 +22,7 @@ export function entriesOf({ messages, outgoing }: Pick<Timeline, "messages" | "o
 }
 
 const isNews = (entry: Entry | undefined, me: UserId): boolean =>
-    !!entry && isMessage(entry) && entry.by !== me && !entry.deleted && !entry.imported;
+    !!entry && isMessage(entry) && entry.by !== me && !entry.deleted && !entry.imported && !entry.moved;
 
 /** What a row is known by. One's own message keeps its row when it turns real. */
 export function keyOf(entry: Entry, me: UserId): string {
@@ -30,11 +30,14 @@ export function keyOf(entry: Entry, me: UserId): string {
     return entry.by === me && entry.key ? entry.key : String(entry.seq);
 }
 
+const movedFrom = (entry: Entry) => (isMessage(entry) ? entry.moved?.room : undefined);
+
 /** Whether `entry` goes on below `before`, without a name of its own. */
 export function isContinued(before: Entry | undefined, entry: Entry, me: UserId): boolean {
     if (!before || isQuiet(before) || (isMessage(entry) ? entry.reply_to : entry.replyTo)) return false;
     const author = isMessage(entry) ? entry.by : me;
     if (author !== (isMessage(before) ? before.by : me)) return false;
+    if (movedFrom(before) !== movedFrom(entry)) return false;
     const [earlier, later] = [timeOfEntry(before), timeOfEntry(entry)];
     return Math.abs(Date.parse(later) - Date.parse(earlier)) < GROUP_MS && isSameDay(earlier, later);
 }

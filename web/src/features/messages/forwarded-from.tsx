@@ -6,10 +6,10 @@ import { shortDateOf } from "@/lib/format.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import css from "./poll.module.css";
+import css from "./origin.module.css";
 
 /** Where a copied message came from, with a link if the reader has that room. */
-export default function ForwardedFrom({ room, from }: { room: RoomId; from: Forwarded }) {
+export function ForwardedFrom({ room, from }: { room: RoomId; from: Forwarded }) {
     const source = useRoomMetadata(from.room);
     const name = useUser(from.by)?.display ?? text("common.someone");
     const label = from.from_thread

@@ -1,9 +1,13 @@
 import type { Seq } from "@hubbub/sdk";
+import { useEffect } from "react";
+import { useValue } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
+import { selectingIn } from "./actions.ts";
 import { Announcer, DayPill, PresentPill, RoomNotices, UnreadPill } from "./deferred-views.ts";
 import { countAfter } from "./entries.ts";
 import type { ListState } from "./list-state.ts";
 import type { NoticesBetween } from "./notices.tsx";
+import { SelectionBar } from "./selection-bar.tsx";
 import { useKeys } from "./use-keys.ts";
 import { useAuthorsPresence } from "./use-presence.ts";
 
@@ -18,10 +22,15 @@ interface ListOverlaysProps extends ListState {
     onNotices: (change: () => NoticesBetween | null) => void;
 }
 
-/** A list's pills, keys, announcer and notices, and its authors' presence. Loaded after the messages are on screen. */
+/** A list's pills, keys, selection, announcer and notices, and its authors' presence. Loaded after the messages are on screen. */
 export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ...list }: ListOverlaysProps) {
     const { room, line, entries, me, scroller, rows, autoScroll, unread } = list;
     useKeys(list);
+    // A post that fits on the screen is read to its end without any scrolling.
+    useEffect(() => {
+        if (list.post?.opensAtTop) autoScroll.arrived();
+    }, []);
+    const isSelecting = useValue(selectingIn) === room;
     useAuthorsPresence(line.messages);
     return (
         <>
@@ -33,6 +42,7 @@ export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ..
                 />
             )}
             <PresentPill autoScroll={autoScroll} news={countAfter(line.messages, seen, me)} onGo={onPresent} />
+            {isSelecting && <SelectionBar room={room} line={line} scroller={scroller} />}
             <Announcer room={room} />
             <RoomNotices room={room} line={line} onChange={onNotices} />
         </>

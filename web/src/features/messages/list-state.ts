@@ -2,8 +2,16 @@ import type { RoomId, Seq, Timeline, UserId } from "@hubbub/sdk";
 import type { RefObject } from "react";
 import type { AutoScroll } from "./auto-scroll.ts";
 import type { Entry } from "./entries.ts";
+import type { RowFooter } from "./message-row.tsx";
 import type { RowWindow } from "./row-window.ts";
 import type { Unread } from "./use-unread.ts";
+
+/** What sets the replies to a forum's post apart from other lists. */
+export interface PostOptions {
+    /** Opens at the question, instead of the newest or the first unread reply. */
+    opensAtTop: boolean;
+    Footer: RowFooter;
+}
 
 /** The state that the hooks and components of one message list share. */
 export interface ListState {
@@ -17,4 +25,5 @@ export interface ListState {
     rows: RowWindow;
     autoScroll: AutoScroll;
     unread: Unread;
+    post: PostOptions | undefined;
 }

@@ -11,7 +11,7 @@ import { Boundary } from "@/ui/boundary.tsx";
 import { openedTool } from "./actions.ts";
 import { DrawnRows } from "./drawn-rows.tsx";
 import { type Entry, keyOf } from "./entries.ts";
-import type { ListState } from "./list-state.ts";
+import type { ListState, PostOptions } from "./list-state.ts";
 import css from "./message-list.module.css";
 import { RoomStart } from "./room-start.tsx";
 import { Skeleton } from "./skeleton.tsx";
@@ -39,6 +39,7 @@ interface MessageListProps {
     hasPane?: boolean;
     /** Shown above the first message, in place of the room's introduction. */
     start?: ReactNode;
+    post?: PostOptions;
 }
 
 export function MessageList(props: MessageListProps) {
@@ -60,23 +61,24 @@ interface RowsProps extends MessageListProps {
     entries: readonly Entry[];
 }
 
-function Rows({ room, target = null, hasPane, start, line, isBusy, entries }: RowsProps) {
+function Rows({ room, target = null, hasPane, start, post, line, isBusy, entries }: RowsProps) {
     const me = useMe()?.id ?? "";
     const scroller = useRef<HTMLDivElement>(null);
     const metadata = useRoomMetadata(room);
     const unread = useUnread(room, line, entries, me);
-    const opensAt = target === null ? entries[unread.index] : undefined;
-    const autoScroll = useAutoScroll(scroller, target === null && !opensAt);
+    const opensAtNews = target === null && !post?.opensAtTop;
+    const opensAt = opensAtNews ? entries[unread.index] : undefined;
+    const autoScroll = useAutoScroll(scroller, opensAtNews && !opensAt);
     autoScroll.moreAfter = line.moreAfter;
     const rows = useRowWindow(autoScroll, opensAt, isBusy);
-    const list: ListState = { room, target, line, entries, me, scroller, rows, autoScroll, unread };
+    const list: ListState = { room, target, line, entries, me, scroller, rows, autoScroll, unread, post };
     const { loadIfNeeded, failure, retry } = usePages(room, line, scroller);
     const { flashed, isWaiting } = useJumps(list);
     const [focused, setFocused] = useState<string | null>(null);
     const { active, isUsed, use, props: pointer } = usePointer();
     const [noticesAt, setNotices] = useNotices(list);
     const toPresent = useJumpToPresent(list, hasPane);
-    const draw = useDrawRow(list, noticesAt, flashed, !!start);
+    const draw = useDrawRow(list, noticesAt, flashed, !!start && !post);
     const seen = useFollowing(list);
     useEffect(() => openedTool.subscribe(() => use(true)), [use]);
     useEffect(roomIsReadable, []);

@@ -1,6 +1,6 @@
 import type { Outgoing, RoomId, TimelineMessage, UserId } from "@hubbub/sdk";
 import { Pin } from "lucide-react";
-import { lazy, memo, type ReactNode, useState } from "react";
+import { type ComponentType, lazy, memo, type ReactNode, useState } from "react";
 import { blockedPeople } from "@/lib/blocked.ts";
 import { client, useUser, useValue } from "@/lib/client.ts";
 import { stopEditing } from "@/lib/editing.ts";
@@ -26,8 +26,12 @@ const OutgoingNote = lazy(() => import("./deferred-views.ts").then((later) => ({
 const BlockedNote = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.BlockedNote })));
 const LinkPreviews = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.LinkPreviews })));
 const Poll = lazy(() => import("./poll.tsx"));
-const ForwardedFrom = lazy(() => import("./forwarded-from.tsx"));
+const ForwardedFrom = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.ForwardedFrom })));
+const MovedFrom = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.MovedFrom })));
+const SelectBox = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.SelectBox })));
 const MessageEditor = lazy(() => import("@/parts/composer/message-editor.tsx"));
+
+export type RowFooter = ComponentType<{ message: TimelineMessage }> | undefined;
 
 interface MessageRowProps {
     room: RoomId;
@@ -41,6 +45,8 @@ interface MessageRowProps {
     isFirstUnread?: boolean;
     isFlashed?: boolean;
     isEditing?: boolean;
+    isSelectable?: boolean;
+    Footer?: RowFooter;
     /** The message is shown above its own thread, so it needs no link to it. */
     isInThread?: boolean;
 }
@@ -95,8 +101,14 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
                                 <Name name={name} />
                             </button>
                             {user?.bot && <small>Bot</small>}
+                            {user?.imported && <small>{text("people.imported")}</small>}
                             <time dateTime={ts}>{time}</time>
                             {message?.pinned && <Pinned />}
+                            {message?.moved && (
+                                <Boundary instead={null}>
+                                    <MovedFrom moved={message.moved} />
+                                </Boundary>
+                            )}
                         </header>
                     )}
                     {message ? (
@@ -104,7 +116,13 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
                     ) : (
                         <Draft room={room} outgoing={entry as Outgoing} />
                     )}
+                    {message && props.Footer && <props.Footer message={message} />}
                 </div>
+                {message && props.isSelectable && (
+                    <Boundary instead={null}>
+                        <SelectBox message={message} />
+                    </Boundary>
+                )}
             </article>
         </>
     );

@@ -1,4 +1,4 @@
-import type { Notice } from "@hubbub/sdk";
+import type { Message, Notice } from "@hubbub/sdk";
 import { expect, test } from "vitest";
 import { linesOf } from "./notice-lines.ts";
 
@@ -27,4 +27,14 @@ test("another day begins another line", () => {
 test("a change of a room says each thing that people see, and nothing of its place in a list", () => {
     const changes = notice("room.updated", "ana", { name: "quay", topic: "", position: 4 });
     expect(said([changes]).map(([what]) => what)).toEqual(["renamed", "noTopic"]);
+});
+
+test("a run of messages that were moved to one place is one line, which leads to the first", () => {
+    const moved = (at: number, room: string) =>
+        ({ seq: at, ts: `2026-12-0${at}T10:00:00.000Z`, moved_to: { room, seq: at + 10 } }) as Message;
+    const lines = linesOf([moved(1, "a"), moved(2, "a"), moved(3, "b")]);
+    expect(lines.map(({ targets, to }) => [targets, to])).toEqual([
+        [[1, 2], { room: "a", seq: 11 }],
+        [[3], { room: "b", seq: 13 }],
+    ]);
 });

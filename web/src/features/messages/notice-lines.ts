@@ -1,7 +1,8 @@
 /** Notices of a room as lines that people read: the same thing done again goes into one. Pure. */
 
-import type { Notice, Seq, Timestamp, UserId } from "@hubbub/sdk";
+import type { Message, MovedMessage, Notice, Seq, Timestamp, UserId } from "@hubbub/sdk";
 import { isSameDay } from "@/lib/format.ts";
+import { timeOfEntry } from "./entries.ts";
 
 type What =
     | "opened"
@@ -10,6 +11,7 @@ type What =
     | "added"
     | "removed"
     | "pinned"
+    | "moved"
     | "renamed"
     | "topic"
     | "noTopic"
@@ -30,14 +32,17 @@ export interface NoticeLine {
     readonly who: readonly UserId[];
     /** To whom it was done. */
     readonly whom: readonly UserId[];
-    /** The messages that were pinned. */
+    /** The messages that were pinned or moved. */
     readonly targets: readonly Seq[];
     /** The new name or topic. */
     readonly value: string;
     readonly seconds: number;
+    /** Where the first of the moved messages is now. */
+    readonly to?: MovedMessage | undefined;
 }
 
-export function linesOf(notices: readonly Notice[]): NoticeLine[] {
+/** A message among the notices is one that was moved away. */
+export function linesOf(notices: readonly (Notice | Message)[]): NoticeLine[] {
     const lines: NoticeLine[] = [];
     for (const line of notices.flatMap(linesOfOne)) {
         const before = lines.at(-1);
@@ -51,6 +56,7 @@ export function linesOf(notices: readonly Notice[]): NoticeLine[] {
 const union = <T>(one: readonly T[], other: readonly T[]): T[] => [...new Set([...one, ...other])];
 
 function merged(before: NoticeLine, line: NoticeLine): NoticeLine | null {
+    if (line.to && line.to.room === before.to?.room) return { ...before, targets: [...before.targets, line.seq] };
     if (before.what !== line.what || !isSameDay(before.ts, line.ts)) return null;
     if (line.what === "joined" || line.what === "left") return { ...before, who: union(before.who, line.who) };
     const isSameAct = ["added", "removed", "pinned"].includes(line.what) && before.who[0] === line.who[0];
@@ -58,7 +64,7 @@ function merged(before: NoticeLine, line: NoticeLine): NoticeLine | null {
     return { ...before, whom: union(before.whom, line.whom), targets: union(before.targets, line.targets) };
 }
 
-function linesOfOne(notice: Notice): NoticeLine[] {
+function linesOfOne(notice: Notice | Message): NoticeLine[] {
     const { seq, ts, by } = notice;
     const line = (what: What, more: Partial<NoticeLine> = {}): NoticeLine => ({
         seq,
@@ -71,6 +77,7 @@ function linesOfOne(notice: Notice): NoticeLine[] {
         seconds: 0,
         ...more,
     });
+    if (!("type" in notice)) return [line("moved", { ts: timeOfEntry(notice), targets: [seq], to: notice.moved_to })];
     switch (notice.type) {
         case "member.joined": {
             const { user } = notice.data;

@@ -1,7 +1,15 @@
-/** Notices between messages: joins, departures, renames and pins. */
+/** Notices between messages: joins, departures, renames, pins and moves. */
 
-import { Notices, type RoomId, type Seq, type Timeline, type Timestamp, type UserId } from "@hubbub/sdk";
-import { Archive, type LucideIcon, Pencil, Pin, UserMinus, UserPlus } from "lucide-react";
+import {
+    type MovedMessage,
+    Notices,
+    type RoomId,
+    type Seq,
+    type Timeline,
+    type Timestamp,
+    type UserId,
+} from "@hubbub/sdk";
+import { Archive, CornerUpRight, type LucideIcon, Pencil, Pin, UserMinus, UserPlus } from "lucide-react";
 import { type ReactNode, useEffect, useLayoutEffect, useMemo, useState } from "react";
 import { Link } from "wouter";
 import { client, useConnection, useValue } from "@/lib/client.ts";
@@ -14,10 +22,13 @@ import { rich } from "@/lib/text/rich.tsx";
 import { text } from "@/lib/text/text.ts";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { type Entry, isMessage, timeOfEntry } from "./entries.ts";
+import { followMove } from "./follow-move.ts";
 import { linesOf, type NoticeLine } from "./notice-lines.ts";
 import css from "./notices.module.css";
 import { Separator } from "./separator.tsx";
+import { usePlaceName } from "./use-place-name.ts";
 
 /** How many rooms' notices are cached. */
 const KEPT_MAX = 30;
@@ -56,12 +67,15 @@ export function RoomNotices({ room, line, onChange }: RoomNoticesProps) {
     const { phase } = useConnection();
     const isDirect = useRoomMetadata(room)?.kind === "dm";
     const known = useValue(notices);
+    const moved = line.messages.filter(({ moved_to }) => moved_to);
+    const movedSeqs = moved.map(({ seq }) => seq).join();
     useEffect(() => {
         if (phase === "ready") notices.follow(line);
     }, [notices, line, phase]);
     useLayoutEffect(() => {
         // Joining a direct conversation is not worth a notice.
-        const shown = isDirect ? known.filter(({ type }) => !type.startsWith("member.")) : known;
+        const events = isDirect ? known.filter(({ type }) => !type.startsWith("member.")) : known;
+        const shown = [...events, ...moved].sort((one, other) => one.seq - other.seq);
         const drawn = new Map<string, Between>();
         const between: NoticesBetween = (before, next, from) => {
             const after = before ? (isMessage(before) ? before.seq : Number.POSITIVE_INFINITY) : from;
@@ -70,15 +84,18 @@ export function RoomNotices({ room, line, onChange }: RoomNoticesProps) {
             const last = here.at(-1);
             if (!last) return null;
             const key = `${after} ${last.seq}`;
+            const lines = linesOf(here);
+            // Some events have no line, such as that of an accepted answer.
+            if (!lines.length) return null;
             const made = drawn.get(key) ?? {
-                node: <Lines room={room} lines={linesOf(here)} before={before} next={next} />,
-                ts: last.ts,
+                node: <Lines room={room} lines={lines} before={before} next={next} />,
+                ts: lines.at(-1)?.ts ?? last.ts,
             };
             drawn.set(key, made);
             return made;
         };
         onChange(() => (shown.length ? between : null));
-    }, [room, known, isDirect, onChange]);
+    }, [room, known, movedSeqs, isDirect, onChange]);
     return null;
 }
 
@@ -101,7 +118,11 @@ function Lines({ room, lines, before, next }: LinesProps) {
                 return (
                     <div key={line.seq}>
                         {isNextDay && seq && <Separator room={room} seq={seq} ts={line.ts} isDay isNew={false} />}
-                        <Line room={room} line={line} />
+                        {line.to ? (
+                            <MovedLine to={line.to} count={line.targets.length} />
+                        ) : (
+                            <Line room={room} line={line} />
+                        )}
                     </div>
                 );
             })}
@@ -142,6 +163,21 @@ function Line({ room, line }: { room: RoomId; line: NoticeLine }) {
                     {timeOf(ts)}
                 </time>
             </span>
+        </p>
+    );
+}
+
+function MovedLine({ to, count }: { to: MovedMessage; count: number }) {
+    const name = usePlaceName(to.room);
+    const place = (
+        <button type="button" onClick={() => attempt(followMove({ moved_to: to }))}>
+            <bdi>{name}</bdi>
+        </button>
+    );
+    return (
+        <p className={css.line}>
+            <CornerUpRight size={16} className="pointing" />
+            <span>{name ? rich("notices.moved", { place }, { count }) : text("notices.movedHidden", { count })}</span>
         </p>
     );
 }

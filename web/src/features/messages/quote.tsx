@@ -13,6 +13,7 @@ import { useMessage } from "./use-message.ts";
 /** The start of the message being replied to, as a link to it. */
 export function Quote({ room, seq }: { room: RoomId; seq: Seq }) {
     const message = useMessage(room, seq);
+    if (message?.moved_to) return <Quote {...message.moved_to} />;
     if (!message || message.deleted) {
         return <p className={css.quote}>{message === undefined ? <Name name="" /> : text("messages.quoteGone")}</p>;
     }

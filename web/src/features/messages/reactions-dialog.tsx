@@ -1,6 +1,6 @@
 import { asRefusal, listReacted, type Message, type User } from "@hubbub/sdk";
 import { useCallback, useEffect, useState } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
 import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
@@ -8,6 +8,7 @@ import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import { Loading } from "@/ui/states.tsx";
+import { parentOf } from "./actions.ts";
 import css from "./dialogs.module.css";
 
 /** Who reacted, by emoji. */
@@ -66,7 +67,7 @@ function People({ message: { room, seq }, emoji }: { message: Message; emoji: st
                 {people.map((user) => (
                     <li key={user.id}>
                         <PersonAvatar id={user.id} size={32} />
-                        <b>{user.display}</b>
+                        <b>{nameAt(user, parentOf(room) ?? room)}</b>
                         <span>@{user.name}</span>
                     </li>
                 ))}

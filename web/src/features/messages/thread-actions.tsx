@@ -1,25 +1,29 @@
-import { followThread, type RoomId, readFollowing, type UpdateRoom, updateRoom } from "@hubbub/sdk";
+import { followThread, type Room, type RoomId, readFollowing, type UpdateRoom, updateRoom } from "@hubbub/sdk";
 import { BellPlus, BellRing, Ellipsis } from "lucide-react";
-import { client, useMe } from "@/lib/client.ts";
+import { client } from "@/lib/client.ts";
 import { changes, useReload } from "@/lib/on-change.ts";
 import { usePermissions } from "@/lib/permissions.ts";
-import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { text } from "@/lib/text/text.ts";
-import { useLoaded } from "@/lib/use-loaded.ts";
+import { type Loaded, useLoaded } from "@/lib/use-loaded.ts";
 import { levelItems } from "@/parts/room/level-items.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
-import { useRoomDetails } from "@/parts/room/use-room-details.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
 
+interface ThreadActionsProps {
+    thread: RoomId;
+    details: Loaded<Room>;
+    /** It is a forum post whose tags the reader may change. */
+    mayTag?: boolean;
+}
+
 /** The buttons in a thread's header: following it, and its menu. */
-export function ThreadActions({ thread }: { thread: RoomId }) {
+export function ThreadActions({ thread, details, mayTag = false }: ThreadActionsProps) {
     const follow = useLoaded(thread, () => readFollowing(client.api, thread));
     useReload(changes("threads"), follow.reload);
-    const { value: room, change } = useRoomDetails(thread);
-    const [may, me] = [usePermissions({ room: thread }), useMe()?.id];
-    const isInForum = useRoomMetadata(room?.parent?.room ?? "")?.kind === "forum";
+    const { value: room, change } = details;
+    const mayManage = usePermissions({ room: thread })("manageThreads");
     const isFollowing = follow.value?.following ?? false;
     const toggle = () =>
         attempt(
@@ -30,19 +34,9 @@ export function ThreadActions({ thread }: { thread: RoomId }) {
     const update = (wanted: UpdateRoom) => () =>
         attempt(updateRoom(client.api, thread, wanted).then((changed) => change(() => changed)));
     const items = (): (MenuItem | null)[] => {
-        const first = client.state.timelines
-            .get(room?.parent?.room ?? "")
-            ?.messages.find(({ seq }) => seq === room?.parent?.seq);
-        const mayManage = may("manageThreads");
-        // For a post that is not loaded the server decides who its author is.
-        const mayMark = isInForum && (mayManage || (may("send") && (!first || first.by === me)));
         const actions = room
             ? [
-                  mayMark && {
-                      label: text(room.solved ? "threads.unsolve" : "threads.solve"),
-                      run: update({ solved: !room.solved }),
-                  },
-                  mayMark && {
+                  mayTag && {
                       label: text("threads.editTags"),
                       run: () => openDialog({ kind: "post-tags", room: thread }),
                   },

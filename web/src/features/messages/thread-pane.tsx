@@ -1,13 +1,11 @@
-import { asRefusal, type Refusal, type Room, type RoomId, readRoom, type Seq } from "@hubbub/sdk";
-import { useEffect, useLayoutEffect, useState } from "react";
-import { client, useMe, useValue } from "@/lib/client.ts";
-import { useRoomMetadata } from "@/lib/room-metadata.ts";
+import type { RoomId, Seq } from "@hubbub/sdk";
+import { useLayoutEffect, useState } from "react";
+import { useMe } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { dropTempField, tempField } from "@/lib/temp-field.ts";
+import { tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
 import ComposerTools from "@/parts/composer/composer-tools.tsx";
-import { useReadOnlyReason } from "@/parts/composer/use-read-only-reason.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import { Pane } from "@/ui/pane.tsx";
@@ -19,6 +17,7 @@ import { ThreadActions } from "./thread-actions.tsx";
 import css from "./thread-pane.module.css";
 import { TypingLine } from "./typing-line.tsx";
 import { useMessage } from "./use-message.ts";
+import { useOpenThread, useReplyCount } from "./use-open-thread.ts";
 
 interface ThreadPaneProps {
     room: RoomId;
@@ -31,29 +30,9 @@ interface ThreadPaneProps {
 
 /** A thread beside its room: the message it began with, the replies, and a composer. */
 export default function ThreadPane({ room, thread, target = null, back = routes.room(room) }: ThreadPaneProps) {
-    useEffect(() => client.timelines.open(thread), [thread]);
-    const known = useRoomMetadata(thread);
-    const [found, setFound] = useState<Room | null>(null);
-    const [failure, setFailure] = useState<Refusal | null>(null);
-    const refusal = useValue(client.state.failures.of(thread)) ?? failure;
+    const { details, parent, title, refusal, retry } = useOpenThread(thread);
     const name = useRoomName(room);
-    const isKnown = known !== undefined;
-    useEffect(() => {
-        if (!isKnown) readRoom(client.api, thread).then(setFound, (error) => setFailure(asRefusal(error)));
-    }, [thread, isKnown]);
-    const { parent, name: title } = known ?? found ?? { parent: null, name: "" };
-    const isClosed = useReadOnlyReason(thread) !== null || refusal !== null;
-    const awaited = useValue(tempField);
-    useEffect(() => {
-        if (!isClosed) return;
-        dropTempField(thread);
-        if (document.activeElement === document.body) focusList(thread);
-    }, [thread, isClosed, awaited]);
     useFocusReturn();
-    const retry = () => {
-        setFailure(null);
-        void client.timelines.enter(thread);
-    };
     return (
         <Pane
             title={text("messages.threadTitle")}
@@ -64,7 +43,7 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
                 </>
             }
             back={back}
-            actions={!refusal && <ThreadActions thread={thread} />}
+            actions={!refusal && <ThreadActions thread={thread} details={details} />}
         >
             {refusal ? (
                 <Failed refusal={refusal} onRetry={retry} />
@@ -81,8 +60,6 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
         </Pane>
     );
 }
-
-const focusList = (thread: RoomId) => document.querySelector<HTMLElement>(`[data-list="${thread}"]`)?.focus();
 
 /** Returns the focus to the opener on closing. `Pane` cannot, because the temporary field had the focus when it mounted. */
 function useFocusReturn(): void {
@@ -112,14 +89,12 @@ function Title({ room, seq, title }: { room: RoomId; seq: Seq; title: string }) 
 function Beginning({ room, seq, thread }: { room: RoomId; seq: Seq; thread: RoomId }) {
     const me = useMe()?.id ?? "";
     const message = useMessage(room, seq);
-    const { messages, moreBefore } = useValue(client.state.timelines.of(thread));
-    const loaded = messages.filter((reply) => !reply.deleted).length;
-    const count = moreBefore ? Math.max(loaded, message?.thread?.replies ?? 0) : loaded;
+    const count = useReplyCount(thread, message);
     return (
         <div className={css.beginning}>
             {message && <MessageRow room={room} me={me} entry={message as Entry} isFirst isInThread />}
             {message === null && <p className={css.gone}>{text("messages.quoteGone")}</p>}
-            <p className={css.count}>{count ? text("messages.replies", { count }) : text("messages.noReplies")}</p>
+            <p className={css.count}>{count}</p>
         </div>
     );
 }

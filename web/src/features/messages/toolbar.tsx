@@ -1,6 +1,6 @@
 import type { RoomId, Seq } from "@hubbub/sdk";
-import { Ellipsis, MessagesSquare, Pencil, Reply, SmilePlus } from "lucide-react";
-import { useEffect, useLayoutEffect, useState } from "react";
+import { CircleCheck, Ellipsis, MessagesSquare, Pencil, Reply, SmilePlus } from "lucide-react";
+import { useContext, useEffect, useLayoutEffect, useState } from "react";
 import { createPortal } from "react-dom";
 import { useValue } from "@/lib/client.ts";
 import { startEditing, useEditing } from "@/lib/editing.ts";
@@ -9,7 +9,8 @@ import type { Store } from "@/lib/store.ts";
 import { text } from "@/lib/text/text.ts";
 import { recentEmoji } from "@/parts/emoji/recent.ts";
 import { IconButton } from "@/ui/button.tsx";
-import { allowedOn, openedTool, react } from "./actions.ts";
+import { allowedOn, openedTool, react, selectingIn } from "./actions.ts";
+import { acceptAction, OpenPost } from "./open-post.ts";
 import { answer, openThread } from "./replying.ts";
 import css from "./toolbar.module.css";
 import { useMessage } from "./use-message.ts";
@@ -63,8 +64,11 @@ function Buttons({ room, seq }: { room: RoomId; seq: Seq }) {
     const message = useMessage(room, seq);
     usePermissions({ room });
     const isEditing = useEditing(room) === seq;
-    if (!message || isEditing) return null;
+    const isSelecting = useValue(selectingIn) === room;
+    const post = useContext(OpenPost);
+    if (!message || isEditing || isSelecting) return null;
     const allowed = allowedOn(message);
+    const accept = acceptAction(post, message);
     const size = 18;
     return (
         <div className={css.toolbar} role="toolbar" aria-label={text("messages.actions")}>
@@ -98,7 +102,15 @@ function Buttons({ room, seq }: { room: RoomId; seq: Seq }) {
                     onClick={({ currentTarget }) => answer(room, seq, listOf(currentTarget))}
                 />
             )}
-            {allowed.thread && (
+            {accept && (
+                <IconButton
+                    className={css.button}
+                    label={accept.label}
+                    icon={<CircleCheck size={size} />}
+                    onClick={accept.run}
+                />
+            )}
+            {allowed.thread && !post && (
                 <IconButton
                     className={css.button}
                     label={text("messages.thread")}

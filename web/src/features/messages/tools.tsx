@@ -1,7 +1,7 @@
 /** The toolbar, menus and dialogs of messages. Loaded when a message is first hovered or focused. */
 
 import type { RoomId } from "@hubbub/sdk";
-import { lazy, Suspense } from "react";
+import { lazy, Suspense, useContext } from "react";
 import { createPortal } from "react-dom";
 import { client, useValue } from "@/lib/client.ts";
 import { jumpTo } from "@/lib/jump.ts";
@@ -15,6 +15,8 @@ import { DeleteDialog } from "./delete-dialog.tsx";
 import { EditsDialog } from "./edits-dialog.tsx";
 import { timeOfEntry } from "./entries.ts";
 import { MessageMenu } from "./message-menu.tsx";
+import { MoveDialog } from "./move-dialog.tsx";
+import { OpenPost } from "./open-post.ts";
 import { ReactionsDialog } from "./reactions-dialog.tsx";
 import { Toolbar } from "./toolbar.tsx";
 import { useMessage } from "./use-message.ts";
@@ -25,11 +27,13 @@ const close = () => openedTool.set(null);
 
 export default function Tools({ room, active }: { room: RoomId; active: Store<HTMLElement | null> }) {
     const tool = useValue(openedTool);
+    // The question of a post is a message of its forum, which has no list of its own.
+    const forum = useContext(OpenPost)?.forum;
     return (
         <>
             <Toolbar list={room} active={active} />
             {/* Outside the list, which a phone does not draw while a pane is open. */}
-            {tool?.room === room && createPortal(<Opened />, document.body)}
+            {tool && (tool.room === room || tool.room === forum) && createPortal(<Opened />, document.body)}
         </>
     );
 }
@@ -70,7 +74,9 @@ function Opened() {
                 </Floating>
             );
         case "delete":
-            return <DeleteDialog message={message} onClose={close} />;
+            return <DeleteDialog message={message} selected={tool.selected} onClose={close} />;
+        case "move":
+            return <MoveDialog message={message} selected={tool.selected} onClose={close} />;
         case "edits":
             return <EditsDialog message={message} onClose={close} />;
         case "reactions":

@@ -1,6 +1,8 @@
 import type { Seq } from "@hubbub/sdk";
+import { useValue } from "@/lib/client.ts";
 import { useEditing } from "@/lib/editing.ts";
 import { isSameDay } from "@/lib/format.ts";
+import { selectingIn } from "./actions.ts";
 import { type Entry, isContinued, isMessage, isQuiet, timeOfEntry } from "./entries.ts";
 import type { ListState } from "./list-state.ts";
 import { MessageRow } from "./message-row.tsx";
@@ -8,12 +10,13 @@ import type { NoticesAt } from "./use-notices.ts";
 
 /** Returns the function that draws a row, with the separators and the author's name that its position calls for. */
 export function useDrawRow(
-    { room, entries, me, unread }: ListState,
+    { room, entries, me, unread, post }: ListState,
     noticesAt: NoticesAt,
     flashed: Seq | null,
     isThread: boolean,
 ) {
     const editing = useEditing(room);
+    const isSelectable = useValue(selectingIn) === room;
     return (entry: Entry, index: number) => {
         const before = entries[index - 1];
         const isFirstUnread = index === unread.index;
@@ -30,6 +33,8 @@ export function useDrawRow(
                 isFirst={!isQuiet(entry) && (isFirstUnread || !!notices || !isContinued(before, entry, me))}
                 isFirstOfDay={isMessage(entry) && isNextDay}
                 isFirstUnread={isFirstUnread}
+                isSelectable={isSelectable}
+                Footer={post?.Footer}
                 isFlashed={isMessage(entry) && entry.seq === flashed}
                 isEditing={isMessage(entry) && entry.seq === editing}
             />

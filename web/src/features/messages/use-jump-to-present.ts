@@ -7,7 +7,7 @@ import type { ListState } from "./list-state.ts";
  * Returns a function that goes to the newest message, and calls it when the user sends one. Also loads the newest
  * messages when the URL stops naming an older one.
  */
-export function useJumpToPresent({ room, target, line, autoScroll }: ListState, hasPane?: boolean) {
+export function useJumpToPresent({ room, target, line, autoScroll, post }: ListState, hasPane?: boolean) {
     const loadNewest = () => client.timelines.loadNewest(room).catch(() => {});
     const toPresent = async () => {
         // Drops only the message from the URL, so an open pane stays open.
@@ -19,7 +19,7 @@ export function useJumpToPresent({ room, target, line, autoScroll }: ListState, 
 
     const isOpened = useRef(false);
     useEffect(() => {
-        const keepsPlace = target !== null || (hasPane && isOpened.current);
+        const keepsPlace = target !== null || post?.opensAtTop || (hasPane && isOpened.current);
         isOpened.current = true;
         if (!keepsPlace && client.timelines.get(room).moreAfter) void loadNewest();
     }, [room, target]);

@@ -5,7 +5,7 @@ import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from "re
 import { client } from "@/lib/client.ts";
 import { errorMessage } from "@/lib/error-message.ts";
 import { type Jump, jumpers } from "@/lib/jump.ts";
-import { text } from "@/lib/text/core.ts";
+import { attempt } from "@/ui/attempt.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { covers, type Entry, indexOfSeq } from "./entries.ts";
 import type { RowWindow } from "./row-window.ts";
@@ -68,10 +68,10 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
         if (index >= 0) rows.jump(index, jump.align);
         const found = entries[index]?.seq ?? null;
         // Scroll to where the message was, without highlighting a neighbour.
-        const isDeleted = found !== jump.seq && line.messages.some(({ seq }) => seq === jump.seq);
+        const gone = found !== jump.seq && line.messages.find(({ seq }) => seq === jump.seq);
         if (jump.align === "center") {
-            if (isDeleted) toast(text("messages.deleted"));
-            else setFlashed(found);
+            if (!gone) setFlashed(found);
+            else attempt(import("./deferred-views.ts").then((later) => later.followMove(gone, gone.seq === target)));
         }
         setJump(null);
         setFirst(false);

@@ -2,11 +2,20 @@ import type { RoomId, UserId } from "@hubbub/sdk";
 import { type RefObject, useLayoutEffect, useRef } from "react";
 import { startEditing } from "@/lib/editing.ts";
 import { focusComposer } from "@/lib/focus-composer.ts";
-import { allowedOn } from "./actions.ts";
+import { allowedOn, openedTool, selectingIn } from "./actions.ts";
 import type { AutoScroll } from "./auto-scroll.ts";
-import { type Entry, keyOf } from "./entries.ts";
+import { type Entry, isMessage, keyOf } from "./entries.ts";
 import { answer, openThread } from "./replying.ts";
 import type { RowWindow } from "./row-window.ts";
+import {
+    actOnSelection,
+    endSelection,
+    mayMove,
+    maySelectIn,
+    selection,
+    selectRangeTo,
+    toggleSelected,
+} from "./selection.ts";
 import { findMessage } from "./use-message.ts";
 import { openMenu } from "./use-pointer.ts";
 
@@ -28,6 +37,9 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
     /** Letters are shortcuts only on a row that was reached by keyboard; after a click they are meant for the field. */
     const isByKeyboard = useRef(false);
     const at = focused === null ? -1 : entries.findIndex((entry) => keyOf(entry, me) === focused);
+    // The message above a thread belongs to another room, and may have the same key as a reply.
+    const focusedRow = () =>
+        scroller.current?.querySelector<HTMLElement>(`[data-room="${room}"][data-key="${CSS.escape(focused ?? "")}"]`);
 
     // A row that was far away can take the focus once it is measured and shown, some frames later.
     useLayoutEffect(() => {
@@ -37,7 +49,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
         if (!autoScroll.isFollowing.get()) rows.jump(at, "nearest");
         let attempts = 0;
         const enter = () => {
-            const row = scroller.current?.querySelector<HTMLElement>(`[data-key="${CSS.escape(focused ?? "")}"]`);
+            const row = focusedRow();
             row?.focus({ preventScroll: true });
             if (!row?.contains(document.activeElement) && attempts++ < 20) requestAnimationFrame(enter);
         };
@@ -64,7 +76,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
         if (keyOf(entry, me) !== focused) return;
         // The same row again, when the focus had gone to something inside it. It may not be drawn anew, and must not take
         // the focus later, from the menu that is opened next.
-        const row = scroller.current?.querySelector<HTMLElement>(`[data-key="${CSS.escape(focused)}"]`);
+        const row = focusedRow();
         row?.focus();
         if (!row?.contains(document.activeElement)) return;
         isDue.current = false;
@@ -79,13 +91,39 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
         else if (key === "r" && allowed.reply) answer(message.room, message.seq, room);
         else if (key === "e" && allowed.edit) startEditing(message.room, message.seq);
         else if (key === "t" && allowed.thread) openThread(message);
+        else if (key === "x" && message.room === room && maySelectIn(room)) toggleSelected(message);
+        else if (key === "m" && mayMove(message))
+            openedTool.set({ kind: "move", room: message.room, seq: message.seq });
+        else if (key === "Delete" && allowed.delete)
+            openedTool.set({ kind: "delete", room: message.room, seq: message.seq });
+        else return false;
+        return true;
+    };
+
+    /** Handles the keys that extend a selection or act on it. */
+    const select = (key: string, shiftKey: boolean, isRow: boolean): boolean => {
+        const isSelecting = selectingIn.get() === room;
+        const entry = isRow ? entries[at] : undefined;
+        const message = entry && isMessage(entry) ? entry : null;
+        const step = shiftKey && { ArrowUp: -1, ArrowDown: 1 }[key];
+        if (step && message && (isSelecting || (isByKeyboard.current && maySelectIn(room)))) {
+            const next = entries[at + step];
+            if (!isSelecting || !selection.get().some(({ seq }) => seq === message.seq)) toggleSelected(message);
+            if (!next || !isMessage(next)) return true;
+            selectRangeTo(next);
+            go(at + step);
+        } else if (!isSelecting) return false;
+        else if (key === "Escape") endSelection(room);
+        else if (key === "m") actOnSelection("move");
+        else if (key === "Delete" || key === "Backspace") actOnSelection("delete");
+        else if (message && (key === "x" || key === " ")) (shiftKey ? selectRangeTo : toggleSelected)(message);
         else return false;
         return true;
     };
 
     const onKeyDown = (event: KeyboardEvent) => {
         const target = event.target as HTMLElement;
-        const { key } = event;
+        const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
         const isChord = event.ctrlKey || event.metaKey || event.altKey;
         if (
             event.defaultPrevented ||
@@ -94,6 +132,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
         )
             return;
         const isRow = target.matches("article[data-key]");
+        if (select(key, event.shiftKey, isRow)) return event.preventDefault();
         if (key === "ArrowUp") go(at < 0 ? rows.inView[1] : at - 1);
         else if (key === "ArrowDown") go(at < 0 ? rows.inView[1] : at + 1);
         else if (key === "Home") go(0);
@@ -103,7 +142,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
             // The letter itself arrives in the field.
             focusComposer(room);
             return;
-        } else if (!isRow || !act(target, key.length === 1 ? key.toLowerCase() : key)) return;
+        } else if (!isRow || !act(target, key)) return;
         event.preventDefault();
     };
 
@@ -114,7 +153,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
             const from = event.relatedTarget as Element | null;
             const isBack = row.dataset.key === focused && (!from || !!from.closest("[popover], dialog"));
             isByKeyboard.current = row.matches(":focus-visible") && (!isBack || isByKeyboard.current);
-            setFocused(row.dataset.key ?? null);
+            setFocused(row.dataset.room === room ? (row.dataset.key ?? null) : null);
         }
     };
     useLayoutEffect(() => {

@@ -25,13 +25,13 @@ export function findMessage(room: RoomId, seq: Seq): Message | null {
     return found?.seq === seq ? found : null;
 }
 
-/** A message wherever it is; `undefined` while it is looked for, `null` when it cannot be had. */
-export function useMessage(room: RoomId, seq: Seq): Message | null | undefined {
+/** A message wherever it is; `undefined` without a seq or while it is looked for, `null` when it cannot be had. */
+export function useMessage(room: RoomId, seq: Seq = 0): Message | null | undefined {
     const known = useSyncExternalStore(client.state.timelines.of(room).subscribe, () => findMessage(room, seq));
     const [found, setFound] = useState<Message | null>();
     const isKnown = known !== null;
     useEffect(() => {
-        if (isKnown) return;
+        if (isKnown || !seq) return;
         const key = `${room} ${seq}`;
         let latest: Promise<Message | null> | null = null;
         const show = async () => {
@@ -50,5 +50,5 @@ export function useMessage(room: RoomId, seq: Seq): Message | null | undefined {
             end();
         };
     }, [room, seq, isKnown]);
-    return known ?? found;
+    return known ?? (found && found.seq !== seq ? undefined : found);
 }

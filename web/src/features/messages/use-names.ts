@@ -1,6 +1,6 @@
 import type { UserId } from "@hubbub/sdk";
 import { useEffect, useSyncExternalStore } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 
 const BETWEEN = "\u0000";
 
@@ -18,7 +18,7 @@ export function useNames(ids: readonly UserId[]): readonly string[] {
                 for (const end of ends) end();
             };
         },
-        () => cells.map((cell) => cell.get()?.display ?? "").join(BETWEEN),
+        () => cells.map((cell) => nameAt(cell.get()) ?? "").join(BETWEEN),
     );
     return names.split(BETWEEN).filter(Boolean);
 }

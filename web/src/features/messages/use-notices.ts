@@ -11,6 +11,6 @@ export function useNotices({ line, entries, autoScroll }: ListState) {
     useLayoutEffect(autoScroll.stay, [autoScroll, between]);
     // Notices from before the first loaded message wait until the older messages are loaded.
     const noticesAt: NoticesAt = (index) =>
-        between?.(entries[index - 1], entries[index], line.moreBefore ? Number.POSITIVE_INFINITY : 0);
+        between?.(entries[index - 1], entries[index], line.moreBefore ? (line.messages[0]?.seq ?? Infinity) - 1 : 0);
     return [noticesAt, setBetween] as const;
 }

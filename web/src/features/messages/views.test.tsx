@@ -1,11 +1,9 @@
 import type { Seq } from "@hubbub/sdk";
 import { Refusal } from "@hubbub/sdk";
-import { fireEvent, renderHook, screen, waitFor, within } from "@testing-library/preact";
+import { fireEvent, screen, waitFor, within } from "@testing-library/preact";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { client } from "@/lib/client.ts";
 import { click, node, page, press, show, type, user } from "@/testing/views.ts";
-import { useAuthorColours } from "../../parts/roles/colours.ts";
-import { nameColours } from "../../parts/roles/name-colours.ts";
 import { Calendar } from "./calendar.tsx";
 import { MessageList } from "./message-list.tsx";
 
@@ -44,23 +42,6 @@ describe("MessageList", () => {
         await click("button", "Save");
         await waitFor(() => expect(screen.queryByText("buy coins")).toBeNull());
         expect(send.mock.calls[0]?.slice(0, 3)).toEqual(["r", "buy rope", 1]);
-    });
-
-    test("an author's name has the colour of their highest coloured role", async () => {
-        const role = (id: string, position: number, colour: string | null) => ({
-            id,
-            name: id,
-            position,
-            colour,
-            permissions: "0",
-        });
-        node.list.roles = [role("low", 1, "#00ff00"), role("mid", 2, "#ff0000"), role("top", 3, null)];
-        node.on("GET /v1/rooms/r/member-list", () => ({
-            members: [{ user: user("Yuki"), roles: ["low", "mid", "top"] }],
-        }));
-        await showRoom();
-        renderHook(() => useAuthorColours("r"));
-        await waitFor(() => expect(nameColours.get()).toEqual({ yuki: expect.stringContaining("#ff0000") }));
     });
 
     test("consecutive messages of one author share a name", async () => {

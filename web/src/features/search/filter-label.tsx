@@ -16,7 +16,7 @@ import {
     UserRound,
 } from "lucide-react";
 import type { ReactNode } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
@@ -64,7 +64,7 @@ export function labelOfValue({ operator, value }: Filter): string {
         case "from":
         case "mentions":
             if (known === "me") return text("search.me");
-            return known === "everyone" ? text("search.everyone") : (userCalled(value)?.display ?? value);
+            return known === "everyone" ? text("search.everyone") : (nameAt(userCalled(value)) ?? value);
         case "in":
             return nameOfRoom(roomOf(value)) || value;
         case "has":
@@ -80,7 +80,7 @@ export function iconOf(operator: Operator, value: string, size: 16 | 18 = 16): R
     if (operator === "from") {
         const user = userCalled(value);
         return user ? (
-            <Avatar id={user.id} name={user.display} size={size === 18 ? 24 : 16} />
+            <Avatar id={user.id} name={nameAt(user)} size={size === 18 ? 24 : 16} />
         ) : (
             <UserRound size={size} />
         );

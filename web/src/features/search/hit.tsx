@@ -1,18 +1,23 @@
 import type { SearchHit } from "@hubbub/sdk";
-import { UnfoldVertical } from "lucide-react";
+import { CircleCheck, UnfoldVertical } from "lucide-react";
 import { memo, useState } from "react";
 import { Link } from "wouter";
 import { useUser } from "@/lib/client.ts";
 import { momentOf, timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { FileNames } from "@/parts/files/file-names.tsx";
-import { Name } from "@/parts/person/person-name.tsx";
+import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
+import { excerptOf } from "@/parts/markdown/excerpt.ts";
+import { Name, PersonName } from "@/parts/person/person-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import css from "./hit.module.css";
 import { ResultContext } from "./result-context.tsx";
 import { keyOf } from "./results.ts";
 import { Snippet } from "./snippet-line.tsx";
+
+/** Characters shown of the answer to a question that was found. */
+const ANSWER_MAX = 200;
 
 interface HitProps {
     hit: SearchHit;
@@ -48,8 +53,22 @@ export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: H
                         {timeOf(ts)}
                     </time>
                 </span>{" "}
+                {hit.accepted && <Accepted />}
                 <Snippet text={hit.text} found={hit.highlights} />
                 <FileNames files={hit.files} />
+                {hit.answer && (
+                    <span className={css.answer}>
+                        <Accepted />
+                        <span className={css.text}>
+                            <b>
+                                <PersonName id={hit.answer.by} />
+                            </b>{" "}
+                            <bdi>
+                                <EmojiText text={excerptOf(hit.answer.text, ANSWER_MAX, room)} />
+                            </bdi>
+                        </span>
+                    </span>
+                )}
             </span>
         </Link>
     );
@@ -75,3 +94,12 @@ export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: H
         </div>
     );
 });
+
+function Accepted() {
+    return (
+        <span className={css.accepted}>
+            <CircleCheck size={14} />
+            {text("forum.accepted")}{" "}
+        </span>
+    );
+}

@@ -14,7 +14,7 @@ import {
 } from "react";
 import { Virtualizer, type VirtualizerHandle } from "virtua";
 import { useLocation } from "wouter";
-import { useCommunities } from "@/lib/client.ts";
+import { client, SourceRoom, useCommunities } from "@/lib/client.ts";
 import { errorMessage } from "@/lib/error-message.ts";
 import { numberOf, shortDayLabel } from "@/lib/format.ts";
 import { jumpTo } from "@/lib/jump.ts";
@@ -99,6 +99,13 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
     const measured = () => {
         if (list.current) place.heights = { count: hits.length, cache: list.current.cache };
     };
+    /** The thread that a result is in, or the forum post that it begins. */
+    const threadOf = (hit: SearchHit): SearchedThread | undefined =>
+        client.state.rooms.get().get(hit.room)?.kind === "forum"
+            ? [...threads.values()].find(({ parent }) => keyOf(parent) === keyOf(hit))
+            : threads.get(hit.room);
+    const hasHeading = (hit: SearchHit, before: SearchHit | undefined) =>
+        !before || !isContinued(before, hit) || threadOf(before) !== threadOf(hit);
     const urlOf = (hit: SearchHit): string => {
         const thread = threads.get(hit.room);
         if (!isNarrow) return pathOf(hit, thread);
@@ -155,14 +162,16 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
             >
                 {(hit, index) => (
                     <div key={keyOf(hit)} className={css.row} data-row={keyOf(hit)}>
-                        {!isContinued(hits[index - 1], hit) && <Heading hit={hit} thread={threads.get(hit.room)} />}
-                        <Hit
-                            hit={hit}
-                            path={urlOf(hit)}
-                            isShown={shown === keyOf(hit)}
-                            unfolded={place.unfolded}
-                            onOpen={onOpen}
-                        />
+                        {hasHeading(hit, hits[index - 1]) && <Heading hit={hit} thread={threadOf(hit)} />}
+                        <SourceRoom value={threads.get(hit.room)?.parent.room ?? hit.room}>
+                            <Hit
+                                hit={hit}
+                                path={urlOf(hit)}
+                                isShown={shown === keyOf(hit)}
+                                unfolded={place.unfolded}
+                                onOpen={onOpen}
+                            />
+                        </SourceRoom>
                     </div>
                 )}
             </Virtualizer>

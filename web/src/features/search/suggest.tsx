@@ -3,7 +3,7 @@
 import { isConversation, listMembers, type RoomEntry, suggestWords, type User } from "@hubbub/sdk";
 import { Calendar, History, Search } from "lucide-react";
 import type { ReactNode } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { inRoom, searchedRooms } from "@/parts/search/room-filter.ts";
@@ -97,7 +97,7 @@ function suggestFilter(filter: Filter, note?: string): Suggestion {
     };
 }
 
-const nameOfMe = () => client.state.me.get()?.display;
+const nameOfMe = () => nameAt(client.state.me.get());
 
 function suggestRoom(room: RoomEntry, isExcluded = false): Suggestion {
     const community = client.state.communities.get().get(room.community ?? "")?.name;
@@ -120,7 +120,11 @@ function knownPeople(asked: string): User[] {
     const me = client.state.me.get()?.id;
     const people = [...client.state.users.keys()].flatMap((id) => client.state.users.get(id) ?? []);
     return people
-        .filter(({ id, name, display }) => id !== me && (name.startsWith(asked) || isCalled(display, asked)))
+        .filter(
+            (user) =>
+                user.id !== me &&
+                (user.name.startsWith(asked) || [user.display, nameAt(user)].some((name) => isCalled(name, asked))),
+        )
         .sort((one, other) => Number(other.name === asked) - Number(one.name === asked));
 }
 

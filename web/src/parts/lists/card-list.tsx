@@ -8,15 +8,15 @@ import css from "./lists.module.css";
 
 interface CardListProps<T> {
     list: Paged<T>;
-    /** What an empty list says. */
-    none: string;
+    /** What an empty list says, or shows in its place. */
+    none: ReactNode;
     children: (item: T) => ReactNode;
 }
 
 /** A list that is loaded page by page. Its children are `<li>` elements. */
 export function CardList<T>({ list: { value, refusal, reload, more }, none, children }: CardListProps<T>) {
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
-    if (!value.items.length && !value.next) return <Empty title={none} />;
+    if (!value.items.length && !value.next) return typeof none === "string" ? <Empty title={none} /> : none;
     return (
         <ul className={css.list}>
             {value.items.map(children)}

@@ -1,76 +1,149 @@
-import { isUnread, type ListedThread } from "@hubbub/sdk";
-import { CircleCheck, Lock } from "lucide-react";
+import { type Attachment, isUnread, type ListedThread, type Message } from "@hubbub/sdk";
+import { MessageSquare } from "lucide-react";
+import { useSyncExternalStore } from "react";
 import { Link } from "wouter";
 import { agoOf } from "@/lib/ago.ts";
-import { useRoom } from "@/lib/client.ts";
+import { blockedPeople } from "@/lib/blocked.ts";
+import { client, SourceRoom, useValue } from "@/lib/client.ts";
 import { momentOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { wordsOf } from "@/parts/files/kind.ts";
+import { useFileUrl } from "@/parts/files/use-file-url.ts";
 import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
+import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { PersonName } from "@/parts/person/person-name.tsx";
-import { SourceRoom } from "@/parts/roles/source-room.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
-import css from "./lists.module.css";
+import css from "./thread-card.module.css";
+import { ThreadLabels } from "./thread-labels.tsx";
 
-const EXCERPT_MAX = 200;
+const EXCERPT_MAX = 240;
+/** The server counts no further. */
+const NEW_REPLIES_MAX = 99;
 
-/** A thread or a forum's post in a list. `showsRoom` names the room that it is in. */
-export function ThreadCard({ thread, showsRoom = false }: { thread: ListedThread; showsRoom?: boolean }) {
-    const { room, message, active_at, following } = thread;
+interface ThreadCardProps {
+    thread: ListedThread;
+    /** Names the room that it is in. */
+    showsRoom?: boolean;
+    /** It is shown beside the list. */
+    isOpen?: boolean;
+    /** It was posted since the reader's last visit. */
+    isNew?: boolean;
+}
+
+/** A thread or a forum's post in a list. */
+export function ThreadCard({ thread, showsRoom, isOpen, isNew }: ThreadCardProps) {
+    const { room, message, last_reply: reply, read } = thread;
     const parent = room.parent?.room ?? "";
     const parentName = useRoomName(parent);
-    // The thread may have been read beside this list since the list was loaded.
-    const known = useRoom(room.id);
-    const isNew = following && (known ? isUnread(known) : thread.unread);
-    const excerpt = excerptOf(wordsOf(message), EXCERPT_MAX);
+    const blocked = useValue(blockedPeople);
+    const count = useNewReplies(thread);
+    const news =
+        !isOpen &&
+        (count
+            ? text(count < NEW_REPLIES_MAX ? "threads.new" : "threads.newMany", { count })
+            : isNew && text("messages.new"));
+    const wordsIn = (one: Message) =>
+        blocked.includes(one.by) ? text("blocks.message") : excerptOf(wordsOf(one), EXCERPT_MAX, parent);
+    const excerpt = message && wordsIn(message);
+    const picture = message && !blocked.includes(message.by) && message.files.find(isPicture);
+    const replies = message?.thread?.replies ?? 0;
+    // A followed thread opens at its first unread reply by itself.
+    const target = news && count && !thread.following ? read + 1 : null;
     return (
-        <li className={css.card} data-unread={isNew || undefined}>
+        <li className={css.card} data-unread={news ? true : undefined}>
             <SourceRoom value={parent}>
-                <div>
-                    <Link href={routes.thread(parent, room.id)} className={css.title ?? ""}>
-                        <bdi>
-                            <EmojiText text={room.name} />
-                        </bdi>
-                        {isNew && <span className="visually-hidden">, {text("rooms.unread")}</span>}
-                    </Link>
-                    {excerpt !== room.name && (
-                        <p className={css.excerpt} dir="auto">
-                            <EmojiText text={excerpt} />
+                <div className={css.body}>
+                    <div>
+                        <p className={css.byline}>
+                            {message && <PersonAvatar id={message.by} size={24} />}
+                            {message && (
+                                <b>
+                                    <PersonName id={message.by} />
+                                </b>
+                            )}
+                            {showsRoom && <bdi>{parentName}</bdi>}
+                            {message && <Ago message={message} />}
+                            {news && <span className={css.news}>{news}</span>}
+                        </p>
+                        <Link
+                            href={routes.thread(parent, room.id, target)}
+                            className={css.title ?? ""}
+                            data-thread-card={room.id}
+                            aria-current={isOpen ? "page" : undefined}
+                        >
+                            <bdi>
+                                <EmojiText text={room.name} />
+                            </bdi>
+                            {news && <span className="visually-hidden">, {text("rooms.unread")}</span>}
+                        </Link>
+                        {excerpt && excerpt !== room.name && (
+                            <p className={css.excerpt} dir="auto">
+                                <EmojiText text={excerpt} />
+                            </p>
+                        )}
+                    </div>
+                    {picture && <Thumbnail file={picture} />}
+                </div>
+                <div className={css.foot}>
+                    <p className={css.labels}>
+                        <ThreadLabels room={room} />
+                        <span className={css.count}>
+                            <MessageSquare size={14} />
+                            {replies ? text("messages.replies", { count: replies }) : text("messages.noReplies")}
+                        </span>
+                    </p>
+                    {reply && (
+                        <p className={css.reply}>
+                            <span className="visually-hidden">{text("threads.lastReply")}</span>
+                            <PersonAvatar id={reply.by} size={16} />
+                            <span className={css.words}>
+                                <b>
+                                    <PersonName id={reply.by} />
+                                </b>{" "}
+                                <bdi>
+                                    <EmojiText text={wordsIn(reply)} />
+                                </bdi>
+                            </span>
+                            <Ago message={reply} />
                         </p>
                     )}
-                    <p className={css.meta}>
-                        {room.solved && (
-                            <span>
-                                <CircleCheck size={14} aria-hidden="true" />
-                                {text("threads.solved")}
-                            </span>
-                        )}
-                        {room.locked && (
-                            <span>
-                                <Lock size={14} aria-hidden="true" />
-                                {text("threads.locked")}
-                            </span>
-                        )}
-                        {room.tags?.map((tag) => (
-                            <bdi key={tag} className={css.tag}>
-                                <EmojiText text={tag} />
-                            </bdi>
-                        ))}
-                        {showsRoom && <bdi>{parentName}</bdi>}
-                        {message && <PersonName id={message.by} />}
-                        <span>
-                            {message?.thread?.replies
-                                ? text("messages.replies", { count: message.thread.replies })
-                                : text("messages.noReplies")}
-                        </span>
-                        <time dateTime={active_at} title={momentOf(active_at)}>
-                            {agoOf(active_at)}
-                        </time>
-                    </p>
                 </div>
             </SourceRoom>
         </li>
+    );
+}
+
+/** Unread replies count only in a thread that the reader follows or has opened; else a newcomer would see them on all. */
+function useNewReplies({ room, following, read, unread, new_replies, last_reply }: ListedThread): number {
+    const { rooms } = client.state;
+    // The thread may have been read since the list was loaded.
+    const isRead = useSyncExternalStore(rooms.subscribe, () => {
+        const known = rooms.get().get(room.id);
+        return following && !!known && !isUnread(known) && known.read >= (last_reply?.seq ?? 0);
+    });
+    if (isRead || !(following || read > 0)) return 0;
+    // A node of the previous release sends neither the count nor the reply.
+    return new_replies ?? Number(following && unread && !last_reply);
+}
+
+function Ago({ message }: { message: Message }) {
+    const ts = message.imported?.ts ?? message.moved?.ts ?? message.ts;
+    // The server's clock is only estimated, and a message is never in the future.
+    return (
+        <time dateTime={ts} title={momentOf(ts)}>
+            {agoOf(ts, Math.max(client.serverNow(), Date.parse(ts)))}
+        </time>
+    );
+}
+
+const isPicture = ({ width, state = "ready" }: Attachment): boolean => !!width && state === "ready";
+
+function Thumbnail({ file }: { file: Attachment }) {
+    const { src, hasFailed, onError } = useFileUrl(file.id, file.animated ? "still" : "small");
+    if (hasFailed) return null;
+    return (
+        <img className={css.picture} src={src} alt={file.description ?? file.name} loading="lazy" onError={onError} />
     );
 }

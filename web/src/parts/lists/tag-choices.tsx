@@ -1,4 +1,6 @@
-import css from "./forum.module.css";
+import { Check } from "lucide-react";
+import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
+import css from "./tag-choices.module.css";
 
 interface TagChoicesProps {
     label: string;
@@ -21,7 +23,10 @@ export function TagChoices({ label, tags, chosen, onChange }: TagChoicesProps) {
                             onChange(chosen.includes(tag) ? chosen.filter((one) => one !== tag) : [...chosen, tag])
                         }
                     />
-                    <bdi>{tag}</bdi>
+                    {chosen.includes(tag) && <Check size={14} />}
+                    <bdi>
+                        <EmojiText text={tag} />
+                    </bdi>
                 </label>
             ))}
         </fieldset>

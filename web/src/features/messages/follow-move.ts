@@ -1,0 +1,28 @@
+import { asRefusal, locateMessage, type Message } from "@hubbub/sdk";
+import { navigate } from "wouter/use-browser-location";
+import { client } from "@/lib/client.ts";
+import { routes } from "@/lib/routes.ts";
+import { text } from "@/lib/text/text.ts";
+import { toast } from "@/ui/toasts.tsx";
+
+const UNREADABLE = ["not_found", "not_member", "forbidden"];
+
+/**
+ * Goes to the new place of a message that has left its room, or says why there is none. `replace` takes the old place
+ * out of the browser's history, where Back would be redirected again.
+ */
+export async function followMove({ moved_to }: Pick<Message, "moved_to">, replace = false): Promise<void> {
+    if (!moved_to) return toast(text("messages.deleted"));
+    const from = location.pathname;
+    try {
+        const { room, seq, thread } = await locateMessage(client.api, moved_to);
+        const entry = await client.findRoom(room);
+        if (location.pathname !== from) return;
+        if (entry?.parent) navigate(routes.thread(entry.parent.room, room, seq), { replace });
+        else if (entry?.kind === "forum" && thread) navigate(routes.thread(room, thread.room), { replace });
+        else navigate(routes.message(room, seq), { replace });
+    } catch (error) {
+        if (!UNREADABLE.includes(asRefusal(error).code)) throw error;
+        toast(text("move.unreadable"));
+    }
+}

@@ -1,0 +1,180 @@
+import {
+    asRefusal,
+    BULK_MESSAGES_MAX,
+    can,
+    type Message,
+    moveMessages,
+    moveToNewThread,
+    permissionsIn,
+    type RoomEntry,
+    type RoomId,
+    updateRoom,
+} from "@hubbub/sdk";
+import { TriangleAlert } from "lucide-react";
+import { useContext, useId, useState } from "react";
+import { navigate } from "wouter/use-browser-location";
+import { client } from "@/lib/client.ts";
+import { routes } from "@/lib/routes.ts";
+import { text } from "@/lib/text/text.ts";
+import { useForm } from "@/lib/use-form.ts";
+import { TagChoices } from "@/parts/lists/tag-choices.tsx";
+import { nameOfRoom } from "@/parts/room/room-name.ts";
+import { useRoomDetails } from "@/parts/room/use-room-details.ts";
+import { Button } from "@/ui/button.tsx";
+import { Dialog } from "@/ui/dialog.tsx";
+import { Select } from "@/ui/field.tsx";
+import { FormNote } from "@/ui/form-note.tsx";
+import { toast } from "@/ui/toasts.tsx";
+import { parentOf } from "./actions.ts";
+import { Excerpts } from "./excerpt.tsx";
+import css from "./move-dialog.module.css";
+import { MoveTargets, NEW_THREAD } from "./move-targets.tsx";
+import { OpenPost } from "./open-post.ts";
+import { endSelection } from "./selection.ts";
+import { useRefocus } from "./use-refocus.ts";
+
+interface MoveDialogProps {
+    message: Message;
+    /** A selection that begins with `message`. */
+    selected?: readonly Message[] | undefined;
+    onClose: () => void;
+}
+
+/** Moves messages to a room, to one of its threads, or into a new thread. */
+export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
+    const id = useId();
+    const source = message.room;
+    const rooms = client.state.rooms.get();
+    const home = useContext(OpenPost)?.forum ?? rooms.get(source)?.parent?.room ?? parentOf(source) ?? source;
+    const [room, setRoom] = useState(home);
+    // Fixed when the dialog opens, so that a second attempt repeats the same move.
+    const [[chosen, later]] = useState(() => [selected ?? [message], selected ? [] : messagesAfter(message)] as const);
+    const [withLater, setWithLater] = useState(false);
+    const [tags, setTags] = useState<string[]>([]);
+    /** The server has said that more people can read the chosen place. */
+    const [isWider, setWider] = useState(false);
+    const details = useRoomDetails(room).value;
+    const isForum = rooms.get(room)?.kind === "forum";
+    const wanted = withLater ? [...chosen, ...later] : chosen;
+    const movable = wanted.filter(({ thread }) => !thread);
+    const [count, staying] = [movable.length, wanted.length - movable.length];
+    useRefocus(source, message.seq);
+
+    /** Returns the URL of the new place. */
+    const move = async (to: string, title: string): Promise<string> => {
+        const request = { seqs: movable.map(({ seq }) => seq), confirm: isWider };
+        if (to === NEW_THREAD) {
+            const thread = await moveToNewThread(client.api, source, { ...request, to: room }, title);
+            if (tags.length) await updateRoom(client.api, thread.room, { tags });
+            return routes.thread(room, thread.room);
+        }
+        const seq = (await moveMessages(client.api, source, { ...request, to })).moved[0]?.seq ?? 1;
+        return to === room ? routes.message(room, seq) : routes.thread(room, to, seq);
+    };
+    const form = useForm({
+        check: ({ target, title = "" }) => {
+            if (!target) return { form: text("move.choose") };
+            if (target !== NEW_THREAD || !isForum) return {};
+            if (!title.trim()) return { title: text("forms.missing") };
+            return details?.require_tag && !tags.length ? { form: text("forum.needsTag") } : {};
+        },
+        run: async ({ target = "", title = "" }) => {
+            try {
+                const path = await move(target, title.trim());
+                toast(text("move.done", { count }), { label: text("notify.show"), run: () => navigate(path) });
+                endSelection(source);
+                onClose();
+            } catch (error) {
+                if (isWider || asRefusal(error).code !== "wider_audience") throw error;
+                setWider(true);
+            }
+        },
+    });
+    const place = nameOfRoom(rooms.get(room));
+    return (
+        <Dialog
+            title={text("move.title", { count: count || staying })}
+            onClose={onClose}
+            actions={
+                <>
+                    <Button onClick={onClose}>{text("common.cancel")}</Button>
+                    <Button
+                        kind={isWider ? "danger" : "primary"}
+                        type="submit"
+                        form={id}
+                        busy={form.isBusy}
+                        disabled={!count}
+                        // The second half of a double click must not answer the warning.
+                        onClick={(event) => event.detail > 1 && event.preventDefault()}
+                    >
+                        {text(isWider ? "move.anyway" : "move.action")}
+                    </Button>
+                </>
+            }
+        >
+            <form {...form.props} id={id} className={css.form} onInputCapture={() => setWider(false)}>
+                {count > 0 && <Excerpts messages={movable} />}
+                <Select
+                    label={text("move.room")}
+                    value={room}
+                    onChange={({ currentTarget }) => {
+                        setRoom(currentTarget.value);
+                        setTags([]);
+                        setWider(false);
+                    }}
+                >
+                    {writableRooms(home).map((entry) => (
+                        <option key={entry.id} value={entry.id}>
+                            {nameOfRoom(entry)}
+                        </option>
+                    ))}
+                </Select>
+                <MoveTargets key={room} room={room} source={source} error={form.errors.title}>
+                    {isForum && (
+                        <TagChoices
+                            label={text("forum.tags")}
+                            tags={details?.tags ?? []}
+                            chosen={tags}
+                            onChange={setTags}
+                        />
+                    )}
+                </MoveTargets>
+                {later.length > 0 && (
+                    <label className={css.later}>
+                        <input type="checkbox" checked={withLater} onChange={() => setWithLater(!withLater)} />
+                        {text("move.later", { count: later.length })}
+                    </label>
+                )}
+                {staying > 0 && <p>{text("move.staying", { count: staying })}</p>}
+                {isWider && (
+                    <p className={css.warning} role="alert" tabIndex={-1} ref={focus}>
+                        <TriangleAlert size={18} />
+                        {text(details?.published ? "move.published" : "move.wider", { place, count })}
+                    </p>
+                )}
+                <FormNote form={form} />
+            </form>
+        </Dialog>
+    );
+}
+
+/** Scrolls the warning into view, and keeps a held Enter from answering it. */
+const focus = (element: HTMLElement | null) => element?.focus();
+
+/** The rest of the room, if it is loaded and fits into one move. */
+function messagesAfter({ room, seq }: Message): Message[] {
+    const { messages, moreAfter } = client.timelines.get(room);
+    const later = messages.filter((message) => message.seq > seq && !message.deleted);
+    const isComplete = client.timelines.isOpen(room) && !moreAfter;
+    return isComplete && later.length < BULK_MESSAGES_MAX ? later : [];
+}
+
+function writableRooms(home: RoomId): RoomEntry[] {
+    const rooms = client.state.rooms.get();
+    const isWritable = ({ id, community, kind, archived }: RoomEntry) => {
+        if (community !== rooms.get(home)?.community || kind === "thread" || archived) return false;
+        const permissions = permissionsIn(client.state, { room: id });
+        return id === home || can(permissions, "send") || can(permissions, "sendInThreads");
+    };
+    return [...rooms.values()].filter(isWritable).sort((one, other) => one.name.localeCompare(other.name));
+}

@@ -1,0 +1,25 @@
+import type { RoomId } from "@hubbub/sdk";
+import { useEffect } from "react";
+import { client } from "@/lib/client.ts";
+import { defer } from "@/lib/deferred.ts";
+import { useRoomName } from "@/parts/room/room-name.ts";
+
+/** At this size the set is emptied, and hidden rooms are asked for once more. */
+const ASKED_MAX = 200;
+/** Without this, a hidden room would be looked up whenever a row that names it is drawn. */
+const asked = new Set<RoomId>();
+
+/** The name of a room or thread at the other end of a move; empty if the reader cannot see it. */
+export function usePlaceName(room: RoomId): string {
+    const name = useRoomName(room);
+    useEffect(() => {
+        if (name || asked.has(room)) return;
+        if (asked.size >= ASKED_MAX) asked.clear();
+        asked.add(room);
+        defer(async () => {
+            await client.ready();
+            if (await client.findRoom(room)) asked.delete(room);
+        });
+    }, [room, name]);
+    return name;
+}
