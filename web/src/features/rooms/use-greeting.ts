@@ -17,8 +17,12 @@ async function greet(community: CommunityId): Promise<void> {
     if (can(permissionsIn(client.state, { community }), "send")) await deferred();
     const { text, rules, must_accept } = await readWelcome(client.api, community);
     const greeted = load<Record<CommunityId, true>>("greeted", {});
+    const offersRoles = client.state.lists
+        .get()
+        .get(community)
+        ?.roles.some((role) => role.self_assignable);
     // Whoever has accepted the rules has seen the page, perhaps on another device.
-    if (!must_accept && (!text || rules.length > 0 || greeted[community])) return;
+    if (!must_accept && (!(text || offersRoles) || rules.length > 0 || greeted[community])) return;
     const { joined_at = "" } = await readMember(client.api, community, client.state.me.get()?.id ?? "");
     if (openedDialog.get() || !(must_accept || client.serverNow() - Date.parse(joined_at) < NEW_MS)) return;
     save("greeted", { ...greeted, [community]: true });

@@ -10,7 +10,7 @@ export type OpenDialog =
     | { kind: "category-permissions"; community: CommunityId; category: string; rooms: readonly RoomId[] }
     | { kind: "claim"; community: CommunityId; user: UserId }
     | { kind: "report-direct"; user: UserId }
-    | { kind: "invite" | "leave" | "welcome"; community: CommunityId }
+    | { kind: "invite" | "leave" | "welcome" | "community-profile"; community: CommunityId }
     | { kind: "room-settings" | "add-people" | "rename-group" | "new-poll" | "post-tags"; room: RoomId }
     | { kind: "forward" | "remind"; room: RoomId; seq: Seq }
     | { kind: "schedule"; room: RoomId; text: string; scheduled?: ScheduledMessage }
