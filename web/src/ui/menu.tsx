@@ -1,5 +1,5 @@
 import { Check } from "lucide-react";
-import { type KeyboardEvent, type ReactNode, useLayoutEffect, useRef, useState } from "react";
+import { Fragment, type KeyboardEvent, type ReactNode, useLayoutEffect, useRef, useState } from "react";
 import css from "./menu.module.css";
 import { position } from "./position.ts";
 
@@ -11,6 +11,8 @@ export interface MenuItem {
     /** One of several that exclude each other: whether it is the chosen one. */
     checked?: boolean;
     danger?: boolean;
+    /** On the first item after a line: names the items up to the next line. */
+    heading?: string | undefined;
     run: () => void;
 }
 
@@ -46,7 +48,8 @@ export function Menu({ trigger, label, items, align = "end", openedBy, onClose }
         if (!anchor || !element) return;
         element.showPopover?.();
         position(element, anchor, "below", align);
-        const chosen = element.querySelector<HTMLElement>("[aria-checked=true]");
+        // A choice under a heading is a side matter of its menu, so the focus does not start there.
+        const chosen = element.querySelector<HTMLElement>(":scope > [aria-checked=true]");
         (chosen ?? element.querySelector<HTMLElement>("button"))?.focus();
     }, [anchor, align]);
 
@@ -101,33 +104,55 @@ export function Menu({ trigger, label, items, align = "end", openedBy, onClose }
                     }}
                     onKeyDown={onKeyDown}
                 >
-                    {(typeof items === "function" ? items() : items).map((item, at) =>
-                        item ? (
-                            // biome-ignore lint/a11y/useAriaPropsSupportedByRole: only an item that can be checked has it
-                            <button
-                                key={item.label}
-                                type="button"
-                                role={item.checked === undefined ? "menuitem" : "menuitemradio"}
-                                aria-checked={item.checked}
-                                className={item.danger ? css.danger : ""}
-                                onClick={() => {
-                                    close();
-                                    item.run();
-                                }}
-                            >
-                                {item.icon}
-                                <span className={css.label}>
-                                    {item.label}
-                                    {item.note && <small>{item.note}</small>}
-                                </span>
-                                {item.checked && <Check size={16} className={css.check ?? ""} />}
-                            </button>
-                        ) : (
-                            <hr key={at} />
-                        ),
-                    )}
+                    {groupsOf(typeof items === "function" ? items() : items).map((group, at) => (
+                        <Fragment key={group[0]?.label}>
+                            {at > 0 && <hr />}
+                            <Group items={group} onChoose={close} />
+                        </Fragment>
+                    ))}
                 </div>
             )}
         </>
+    );
+}
+
+function groupsOf(items: readonly (MenuItem | null)[]): MenuItem[][] {
+    const groups: MenuItem[][] = [[]];
+    for (const item of items) {
+        if (item) groups.at(-1)?.push(item);
+        else groups.push([]);
+    }
+    return groups.filter((group) => group.length);
+}
+
+function Group({ items, onChoose }: { items: readonly MenuItem[]; onChoose: () => void }) {
+    const buttons = items.map((item) => (
+        // biome-ignore lint/a11y/useAriaPropsSupportedByRole: only an item that can be checked has it
+        <button
+            key={item.label}
+            type="button"
+            role={item.checked === undefined ? "menuitem" : "menuitemradio"}
+            aria-checked={item.checked}
+            className={item.danger ? css.danger : ""}
+            onClick={() => {
+                onChoose();
+                item.run();
+            }}
+        >
+            {item.icon}
+            <span className={css.label}>
+                {item.label}
+                {item.note && <small>{item.note}</small>}
+            </span>
+            {item.checked && <Check size={16} className={css.check ?? ""} />}
+        </button>
+    ));
+    const heading = items[0]?.heading;
+    if (!heading) return buttons;
+    return (
+        <fieldset className={css.group}>
+            <legend>{heading}</legend>
+            {buttons}
+        </fieldset>
     );
 }

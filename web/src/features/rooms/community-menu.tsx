@@ -1,4 +1,4 @@
-import { BookOpen, CheckCheck, ChevronDown, Flag, LogOut, Plus, Settings, UserPlus } from "lucide-react";
+import { BookOpen, CheckCheck, ChevronDown, Flag, IdCard, LogOut, Settings, UserPlus } from "lucide-react";
 import { useLocation } from "wouter";
 import { client, useCommunities } from "@/lib/client.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
@@ -10,6 +10,7 @@ import { levelItems } from "@/parts/room/level-items.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { markRead } from "@/parts/room/sync-marks.ts";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
+import { addItems } from "./category-items.tsx";
 import css from "./community-menu.module.css";
 
 /** A community's name, which opens its menu. */
@@ -39,12 +40,13 @@ export function CommunityMenu({ id }: { id: string }) {
             icon: <UserPlus size={16} />,
             run: () => openDialog({ kind: "invite", community: id }),
         },
-        may("manageRoom") && {
-            label: text("rooms.newRoom"),
-            icon: <Plus size={16} />,
-            run: () => openDialog({ kind: "new-room", community: id }),
-        },
+        ...addItems(id, may),
         { label: text("rooms.markRead"), icon: <CheckCheck size={16} />, run: markAllRead },
+        {
+            label: text("nickname.andRoles"),
+            icon: <IdCard size={16} />,
+            run: () => openDialog({ kind: "community-profile", community: id }),
+        },
         {
             label: text("welcomePage.open"),
             icon: <BookOpen size={16} />,
@@ -56,7 +58,7 @@ export function CommunityMenu({ id }: { id: string }) {
             run: () => navigate(routes.communitySettings(id)),
         },
         null,
-        ...levelItems(id),
+        ...levelItems(id, false, text("rooms.notifications")),
         null,
         {
             label: text("rooms.leave", { name }),

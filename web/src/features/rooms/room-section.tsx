@@ -20,6 +20,8 @@ interface RoomSectionProps extends ListContext {
     /** Without a name it has no heading and does not fold. */
     name?: string;
     rooms: readonly RoomEntry[];
+    /** Its heading has a context menu. */
+    isCategory?: boolean;
     isFoldedFirst?: boolean;
     onAdd?: (() => void) | undefined;
     addLabel?: string;
@@ -47,7 +49,13 @@ export function RoomSection(props: RoomSectionProps) {
             {name && (
                 <header className={css.header}>
                     <h3>
-                        <button type="button" aria-expanded={!isFolded} aria-controls={id} onClick={toggle}>
+                        <button
+                            type="button"
+                            aria-expanded={!isFolded}
+                            aria-controls={id}
+                            data-category={props.isCategory ? name : undefined}
+                            onClick={toggle}
+                        >
                             <span>{name}</span>
                             <ChevronDown size={14} />
                         </button>

@@ -12,14 +12,15 @@ import { setLevel } from "./sync-levels.ts";
 export const nameOfLevel = (level: Level, isDirect: boolean): string =>
     text(`rooms.notify.${level === "mentions" && isDirect ? "all" : level}`);
 
-/** For a room, a thread or a community. */
-export function levelItems(id: RoomId, isDirect = false): (MenuItem | null)[] {
+/** For a room, a thread or a community. Among other items they need a `heading`. */
+export function levelItems(id: RoomId, isDirect = false, heading?: string): (MenuItem | null)[] {
     const [levels, chosen]: [Level[], Level] = [
         isDirect ? ["mentions", "none"] : ["all", "mentions", "none"],
         levelOf(id),
     ];
     const choices = levels.map((level) => ({
         label: nameOfLevel(level, isDirect),
+        heading,
         checked: level === chosen,
         run: () => setLevel(id, level),
     }));
