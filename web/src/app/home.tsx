@@ -44,7 +44,7 @@ export default function Home({ community }: { community?: CommunityId | null }) 
     const place = community === undefined ? (chosen === DIRECT ? null : chosen) : community;
     const isHere = (id: string) => {
         const room = rooms.get(id);
-        return room?.community === place && !room.archived && isListed(room);
+        return room?.community === place && !room.archived && !room.request && isListed(room);
     };
     const first = groupRooms(rooms.values(), place ?? DIRECT)[0]?.rooms[0]?.id;
     const own = place ? first : [...rooms.keys()].find(isHere);

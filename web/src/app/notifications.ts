@@ -3,7 +3,7 @@
 import { type NotifyReason, type Push, type RoomEntry, type RoomId, readMessage, type Seq } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { navigate } from "wouter/use-browser-location";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { levelOf } from "@/lib/notification-levels.ts";
 import { preferences } from "@/lib/preferences.ts";
 import { routes } from "@/lib/routes.ts";
@@ -82,7 +82,7 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
         readMessage(client.api, id, seq).catch(() => null),
     ]);
     const parent = room?.parent?.room;
-    if (message?.imported || message?.deleted || levelOf(id) === "none") return;
+    if (room?.request || message?.imported || message?.moved || message?.deleted || levelOf(id) === "none") return;
     if (reason === "news" && message?.by === client.state.me.get()?.id) return;
     await learnNames(message ? [message.by, ...message.mentions.users] : []);
     // It may have been read in another tab or on another device.
@@ -90,9 +90,9 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     // An edit can add a mention to a message that was read long ago.
     const isRead = (entryOf(id)?.read ?? 0) >= seq && !(message?.edited_at && entryOf(id)?.mentions);
     if (isRead) return;
-    const title = titleOf(placeOf(room), nameNow(message?.by ?? ""), reason);
+    const title = titleOf(placeOf(room), nameNow(message?.by ?? "", id), reason);
     const path = pathOf(id, parent, reason === "news" ? null : seq);
-    const body = excerptOf(wordsOf(message), BODY_MAX);
+    const body = excerptOf(wordsOf(message), BODY_MAX, id);
     if (!isLookedAt() && preferences().notify && show(key, title, body, path)) return;
     toast(title, { label: text("notify.show"), run: () => navigate(path) });
     offerOnce();
@@ -127,7 +127,8 @@ function titleOf(room: string, name: string, reason: Reason): string {
     return text(reason === "reply" ? "notify.reply" : "notify.mention", { name, room });
 }
 
-const nameNow = (user: string): string => client.state.users.get(user)?.display ?? text("common.someone");
+const nameNow = (user: string, room: RoomId): string =>
+    nameAt(client.state.users.get(user), room) ?? text("common.someone");
 
 /** Waits up to a second for unknown names to load. */
 async function learnNames(users: readonly string[]): Promise<void> {

@@ -81,7 +81,7 @@ const before = <T>(items: readonly T[], at: number): T[] => [
 function unreadElsewhere(): string | null {
     const rooms = [...client.state.rooms.get().values()];
     const isNews = (id: string) => levelOf(id) !== "none" && !location.pathname.startsWith(routes.room(id));
-    const room = rooms.find((one) => isUnread(one) && one.kind !== "thread" && isNews(one.id));
+    const room = rooms.find((one) => isUnread(one) && !one.request && one.kind !== "thread" && isNews(one.id));
     return room ? routes.room(room.id) : null;
 }
 

@@ -12,9 +12,11 @@ const inThreads = new Map<RoomId, number>();
 
 const isOpen = (id: RoomId) => view.split("/").includes(id);
 
-/** The room as a list shows it: the open one is being read, whatever its marker says in between. */
+/** The room as a list shows it: the open one is being read, and a message request never counts as unread. */
 const shownOf = (room: RoomEntry): RoomEntry =>
-    isOpen(room.id) && (isUnread(room) || room.mentions) ? { ...room, read: room.head, mentions: 0 } : room;
+    (isOpen(room.id) || room.request) && (isUnread(room) || room.mentions)
+        ? { ...room, read: room.head, mentions: 0 }
+        : room;
 
 /** Whether a list would draw them alike. Of conversations the latest stands first, so there each message counts. */
 function looksSame(one: RoomEntry, other: RoomEntry): boolean {

@@ -27,6 +27,8 @@ export interface RoomEntry {
     readonly permissions?: string | undefined;
     /** Whether links in its messages get previews. */
     readonly linkPreviews?: boolean | undefined;
+    /** Set in a conversation that a stranger began, until the person accepts it. It should neither notify nor count. */
+    readonly request?: "open" | "declined" | undefined;
     /** In a room that is not open it may be old: only the message that makes the room unread moves it. */
     readonly head: Seq;
     readonly read: Seq;
@@ -66,6 +68,7 @@ export function entryOfRoom(room: Omit<Room, "head" | "created_at">, known?: Roo
         people: known?.people ?? [],
         permissions: room.permissions,
         linkPreviews: room.link_previews,
+        request: room.declined ? "declined" : room.request ? "open" : undefined,
         head: known?.head ?? 0,
         read: known?.read ?? 0,
         mentions: known?.mentions ?? 0,

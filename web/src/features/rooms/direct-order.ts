@@ -31,9 +31,10 @@ export const isBlank = (room: RoomEntry): boolean => room.kind === "dm" && room.
 /** Where this browser keeps the reader's closed conversations, each with the head at which it was closed. */
 export const closedKey = (): string => `closed-direct.${client.state.me.get()?.id}`;
 
-/** Whether lists show a room that is not open: a conversation must have messages or a draft, and not be closed. */
+/** Whether lists show a room that is not open: a conversation must have messages or a draft, and not be dismissed. */
 export function isListed(room: RoomEntry): boolean {
     if (room.community) return true;
+    if (room.request === "declined") return false;
     if (room.head <= (load<Record<RoomId, Seq>>(closedKey(), {})[room.id] ?? -1)) return false;
     return !isBlank(room) || client.drafts.of(room.id).get() !== "";
 }

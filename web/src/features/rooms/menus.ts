@@ -5,4 +5,5 @@ export { About } from "./header-details.tsx";
 export { ListHeader } from "./list-header.tsx";
 export { ListResizer } from "./list-resizer.tsx";
 export { OtherSections } from "./other-sections.tsx";
+export { RequestBar } from "./request-bar.tsx";
 export { RoomActions } from "./room-actions.tsx";

@@ -52,6 +52,10 @@ export const removeRoomMember = (api: Api, room: RoomId, user: UserId): Promise<
 
 export const leaveRoom = (api: Api, room: RoomId): Promise<null> => removeRoomMember(api, room, "@me");
 
+/** Accepts or declines a conversation that a stranger began. The sender is not told. */
+export const answerRequest = (api: Api, room: RoomId, accept: boolean): Promise<null> =>
+    api.call("PUT", `/v1/rooms/${room}/request`, { accept });
+
 /** A person's rights in a room, and where each comes from. */
 export const explainRights = (api: Api, room: RoomId, user: UserId): Promise<Explained> =>
     api.call("GET", `/v1/rooms/${room}/permissions/${user}/explain`);
