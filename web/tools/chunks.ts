@@ -18,6 +18,7 @@ const CHUNKS = {
         "app/banners.tsx",
         "app/deferred-features.tsx",
         "app/side-pane.tsx",
+        "features/inbox/inbox-links.tsx",
         "features/messages/deferred-views.ts",
         "features/messages/list-overlays.tsx",
         "features/people/my-card.tsx",

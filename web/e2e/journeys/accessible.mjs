@@ -70,7 +70,7 @@ function screensOf(community, rooms) {
         [`/communities/${community}/settings/welcome`, "Welcome page"],
         [`/communities/${community}/settings/emoji`, "Emoji"],
         [`${general}/threads`, "Threads"],
-        ...["", "/threads", "/saved", "/scheduled"].map((tab) => [`/inbox${tab}`, "Inbox"]),
+        ...["", "/mentions", "/threads", "/saved", "/scheduled"].map((tab) => [`/inbox${tab}`, "Inbox"]),
         ["/settings/blocks", "Blocked people"],
         ...sections("/operator", ["Overview", "Nodes", "Rooms", "Accounts", "Backups"]),
     ];

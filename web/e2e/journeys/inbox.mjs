@@ -44,8 +44,9 @@ export default function inbox({ node, open }) {
         await write(irene, "Mind the Tide");
         const link = (name) => ingo.getByRole("navigation").getByRole("link", { name });
         await link(/galley.*2 mentions/).waitFor();
-        await button(ingo, "Inbox").click();
-        await ingo.getByRole("main").getByText("Mind the Tide").waitFor();
+        await link("Inbox, 1 unread, 2 mentions").click();
+        await sees(ingo, "Mind the Tide");
+        await ingo.getByText("Mentions", { exact: true }).click();
         await ingo
             .getByRole("main")
             .getByRole("listitem")

@@ -14,11 +14,12 @@ import { RoomPage } from "./room-page.tsx";
 import css from "./shell.module.css";
 
 const SettingsPages = lazy(() => import("./settings-pages.tsx"));
-const Inbox = lazy(() => import("@/features/inbox/inbox.tsx"));
+const Inbox = lazy(() => import("./inbox-page.tsx"));
 const Home = lazy(() => import("./home.tsx"));
 const CommunityRail = soon(() =>
     import("@/features/rooms/menus.ts").then((menus) => ({ default: menus.CommunityRail })),
 );
+const InboxLinks = soon(() => import("@/features/inbox/inbox-links.tsx"));
 const MyCard = soon(() => import("@/features/people/my-card.tsx").then(({ MyCard }) => ({ default: MyCard })));
 const Banners = soon(() => import("./banners.tsx"));
 const DeferredFeatures = soon(() => import("./deferred-features.tsx"));
@@ -62,14 +63,14 @@ function Chat() {
             <Boundary instead={<nav className={css.rail} aria-hidden="true" />}>
                 <CommunityRail />
             </Boundary>
-            <RoomList>
+            <RoomList top={<InboxLinks />}>
                 <Boundary instead={<div className={css.card} />}>
                     <MyCard />
                 </Boundary>
             </RoomList>
             <div className={css.main}>
                 {/* The key clears a failure when another room is opened. */}
-                <Boundary key={id}>
+                <Boundary key={place === "inbox" ? place : id}>
                     <Switch>
                         <Route path="/rooms/:room/*?">
                             {({ room, "*": rest }) => (

@@ -1,23 +1,25 @@
 import { ChevronLeft } from "lucide-react";
+import type { ComponentType } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { goUp } from "@/lib/back-navigation.ts";
 import { useIsPhone } from "@/lib/media.ts";
 import { usePageTitle } from "@/lib/page-title.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import lists from "@/parts/lists/lists.module.css";
 import { IconButton } from "@/ui/button.tsx";
 import { Segments } from "@/ui/segments.tsx";
 import css from "./inbox.module.css";
+import type { MessagesProps } from "./item-messages.tsx";
 import { Mentions, Saved, Scheduled, Threads } from "./lists.tsx";
+import { UnreadStream } from "./unread-stream.tsx";
 
-const TABS = { mentions: Mentions, threads: Threads, saved: Saved, scheduled: Scheduled };
-const NAMES = ["mentions", "threads", "saved", "scheduled"] as const;
+const LISTS = { mentions: Mentions, threads: Threads, saved: Saved, scheduled: Scheduled };
+const NAMES = ["unread", "mentions", "threads", "saved", "scheduled"] as const;
 
 /** What concerns the person, across all communities. */
-export default function Inbox({ tab: asked }: { tab: string | undefined }) {
-    const tab = NAMES.find((name) => name === asked) ?? "mentions";
-    const List = TABS[tab];
+export function Inbox({ tab: asked, Messages }: { tab: string | undefined; Messages: ComponentType<MessagesProps> }) {
+    const tab = NAMES.find((name) => name === asked) ?? "unread";
+    const List = tab === "unread" ? null : LISTS[tab];
     usePageTitle(text("inbox.title"));
     return (
         <main className={css.page}>
@@ -30,16 +32,18 @@ export default function Inbox({ tab: asked }: { tab: string | undefined }) {
                     />
                 )}
                 <h1>{text("inbox.title")}</h1>
+                <div className={css.tabs}>
+                    <Segments
+                        label={text("inbox.title")}
+                        value={tab}
+                        options={NAMES.map((value) => ({ value, label: text(`inbox.${value}`) }))}
+                        onChange={(next) =>
+                            navigate(routes.inbox(next === "unread" ? undefined : next), { replace: true })
+                        }
+                    />
+                </div>
             </header>
-            <div className={lists.bar}>
-                <Segments
-                    label={text("inbox.title")}
-                    value={tab}
-                    options={NAMES.map((value) => ({ value, label: text(`inbox.${value}`) }))}
-                    onChange={(next) => navigate(routes.inbox(next), { replace: true })}
-                />
-            </div>
-            <List />
+            {List ? <List /> : <UnreadStream Messages={Messages} />}
         </main>
     );
 }

@@ -1,11 +1,10 @@
-/** The four lists of the inbox. */
+/** The tabs of the inbox beside its stream. */
 
 import {
     listFollowedThreads,
     listMentions,
     listSaved,
     listScheduled,
-    type Push,
     type ScheduledMessage,
     unsaveMessage,
     unscheduleMessage,
@@ -13,7 +12,7 @@ import {
 import { AlarmClock, Pencil, Trash2, X } from "lucide-react";
 import { Link } from "wouter";
 import { agoOf } from "@/lib/ago.ts";
-import { client } from "@/lib/client.ts";
+import { client, SourceRoom } from "@/lib/client.ts";
 import { shortMomentOf } from "@/lib/format.ts";
 import { changes, useReload } from "@/lib/on-change.ts";
 import { routes } from "@/lib/routes.ts";
@@ -25,26 +24,25 @@ import { CardList } from "@/parts/lists/card-list.tsx";
 import css from "@/parts/lists/lists.module.css";
 import { ThreadCard } from "@/parts/lists/thread-card.tsx";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
-import { SourceRoom } from "@/parts/roles/source-room.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { MessageCard } from "./message-card.tsx";
-
-const hasMentions = (push: Push) => push.ev === "sync" && Object.values(push.badges ?? {}).some(([, , count]) => count);
+import { bringsMentions } from "./use-stream.ts";
 
 export function Mentions() {
     const list = usePaged("mentions", (cursor) => listMentions(client.api, cursor));
-    useReload((push) => push.ev === "notify" || push.ev === "read" || hasMentions(push), list.reload);
+    useReload((push) => push.ev === "read" || bringsMentions(push), list.reload);
     return (
         <CardList list={list} none={text("inbox.noMentions")}>
-            {({ message, reason, ts, unread, room_name }) => (
+            {({ message, reason, ts, unread, room_name, parent }) => (
                 <MessageCard
                     key={`${message.room} ${message.seq}`}
                     room={message.room}
                     message={message}
                     place={room_name}
+                    parent={parent?.room}
                     isUnread={unread}
                     note={`${text(reason === "keyword" || reason === "reply" ? `inbox.${reason}` : "inbox.mention")} · ${agoOf(ts)}`}
                 />

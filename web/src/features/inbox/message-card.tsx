@@ -1,7 +1,7 @@
 import type { Message, RoomId } from "@hubbub/sdk";
 import { type ReactNode, useEffect } from "react";
 import { Link } from "wouter";
-import { client } from "@/lib/client.ts";
+import { client, SourceRoom } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { wordsOf } from "@/parts/files/kind.ts";
@@ -10,7 +10,6 @@ import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { PersonName } from "@/parts/person/person-name.tsx";
-import { SourceRoom } from "@/parts/roles/source-room.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
 
 const EXCERPT_MAX = 300;
@@ -21,48 +20,46 @@ interface MessageCardProps {
     message: Message | null;
     /** The name of a room that is not in the room list, such as a thread. */
     place?: string;
+    /** A thread's room. */
+    parent?: RoomId | undefined;
     note: string;
     isUnread?: boolean;
     children?: ReactNode;
 }
 
 /** A message in the inbox, which links to its place. */
-export function MessageCard({ room, message, place = "", note, isUnread = false, children }: MessageCardProps) {
+export function MessageCard({ room, message, place = "", parent, note, isUnread = false, children }: MessageCardProps) {
     const name = useRoomName(room) || place;
     useEffect(() => message?.mentions.users.forEach((user) => void client.people.need(user)), [message]);
     return (
         <li className={css.card} data-unread={isUnread || undefined}>
             <div>
                 {message && !message.deleted ? (
-                    <>
+                    <SourceRoom value={parent ?? room}>
                         <Link href={routes.message(room, message.seq)} className={css.title ?? ""}>
                             <PersonName id={message.by} />
                             {name && (
                                 <>
                                     {" "}
                                     ·{" "}
-                                    <SourceRoom value={room}>
-                                        <bdi>
-                                            <EmojiText text={name} />
-                                        </bdi>
-                                    </SourceRoom>
+                                    <bdi>
+                                        <EmojiText text={name} />
+                                    </bdi>
                                 </>
                             )}
                             {isUnread && <span className="visually-hidden">, {text("rooms.unread")}</span>}
                         </Link>
                         <p className={css.excerpt} dir="auto">
-                            <SourceRoom value={room}>
-                                <Markdown
-                                    text={
-                                        message.text.length > EXCERPT_MAX
-                                            ? excerptOf(message.text, EXCERPT_MAX)
-                                            : wordsOf(message)
-                                    }
-                                    inline
-                                />
-                            </SourceRoom>
+                            <Markdown
+                                text={
+                                    message.text.length > EXCERPT_MAX
+                                        ? excerptOf(message.text, EXCERPT_MAX, parent ?? room)
+                                        : wordsOf(message)
+                                }
+                                inline
+                            />
                         </p>
-                    </>
+                    </SourceRoom>
                 ) : (
                     <p className={css.excerpt}>{text("saved.gone")}</p>
                 )}

@@ -3,6 +3,7 @@
 import { type Community, isConversation, isUnread } from "@hubbub/sdk";
 import {
     Compass,
+    Inbox,
     Keyboard,
     LogOut,
     MessageCirclePlus,
@@ -81,7 +82,10 @@ function useRoomTargets(hasQuery: boolean): Target[] {
     return useMemo(() => {
         const recent = recentRooms();
         const places = [...rooms.values()].filter(
-            (room) => room.kind !== "thread" && !room.archived && (hasQuery ? !isBlank(room) : isListed(room)),
+            (room) =>
+                room.kind !== "thread" &&
+                !room.archived &&
+                (hasQuery ? !isBlank(room) : isListed(room) && !room.request),
         );
         return places.map((room) => {
             const at = recent.indexOf(room.id);
@@ -150,6 +154,7 @@ function useActions(): Target[] {
     });
     const dialog = (open: OpenDialog) => () => openDialog(open);
     const all: (Target | false)[] = [
+        action("inbox.title", <Inbox size={18} />, () => navigate(routes.inbox())),
         action("rooms.newDirect", <MessageCirclePlus size={18} />, dialog({ kind: "new-direct" })),
         may("invite") && action("rooms.invite", <UserPlus size={18} />, dialog({ kind: "invite", community: chosen })),
         may("manageRoom") &&

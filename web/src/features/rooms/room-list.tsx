@@ -22,8 +22,8 @@ const OtherSections = soon(() => import("./menus.ts").then((menus) => ({ default
 
 const COMMAND = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘K" : "Ctrl K";
 
-/** The rooms of the chosen community, or direct messages. `children` is rendered below them. */
-export function RoomList({ children }: { children: ReactNode }) {
+/** The rooms of the chosen community, or direct messages. `top` and `children` stay above and below them. */
+export function RoomList({ top, children }: { top: ReactNode; children: ReactNode }) {
     const chosen = useChosen();
     const isLoading = useMe() === null;
     const { listWidth } = usePreferences();
@@ -40,6 +40,9 @@ export function RoomList({ children }: { children: ReactNode }) {
                 {text("rooms.jump")}
                 <kbd>{COMMAND}</kbd>
             </button>
+            <div className={css.top}>
+                <Boundary instead={null}>{top}</Boundary>
+            </div>
             <div className={css.rooms}>{isLoading ? <Skeleton /> : <Sections key={chosen} chosen={chosen} />}</div>
             {children}
             <Boundary instead={null}>
@@ -71,6 +74,7 @@ function Sections({ chosen }: { chosen: Chosen }) {
                     {...common}
                     name={name}
                     rooms={members}
+                    isCategory
                     onAdd={
                         name && may("manageRoom")
                             ? () => openDialog({ kind: "new-room", community: chosen, category: name })

@@ -18,6 +18,8 @@ import { attempt } from "@/ui/attempt.ts";
 
 /** Counts reads and changes, so that an answer which a later one has overtaken is dropped. */
 let version = 0;
+/** Changes are sent one after another, so that a mark and its removal cannot overtake each other. */
+let sending: Promise<unknown> = Promise.resolve();
 
 function show(marks: RoomMarks): void {
     roomMarks.set(marks);
@@ -26,29 +28,34 @@ function show(marks: RoomMarks): void {
 
 async function read(): Promise<void> {
     const asked = ++version;
+    await sending;
+    if (asked !== version) return;
     const all =
         client.state.preferences.get()?.room_preferences ?? (await listRoomPreferences(client.api).catch(() => null));
     if (all && asked === version) show(Object.fromEntries(all.map((mark) => [mark.room, mark])));
 }
 
 /** Shows a change at once, and returns to the server's state if it is refused. */
-function change(room: RoomId, part: Partial<RoomPreference>, request: Promise<unknown>): void {
+function change(room: RoomId, part: Partial<RoomPreference>, send: () => Promise<unknown>): void {
     const marks = roomMarks.get();
     version++;
     show({ ...marks, [room]: { room, favourite: false, unread_from: null, ...marks[room], ...part } });
+    const request = sending.then(send);
+    sending = request.catch(() => {});
     attempt(request);
     request.catch(read);
 }
 
 export const markFavourite = (room: RoomId, favourite: boolean): void =>
-    change(room, { favourite }, setFavourite(client.api, room, favourite));
+    change(room, { favourite }, () => setFavourite(client.api, room, favourite));
 
 /** The room stays marked until it is next opened or marked as read. */
 export const markUnread = (room: RoomId, seq: Seq): void =>
-    change(room, { unread_from: seq }, setUnreadFrom(client.api, room, seq));
+    change(room, { unread_from: seq }, () => setUnreadFrom(client.api, room, seq));
 
 export function unmarkUnread(room: RoomId): void {
-    if (roomMarks.get()[room]?.unread_from) change(room, { unread_from: null }, setUnreadFrom(client.api, room, null));
+    if (roomMarks.get()[room]?.unread_from)
+        change(room, { unread_from: null }, () => setUnreadFrom(client.api, room, null));
 }
 
 export function markRead(room: RoomEntry): void {

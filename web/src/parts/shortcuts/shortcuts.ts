@@ -33,6 +33,17 @@ export const SHORTCUTS: readonly ShortcutGroup[] = [
         ],
     },
     {
+        title: "help.inbox",
+        keys: [
+            ["help.inboxRead", ["E"]],
+            ["help.next", ["J", "K"]],
+            ["help.reply", ["R"]],
+            ["help.inboxLeave", ["Esc"]],
+            ["help.inboxOpen", ["O"]],
+            ["inbox.undo", ["Z"]],
+        ],
+    },
+    {
         title: "help.message",
         keys: [
             ["help.menu", ["↵"]],

@@ -1,0 +1,156 @@
+/** Everything unread in one stream, with a bar of commands for the thumb that also names their keys. */
+
+import { ArrowDown, Check, CheckCheck, Reply, Undo2 } from "lucide-react";
+import { type ComponentType, type ReactNode, type RefObject, useLayoutEffect, useRef } from "react";
+import { text } from "@/lib/text/text.ts";
+import { Button } from "@/ui/button.tsx";
+import { Loading } from "@/ui/states.tsx";
+import { startReply, takesReplies, useStreamKeys } from "./commands.ts";
+import type { MessagesProps } from "./item-messages.tsx";
+import type { Stream, StreamState } from "./stream.ts";
+import { StreamItem } from "./stream-item.tsx";
+import css from "./unread-stream.module.css";
+import { useStream } from "./use-stream.ts";
+
+/** Items drawn beyond the current one, which is more than any screen holds. */
+const DRAWN_AHEAD = 30;
+/** An item that is scrolled out of view except for this much passes the position on. Less than any item's height. */
+const LEFT_PX = 64;
+
+export function UnreadStream({ Messages }: { Messages: ComponentType<MessagesProps> }) {
+    const { stream, state, mentions, isLoading } = useStream();
+    const { items, current, replying, steps } = state;
+    const scroller = useRef<HTMLDivElement>(null);
+    const onScroll = usePosition(scroller, stream, state, isLoading);
+    useStreamKeys(stream);
+    if (isLoading) return <Loading />;
+    const drawn = current ? items.slice(0, items.indexOf(current) + DRAWN_AHEAD) : items;
+    return (
+        <>
+            <div ref={scroller} className={css.stream} data-region="messages" onScroll={onScroll}>
+                {drawn.map((item) => (
+                    <StreamItem
+                        key={item.key}
+                        stream={stream}
+                        item={item}
+                        isCurrent={item === current}
+                        isReplying={item === replying}
+                        mentions={mentions}
+                        Messages={Messages}
+                    />
+                ))}
+                {drawn.length === items.length && <End left={items.length} onRestart={() => stream.goTo(0)} />}
+            </div>
+            {items.length + steps.length > 0 && (
+                <footer className={css.bar}>
+                    <div className={css.summary}>
+                        <p role="status">{text("inbox.left", { count: items.length })}</p>
+                        {items.length > 1 && (
+                            <Button kind="quiet" onClick={() => stream.markAllRead()}>
+                                {text("rooms.markRead")}
+                            </Button>
+                        )}
+                    </div>
+                    <Command
+                        letter="Z"
+                        label={text("inbox.undo")}
+                        icon={<Undo2 size={18} />}
+                        disabled={!steps.length}
+                        onClick={() => stream.undo()}
+                    />
+                    <Command
+                        letter="R"
+                        label={text("messages.reply")}
+                        icon={<Reply size={18} className="pointing" />}
+                        disabled={!takesReplies(current)}
+                        onClick={() => startReply(stream)}
+                    />
+                    <Command
+                        letter="J"
+                        label={text("inbox.skip")}
+                        icon={<ArrowDown size={18} />}
+                        disabled={!current}
+                        onClick={() => stream.skip(1)}
+                    />
+                    <Command
+                        letter="E"
+                        label={text("inbox.markCurrent")}
+                        icon={<Check size={18} />}
+                        kind="primary"
+                        disabled={!current}
+                        onClick={() => stream.markRead()}
+                    />
+                </footer>
+            )}
+        </>
+    );
+}
+
+interface CommandProps {
+    letter: string;
+    label: string;
+    icon: ReactNode;
+    kind?: "primary";
+    disabled: boolean;
+    onClick: () => void;
+}
+
+function Command({ letter, label, icon, ...button }: CommandProps) {
+    return (
+        <Button kind="quiet" aria-keyshortcuts={letter} {...button}>
+            {icon}
+            {label}
+            <span className={css.key} aria-hidden="true">
+                {letter}
+            </span>
+        </Button>
+    );
+}
+
+function End({ left, onRestart }: { left: number; onRestart: () => void }) {
+    const title = text(left ? "inbox.end" : "inbox.done");
+    return (
+        <section className={css.end} tabIndex={-1} aria-label={title} data-done={!left || undefined}>
+            {!left && <CheckCheck size={64} />}
+            <h2>{title}</h2>
+            {left ? (
+                <Button kind="quiet" onClick={onRestart}>
+                    {text("inbox.restart")}
+                </Button>
+            ) : (
+                <p>{text("inbox.doneNote")}</p>
+            )}
+        </section>
+    );
+}
+
+/** Brings the current item to the top after a command. The returned scroll handler does the reverse. */
+function usePosition(
+    scroller: RefObject<HTMLElement | null>,
+    stream: Stream,
+    { move }: StreamState,
+    isLoading: boolean,
+): () => void {
+    /** Where the last command left the stream, to tell its scroll event from the reader's. */
+    const placedAt = useRef<number | null>(null);
+    useLayoutEffect(() => {
+        const list = scroller.current;
+        const item = list?.querySelector(":scope > [aria-current]") ?? list?.lastElementChild;
+        if (!list || !(item instanceof HTMLElement)) return;
+        if (!move.keepsScroll || item.offsetTop < list.scrollTop) item.scrollIntoView({ block: "start" });
+        placedAt.current = list.scrollTop;
+        // The arrow keys must be able to pass through this tab, and a button of the bar may be pressed again.
+        const keepsFocus = document.activeElement?.matches(
+            "header :checked:focus-visible, footer :enabled:focus-visible",
+        );
+        if (!keepsFocus) item.focus({ preventScroll: true });
+    }, [move, isLoading]);
+    return () => {
+        const list = scroller.current;
+        if (!list || list.scrollTop === placedAt.current || document.activeElement?.closest("[data-reply]")) return;
+        placedAt.current = null;
+        const edge = list.getBoundingClientRect().top + LEFT_PX;
+        const index = [...list.children].findIndex((item) => item.getBoundingClientRect().bottom > edge);
+        stream.select(stream.state.get().items[index] ?? null);
+    };
+}
