@@ -2410,6 +2410,7 @@ export type ResetPassword = {
 
 /** `POST /v1/communities/{c}/reports/{id}/resolve`. */
 export type ResolveReport = {
+    also?: EntryId[] | undefined;
     /** The verdict. */
     outcome: ReportOutcome;
     /** The reason, for the audit log; at most 512 characters. */
