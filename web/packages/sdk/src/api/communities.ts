@@ -15,6 +15,7 @@ import type {
     RoomEvent,
     RoomId,
     Seq,
+    Timestamp,
     UpdateCommunity,
     UserId,
 } from "../types.ts";
@@ -63,13 +64,23 @@ export const leaveCommunity = (api: Api, id: CommunityId, successor?: UserId): P
 
 // ── Members ──────────────────────────────────────────────────────────────────────────────────────
 
-/** A page of members; with `q` those whose name begins so. */
+export interface MemberQuery {
+    /** The start of a name or nickname. */
+    q?: string | undefined;
+    sort?: "newest" | "oldest" | "name" | undefined;
+    role?: string | undefined;
+    joined_after?: Timestamp | undefined;
+    timed_out?: true | undefined;
+    imported?: boolean | undefined;
+}
+
+/** A page of the members who match all given filters. */
 export const listMembers = (
     api: Api,
     id: CommunityId,
-    { q, cursor }: { q?: string; cursor?: string | null } = {},
+    { cursor, ...filters }: MemberQuery & { cursor?: string | null } = {},
     options?: CallOptions,
-): Promise<Page<Member>> => api.page(`/v1/communities/${id}/members${query({ q })}`, cursor ?? "", options);
+): Promise<Page<Member>> => api.page(`/v1/communities/${id}/members${query(filters)}`, cursor ?? "", options);
 
 export const readMember = (api: Api, id: CommunityId, user: UserId): Promise<Member> =>
     api.call("GET", `/v1/communities/${id}/members/${user}`);

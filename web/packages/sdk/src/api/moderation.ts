@@ -1,4 +1,4 @@
-/** Bans, timeouts, raid mode, reports, automod, the audit log, and blocked people. */
+/** Bans, timeouts, raid mode, notes, warnings, reports, automod, the audit log, and blocked people. */
 
 import type { Api } from "../api.ts";
 import type {
@@ -15,7 +15,16 @@ import type {
     Sanction,
     StartRaidMode,
 } from "../gen/server.ts";
-import type { CommunityId, Page, User, UserId } from "../types.ts";
+import type {
+    CommunityId,
+    MemberActionResults,
+    MemberActions,
+    MemberRecord,
+    Page,
+    User,
+    UserId,
+    Warning,
+} from "../types.ts";
 import { query } from "./query.ts";
 
 export type { AuditEntry, AutomodRule, AutomodSettings, AutomodTrial, ModerationReport, RaidMode, Sanction };
@@ -27,6 +36,13 @@ export const banMember = (api: Api, id: CommunityId, user: UserId, body: CreateB
 
 export const timeOutMember = (api: Api, id: CommunityId, user: UserId, body: CreateTimeout): Promise<unknown> =>
     api.call("PUT", `/v1/communities/${id}/timeouts/${user}`, body);
+
+/** The most members that `actOnMembers` takes in one call. */
+export const MEMBER_ACTIONS_MAX = 100;
+
+/** Applies one action to several members. A refusal for one of them does not affect the others. */
+export const actOnMembers = (api: Api, id: CommunityId, body: MemberActions): Promise<MemberActionResults> =>
+    api.call("POST", `/v1/communities/${id}/member-actions`, body);
 
 export const listSanctions = (api: Api, id: CommunityId, kind: SanctionKind, cursor = ""): Promise<Page<Sanction>> =>
     api.page(`/v1/communities/${id}/${kind}`, cursor);
@@ -54,6 +70,30 @@ export const listAuditLog = (
     filters: { by?: UserId | undefined; action?: string; target?: string | undefined },
     cursor = "",
 ): Promise<Page<AuditEntry>> => api.page(`/v1/communities/${id}/audit-log${query(filters)}`, cursor);
+
+// ── Notes and warnings ───────────────────────────────────────────────────────────────────────────
+
+/** The notes, warnings and sanctions of a current or former member, newest first. */
+export const listMemberHistory = (api: Api, id: CommunityId, user: UserId, cursor = ""): Promise<Page<MemberRecord>> =>
+    api.page(`/v1/communities/${id}/members/${user}/history`, cursor);
+
+/** Only moderators can read a note, and never one about themselves. */
+export const addMemberNote = (api: Api, id: CommunityId, user: UserId, text: string): Promise<MemberRecord> =>
+    api.call("POST", `/v1/communities/${id}/members/${user}/notes`, { text });
+
+export const warnMember = (api: Api, id: CommunityId, user: UserId, text: string): Promise<MemberRecord> =>
+    api.call("POST", `/v1/communities/${id}/members/${user}/warnings`, { text });
+
+/** Deletes a note or a warning. */
+export const deleteMemberNote = (api: Api, id: CommunityId, user: UserId, record: string): Promise<null> =>
+    api.call("DELETE", `/v1/communities/${id}/members/${user}/notes/${record}`);
+
+/** The person's own warnings that they have not acknowledged. */
+export const listWarnings = (api: Api, cursor = ""): Promise<Page<Warning>> =>
+    api.page("/v1/users/@me/warnings", cursor);
+
+export const acknowledgeWarning = (api: Api, warning: string): Promise<null> =>
+    api.call("POST", `/v1/users/@me/warnings/${warning}/acknowledge`);
 
 // ── Reports ──────────────────────────────────────────────────────────────────────────────────────
 
