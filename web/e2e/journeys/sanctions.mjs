@@ -28,10 +28,9 @@ export default function sanctions({ node, open }) {
         await mona.getByRole("menuitem", { name: "Reports" }).click();
         await button(article(mona, "An insult."), "Time out…").click();
         await mona.getByLabel("Reason").fill("Cool off.");
+        await mona.getByLabel("Delete this message").uncheck();
         await confirm(mona, "Time out");
         await rudi.getByText(/You are timed out until .* Reason: Cool off\./).waitFor();
-        await button(mona, "Uphold").click();
-        await confirm(mona, "Uphold");
         await mona.getByText("No open reports.").waitFor();
 
         // A timeout that runs out sends no push.
@@ -47,7 +46,7 @@ export default function sanctions({ node, open }) {
         await confirm(mona, "Save");
         await write(rudi, "Barnacle, I said.");
         await article(rudi, "Barnacle, I said.")
-            .getByText(/No insults/)
+            .getByText(/“No insults”/)
             .waitFor();
         await article(rudi, "Barnacle, I said.").getByRole("button", { name: "Edit" }).click();
         await rudi.locator("article textarea").fill("Limpet, I said.");
@@ -58,8 +57,8 @@ export default function sanctions({ node, open }) {
         await section(mona, "Members");
         await chooseFrom(mona, "Manage Rudi", "Ban…");
         await mona.getByLabel("Reason").fill("Did not stop.");
-        await mona.getByLabel("Delete their messages").selectOption({ label: "1 hour" });
-        await confirm(mona, "Ban");
+        await mona.getByRole("dialog").getByText("1 hour", { exact: true }).click();
+        await confirm(mona, "Ban and delete");
         await roomLink(rudi, /^general/).waitFor({ state: "detached" });
         await article(vera, "barnacles").waitFor({ state: "detached" });
 

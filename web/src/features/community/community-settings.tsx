@@ -34,7 +34,7 @@ import { EmojiSettings } from "./emoji-settings.tsx";
 import { FileSettings } from "./file-settings.tsx";
 import { ImportedPeople } from "./imported-people.tsx";
 import { Invites } from "./invites.tsx";
-import { Members } from "./members.tsx";
+import { Members } from "./members/members.tsx";
 import { AuditLog } from "./moderation/audit-log.tsx";
 import { Automod } from "./moderation/automod.tsx";
 import { Raid } from "./moderation/raid.tsx";
@@ -118,6 +118,7 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
             picture={<Avatar id={id} name={community.name} size={32} />}
             root={routes.communitySettings(id)}
             section={name}
+            isWide={name === "members"}
             lead={text(`community.${name}Lead`)}
             groups={groups.map(({ title, offered }) => ({
                 ...(title && { title: text(title) }),

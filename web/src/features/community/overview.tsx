@@ -34,7 +34,7 @@ export function Overview({ id, permissions }: SectionProps) {
             )}
             {permissions.may("manageCommunity") && (
                 <PictureChooser
-                    avatar={<Avatar id={id} name={community.name} size={36} />}
+                    avatar={<Avatar id={id} name={community.name} size={48} />}
                     hasPicture={!!community.avatar}
                     save={(avatar) => updateCommunity(client.api, id, { avatar })}
                 />

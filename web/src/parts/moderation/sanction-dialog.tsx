@@ -1,109 +1,101 @@
-import { banMember, type CommunityId, removeMember, timeOutMember, type UserId } from "@hubbub/sdk";
+import { banMember, removeMember, timeOutMember, warnMember } from "@hubbub/sdk";
+import { useRef } from "react";
 import { client, useUser } from "@/lib/client.ts";
-import { DAY, HOUR, MINUTE } from "@/lib/duration.ts";
-import { omitNull } from "@/lib/omit-null.ts";
-import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
-import { useLoaded } from "@/lib/use-loaded.ts";
-import { Confirm } from "@/ui/confirm.tsx";
+import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
-import { DurationField, ReasonField } from "./fields.tsx";
-import { reportsAbout, uphold } from "./reports-about.ts";
+import { closeReports, deletable, deleteQuoted } from "./follow-up.ts";
+import css from "./sanction.module.css";
+import { SanctionForm, type SanctionTerms } from "./sanction-form.tsx";
+import type { SanctionAction, SanctionTarget } from "./sanctions.tsx";
 
-/** From the mildest to the strictest. Each is also the name of the permission that it needs. */
-export const SANCTIONS = ["timeout", "kick", "ban"] as const;
-export const TIMEOUTS = [MINUTE, 10 * MINUTE, HOUR, DAY, 7 * DAY, 28 * DAY];
+const QUOTED_CHARS_MAX = 120;
 
-interface SanctionProps {
-    community: CommunityId;
-    user: UserId;
-    action: (typeof SANCTIONS)[number];
+interface SanctionProps extends SanctionTarget {
+    action: SanctionAction;
     onClose: () => void;
 }
 
-/** Times out, removes or bans a member. */
-export default function SanctionDialog({ community, user, action, onClose }: SanctionProps) {
-    const name = useUser(user)?.display ?? text("common.someone");
-    const closesReports = usePermissions({ community })("manageMessages") && action === "ban";
-    const { value: reports = [] } = useLoaded(`${user} ${closesReports}`, async () =>
-        closesReports ? reportsAbout(community, user) : [],
-    );
-    const run = async (values: Values) => {
-        const reason = values.reason?.trim() || null;
-        const for_s = Number(values.for_s);
-        if (action === "kick") await removeMember(client.api, community, user, reason ?? "");
-        else if (action === "timeout")
-            await timeOutMember(client.api, community, user, { for_s, ...omitNull({ reason }) });
-        else {
-            await banMember(
-                client.api,
-                community,
-                user,
-                omitNull({
-                    reason,
-                    for_s: for_s || null,
-                    purge_s: Number(values.purge_s) || null,
-                    revoke_invite: values.revoke_invite === "on",
-                }),
-            );
-            if (values.uphold) await uphold(community, reports);
-        }
-        toast(text(`moderation.${action}Done`, { name }));
+/** Warns, times out, removes or bans a member, and deals with the messages and reports that led to it. */
+export default function SanctionDialog({
+    community,
+    user,
+    action,
+    messages = [],
+    reports = [],
+    onClose,
+}: SanctionProps) {
+    const account = useUser(user, community);
+    const name = account?.display ?? text("common.someone");
+    const quoted = deletable(community, messages);
+    const count = quoted.length;
+    const isImposed = useRef(false);
+
+    const impose = (terms: SanctionTerms, values: Values) => {
+        const { reason, for_s = 0 } = terms;
+        if (action === "warn") return warnMember(client.api, community, user, reason ?? "");
+        if (action === "timeout") return timeOutMember(client.api, community, user, { for_s, reason });
+        if (action === "kick") return removeMember(client.api, community, user, reason);
+        return banMember(client.api, community, user, { ...terms, revoke_invite: !!values.revoke_invite });
     };
+    const run = async (terms: SanctionTerms, values: Values) => {
+        // If a later step fails, another attempt must not warn twice.
+        if (!isImposed.current) {
+            await impose(terms, values);
+            isImposed.current = true;
+            toast(text(`moderation.${action}Done`, { name }));
+        }
+        if (terms.purge_s || values.delete) await deleteQuoted(quoted, terms.reason);
+        if (values.uphold) await closeReports(community, reports, "upheld", terms.reason);
+    };
+    const [first] = messages;
     return (
-        <Confirm
+        <SanctionForm
+            community={community}
+            action={action}
             title={text(`moderation.${action}Of`, { name })}
-            action={text(`moderation.${action}`)}
-            isDanger
+            intro={
+                <div className={css.group}>
+                    {/* The account's name tells an impostor from the person they imitate. */}
+                    <p>{text(`moderation.${action}Ask`, { name: account ? `@${account.name}` : name })}</p>
+                    {first && (
+                        <blockquote className={css.quote}>
+                            <p dir="auto">
+                                {excerptOf(first.text, QUOTED_CHARS_MAX, community) || text("moderation.noText")}
+                            </p>
+                            {messages.length > 1 && (
+                                <small>{text("moderation.moreMessages", { count: messages.length - 1 })}</small>
+                            )}
+                        </blockquote>
+                    )}
+                </div>
+            }
+            purgeHint={count > 0 && text("moderation.purgeQuoted", { count })}
             run={run}
             onClose={onClose}
         >
-            {(errors) => (
+            {action === "ban" ? (
+                <Switch name="revoke_invite" label={text("moderation.revokeInvite")} />
+            ) : (
                 <>
-                    <p>{text(`moderation.${action}Ask`, { name })}</p>
-                    <ReasonField
-                        errors={errors}
-                        hint={text(action === "kick" ? "members.reasonHint" : "moderation.reasonHint")}
-                    />
-                    {action === "timeout" && (
-                        <DurationField
-                            name="for_s"
-                            label={text("moderation.duration")}
-                            choices={TIMEOUTS}
-                            initial={HOUR}
-                            errors={errors}
+                    {count > 0 && (
+                        <Switch
+                            name="delete"
+                            label={text("moderation.deleteMessages", { count })}
+                            defaultChecked={action !== "warn"}
                         />
                     )}
-                    {action === "ban" && (
-                        <>
-                            <DurationField
-                                name="for_s"
-                                label={text("moderation.duration")}
-                                choices={[DAY, 7 * DAY, 30 * DAY]}
-                                none={text("moderation.permanent")}
-                                errors={errors}
-                            />
-                            <DurationField
-                                name="purge_s"
-                                label={text("moderation.purge")}
-                                choices={[HOUR, DAY, 7 * DAY]}
-                                none={text("moderation.noPurge")}
-                                errors={errors}
-                            />
-                            <Switch name="revoke_invite" label={text("moderation.revokeInvite")} />
-                            {reports.length > 0 && (
-                                <Switch
-                                    name="uphold"
-                                    label={text("reports.upholdAll", { count: reports.length })}
-                                    defaultChecked
-                                />
-                            )}
-                        </>
+                    {reports.length > 0 && (
+                        <Switch
+                            name="uphold"
+                            label={text("moderation.closeReports", { count: reports.length })}
+                            defaultChecked
+                        />
                     )}
                 </>
             )}
-        </Confirm>
+        </SanctionForm>
     );
 }

@@ -3,6 +3,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { blockedPeople } from "@/lib/blocked.ts";
 import { client } from "@/lib/client.ts";
 import { ME, node, page, show, user } from "@/testing/views.ts";
+import { bitOf } from "../roles/permissions.ts";
+import { ModerationBanners } from "./banners.tsx";
 import { followBlocks } from "./blocks.ts";
 import ReadOnlyReason from "./read-only-reason.tsx";
 import { followRestrictions } from "./restrictions.ts";
@@ -34,6 +36,15 @@ test("a newcomer is told about raid mode, without a request for a timeout", asyn
     await showClosed();
     await screen.findByText(/^Raid mode is on/);
     expect(timeouts).toEqual([]);
+});
+
+test("the banner of raid mode goes away when its time is up, without a push", async () => {
+    node.list.details = { permissions: String(bitOf("timeout")) };
+    node.on(`GET ${C}/raid-mode`, () => ({ until: inMs(1_500), joined_after: inMs(-60_000) }));
+    await show(<ModerationBanners community="c" />);
+    await screen.findByText(/^Raid mode in Sea/);
+    expect(screen.queryByText("End raid mode")).toBeNull();
+    await waitFor(() => expect(screen.queryByText(/^Raid mode in Sea/)).toBeNull());
 });
 
 test("a block from another device is followed, and its signal is not stored in the account", async () => {

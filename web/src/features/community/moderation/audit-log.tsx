@@ -1,10 +1,11 @@
 import { type AuditEntry, type CommunityId, listAuditLog, type User } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
-import { client, useValue } from "@/lib/client.ts";
+import { client, nameAt, useValue } from "@/lib/client.ts";
 import { shortMomentOf } from "@/lib/format.ts";
 import { english } from "@/lib/text/en.ts";
 import { isKey, text } from "@/lib/text/text.ts";
 import { usePaged } from "@/lib/use-paged.ts";
+import { Actor } from "@/parts/moderation/actor.tsx";
 import { PersonFilter } from "@/parts/person/person-filter.tsx";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { useRoles } from "@/parts/roles/use-roles.ts";
@@ -13,7 +14,6 @@ import { Panel } from "@/ui/panel.tsx";
 import css from "../community.module.css";
 import { PagedRows } from "../paged-rows.tsx";
 import type { SectionProps } from "../section-props.ts";
-import { Actor } from "./actor.tsx";
 import { type Changes, linesOf, subjectOf } from "./audit-changes.ts";
 
 const PREFIX = "action.";
@@ -68,12 +68,12 @@ function Entry({ community, entry }: { community: CommunityId; entry: AuditEntry
     useEffect(() => {
         if (subject) client.people.need(subject);
     }, [subject]);
-    const subjectName = useValue(client.state.users.of(subject))?.display;
+    const subjectName = nameAt(useValue(client.state.users.of(subject)), community);
     const nameOf = (id: string) =>
         id && id === subject
             ? subjectName
             : ((roles?.find((role) => role.id === id) ?? client.state.rooms.get().get(id))?.name ??
-              client.state.users.get(id)?.display);
+              nameAt(client.state.users.get(id), community));
     return (
         <article className={css.entry}>
             <p>

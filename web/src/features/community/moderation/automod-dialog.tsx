@@ -12,14 +12,14 @@ import { type OmitNull, omitNull } from "@/lib/omit-null.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
-import { TIMEOUTS } from "@/parts/moderation/sanction-dialog.tsx";
-import { Choices } from "@/parts/roles/choices.tsx";
+import { TIMEOUTS } from "@/parts/moderation/sanctions.tsx";
 import { useRoles } from "@/parts/roles/use-roles.ts";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field, Select, TextArea } from "@/ui/field.tsx";
+import { MultiSelect } from "@/ui/multi-select.tsx";
 import { Switch } from "@/ui/switch.tsx";
-import css from "../community.module.css";
 import { useCommunityRooms } from "../use-community-rooms.ts";
+import css from "./automod.module.css";
 import { DryRun } from "./automod-dry-run.tsx";
 
 const ACTIONS = ["alert", "block", "timeout"] as const;
@@ -44,22 +44,30 @@ const NEW_RULE: Draft = {
     exempt_rooms: [],
 };
 
+/** A saved rule, or the settings that a new one starts with. */
+export type EditedRule = AutomodRule | { settings: AutomodSettings };
+
 interface AutomodDialogProps {
     community: CommunityId;
-    /** `null` creates one. */
-    rule: AutomodRule | null;
+    rule: EditedRule;
     onSaved: () => Promise<void>;
     onClose: () => void;
 }
 
 export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDialogProps) {
-    const [initial] = useState<Draft>({ ...NEW_RULE, ...omitNull(rule?.settings ?? {}) });
+    const [initial] = useState<Draft>({ ...NEW_RULE, ...omitNull(rule.settings) });
     const [settings, setSettings] = useState(initial);
     const change = (changes: Partial<Draft>) => setSettings((before) => ({ ...before, ...changes }));
-    const roles = useRoles(community)?.filter(({ id }) => id !== community) ?? [];
-    const rooms = useCommunityRooms(community).map(({ id, name }) => ({ id, name: `#${name}` }));
+    // Self-assignable roles cannot be exempt. What is exempt already stays listed, so that it can be removed.
+    const roles = (useRoles(community) ?? []).filter(
+        ({ id, self_assignable }) => (id !== community && !self_assignable) || settings.exempt_roles.includes(id),
+    );
+    const rooms = useCommunityRooms(community)
+        .filter(({ id, archived }) => !archived || settings.exempt_rooms.includes(id))
+        .map(({ id, name }) => ({ id, name: `#${name}` }));
     const save = async ({ reason }: Values) => {
-        if (rule) await replaceAutomodRule(client.api, community, { ...rule, settings: omitNull(settings) }, reason);
+        if ("id" in rule)
+            await replaceAutomodRule(client.api, community, { ...rule, settings: omitNull(settings) }, reason);
         else await createAutomodRule(client.api, community, omitNull(settings), reason);
         await onSaved();
     };
@@ -68,7 +76,7 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
             label={text(`automod.${field}`)}
             hint={text(`automod.${field}Hint`)}
             defaultValue={initial[field].join("\n")}
-            rows={field === "words" ? 4 : 2}
+            rows={field === "words" ? 3 : 2}
             spellCheck={false}
             autoCapitalize="none"
             onChange={({ currentTarget }) => change({ [field]: linesOf(currentTarget.value) })}
@@ -78,7 +86,7 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
         <Field
             type="number"
             min={0}
-            className={css.grows ?? ""}
+            hint={text(`automod.${field}Hint`)}
             label={text(`automod.${field}`)}
             placeholder={text("automod.noLimit")}
             defaultValue={initial[field] ?? ""}
@@ -87,85 +95,96 @@ export function AutomodDialog({ community, rule, onSaved, onClose }: AutomodDial
     );
     return (
         <Confirm
-            title={rule ? text("forms.editOf", { name: initial.name }) : text("automod.new")}
+            title={"id" in rule ? text("automod.editOf", { name: initial.name }) : text("automod.new")}
             action={text("common.save")}
-            size="medium"
+            size="large"
             run={save}
             onClose={onClose}
         >
             {(errors) => (
                 <>
-                    <Field
-                        name="name"
-                        label={text("community.name")}
-                        hint={text("automod.nameHint")}
-                        error={errors.name}
-                        defaultValue={initial.name}
-                        onChange={(event) => change({ name: event.currentTarget.value.trim() })}
-                        maxLength={100}
-                        autoComplete="off"
-                        required
-                    />
-                    <Switch
-                        label={text("automod.enabled")}
-                        checked={settings.enabled}
-                        onChange={(event) => change({ enabled: event.currentTarget.checked })}
-                    />
-                    {lines("words")}
-                    {lines("patterns")}
-                    {lines("allowed_words")}
-                    <div className={css.bar}>
-                        {limit("mentions_max")}
-                        {limit("repeats_max")}
+                    <div className={css.columns} data-form="">
+                        <Field
+                            name="name"
+                            label={text("community.name")}
+                            hint={text("automod.nameHint")}
+                            error={errors.name}
+                            defaultValue={initial.name}
+                            onChange={(event) => change({ name: event.currentTarget.value.trim() })}
+                            maxLength={100}
+                            autoComplete="off"
+                            required
+                        />
+                        <Switch
+                            label={text("automod.enabled")}
+                            checked={settings.enabled}
+                            onChange={(event) => change({ enabled: event.currentTarget.checked })}
+                        />
+                        <section data-form="">
+                            <h3>{text("automod.conditions")}</h3>
+                            {lines("words")}
+                            <div className={css.pair}>
+                                {limit("mentions_max")}
+                                {limit("repeats_max")}
+                            </div>
+                            <Switch
+                                label={text("automod.links")}
+                                hint={text("automod.linksHint")}
+                                checked={settings.links}
+                                onChange={(event) => change({ links: event.currentTarget.checked })}
+                            />
+                            <div hidden={!settings.links}>{lines("allowed_domains")}</div>
+                            <details open={initial.patterns.length + initial.allowed_words.length > 0}>
+                                <summary>{text("automod.advanced")}</summary>
+                                {lines("patterns")}
+                                {lines("allowed_words")}
+                            </details>
+                        </section>
+                        <section>
+                            <h3>{text("automod.response")}</h3>
+                            <Select
+                                label={text("automod.action")}
+                                value={settings.action}
+                                onChange={(event) => {
+                                    const action = event.currentTarget.value as (typeof ACTIONS)[number];
+                                    change({ action, timeout_s: action === "timeout" ? 10 * MINUTE : null });
+                                }}
+                            >
+                                {ACTIONS.map((action) => (
+                                    <option key={action} value={action}>
+                                        {text(`automod.${action}`)}
+                                    </option>
+                                ))}
+                            </Select>
+                            {settings.timeout_s !== null && (
+                                <Select
+                                    label={text("moderation.duration")}
+                                    value={settings.timeout_s}
+                                    onChange={(event) => change({ timeout_s: Number(event.currentTarget.value) })}
+                                >
+                                    {[...new Set([...TIMEOUTS, settings.timeout_s])].map((seconds) => (
+                                        <option key={seconds} value={seconds}>
+                                            {durationOf(seconds)}
+                                        </option>
+                                    ))}
+                                </Select>
+                            )}
+                            <MultiSelect
+                                label={text("automod.exempt_roles")}
+                                options={roles}
+                                chosen={settings.exempt_roles}
+                                onChange={(exempt_roles) => change({ exempt_roles })}
+                            />
+                            <MultiSelect
+                                label={text("automod.exempt_rooms")}
+                                options={rooms}
+                                chosen={settings.exempt_rooms}
+                                onChange={(exempt_rooms) => change({ exempt_rooms })}
+                            />
+                            <ReasonField errors={errors} />
+                        </section>
                     </div>
-                    <Switch
-                        label={text("automod.links")}
-                        hint={text("automod.linksHint")}
-                        checked={settings.links}
-                        onChange={(event) => change({ links: event.currentTarget.checked })}
-                    />
-                    <div hidden={!settings.links}>{lines("allowed_domains")}</div>
-                    <Select
-                        label={text("automod.action")}
-                        value={settings.action}
-                        onChange={(event) => {
-                            const action = event.currentTarget.value as (typeof ACTIONS)[number];
-                            change({ action, timeout_s: action === "timeout" ? 10 * MINUTE : null });
-                        }}
-                    >
-                        {ACTIONS.map((action) => (
-                            <option key={action} value={action}>
-                                {text(`automod.${action}`)}
-                            </option>
-                        ))}
-                    </Select>
-                    {settings.timeout_s !== null && (
-                        <Select
-                            label={text("moderation.duration")}
-                            value={settings.timeout_s}
-                            onChange={(event) => change({ timeout_s: Number(event.currentTarget.value) })}
-                        >
-                            {[...new Set([...TIMEOUTS, settings.timeout_s])].map((seconds) => (
-                                <option key={seconds} value={seconds}>
-                                    {durationOf(seconds)}
-                                </option>
-                            ))}
-                        </Select>
-                    )}
-                    <Choices
-                        label={text("automod.exempt_roles")}
-                        options={roles}
-                        chosen={settings.exempt_roles}
-                        onChange={(exempt_roles) => change({ exempt_roles })}
-                    />
-                    <Choices
-                        label={text("automod.exempt_rooms")}
-                        options={rooms}
-                        chosen={settings.exempt_rooms}
-                        onChange={(exempt_rooms) => change({ exempt_rooms })}
-                    />
                     <DryRun community={community} settings={omitNull(settings)} />
-                    <ReasonField errors={errors} />
                 </>
             )}
         </Confirm>

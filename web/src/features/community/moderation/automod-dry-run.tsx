@@ -5,7 +5,7 @@ import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { Button } from "@/ui/button.tsx";
-import css from "../community.module.css";
+import css from "./automod.module.css";
 
 interface Outcome {
     /** The conditions that were tried; the outcome is hidden once they change. */
@@ -40,10 +40,10 @@ export function DryRun({ community, settings }: { community: CommunityId; settin
                 {trial && text("automod.tried", { matched: trial.matched, count: trial.checked })}
             </p>
             {trial?.samples.map(({ room, seq, by, condition, text: words }) => (
-                <blockquote key={`${room} ${seq}`} className={css.quote}>
-                    <p className={css.small}>
+                <blockquote key={`${room} ${seq}`}>
+                    <small>
                         <PersonName id={by} /> · {text(`automod.${condition}`)}
-                    </p>
+                    </small>
                     <p dir="auto">{words}</p>
                 </blockquote>
             ))}

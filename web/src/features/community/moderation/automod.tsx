@@ -1,4 +1,10 @@
-import { type AutomodRule, deleteAutomodRule, listAutomodRules, replaceAutomodRule } from "@hubbub/sdk";
+import {
+    type AutomodRule,
+    type AutomodSettings,
+    deleteAutomodRule,
+    listAutomodRules,
+    replaceAutomodRule,
+} from "@hubbub/sdk";
 import { Pencil, Plus, Trash2 } from "lucide-react";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
@@ -8,69 +14,79 @@ import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { attempt } from "@/ui/attempt.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
-import { Badge, Panel, Row } from "@/ui/panel.tsx";
+import { Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
+import { Switch } from "@/ui/switch.tsx";
 import type { SectionProps } from "../section-props.ts";
-import { AutomodDialog } from "./automod-dialog.tsx";
+import css from "./automod.module.css";
+import { AutomodDialog, type EditedRule } from "./automod-dialog.tsx";
+import { PRESETS } from "./automod-presets.ts";
 
 export function Automod({ id }: SectionProps) {
     const { value: rules, refusal, reload } = useLoaded(id, () => listAutomodRules(client.api, id));
-    const [edited, edit] = useState<AutomodRule | "new" | null>(null);
+    const [edited, edit] = useState<EditedRule | null>(null);
     const [asked, ask] = useState<AutomodRule | null>(null);
+    if (!rules) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
+    const presets = PRESETS.map((preset) => ({ ...preset, name: text(`automodPreset.${preset.id}`) })).filter(
+        ({ name }) => !rules.some(({ settings }) => settings.name === name),
+    );
     const row = (rule: AutomodRule) => {
-        const { name = "", enabled, action = "block" } = rule.settings;
-        const switched = { ...rule, settings: { ...rule.settings, enabled: !enabled } };
+        const { name = "", enabled = false } = rule.settings;
+        // The reload also resets the switch after a refusal.
+        const turn = (enabled: boolean) =>
+            replaceAutomodRule(client.api, id, { ...rule, settings: { ...rule.settings, enabled } }).finally(reload);
         return (
-            <Row
-                key={rule.id}
-                title={
-                    <>
-                        <bdi>{name}</bdi>
-                        <Badge kind={enabled ? "ok" : "plain"}>{text(enabled ? "automod.on" : "automod.off")}</Badge>
-                    </>
-                }
-                hint={text(`automod.${action}`)}
-            >
-                <Button kind="quiet" onClick={() => attempt(replaceAutomodRule(client.api, id, switched).then(reload))}>
-                    {text(enabled ? "automod.switchOff" : "automod.switchOn")}
-                </Button>
-                <IconButton
-                    label={text("forms.deleteOf", { name })}
-                    icon={<Trash2 size={16} />}
-                    onClick={() => ask(rule)}
+            <div key={rule.id} className={css.rule}>
+                <Switch
+                    label={<bdi>{name}</bdi>}
+                    hint={summaryOf(rule.settings)}
+                    checked={enabled}
+                    onChange={(event) => attempt(turn(event.currentTarget.checked))}
                 />
                 <IconButton
-                    label={text("forms.editOf", { name })}
+                    label={text("automod.editOf", { name })}
                     icon={<Pencil size={16} />}
                     onClick={() => edit(rule)}
                 />
-            </Row>
+                <IconButton
+                    label={text("automod.deleteOf", { name })}
+                    icon={<Trash2 size={16} />}
+                    onClick={() => ask(rule)}
+                />
+            </div>
         );
     };
     return (
         <>
             <Panel
+                title={text("automod.rules")}
                 action={
-                    <Button kind="primary" onClick={() => edit("new")}>
+                    <Button kind="primary" onClick={() => edit({ settings: {} })}>
                         <Plus size={16} />
                         {text("automod.new")}
                     </Button>
                 }
             >
-                {rules?.map(row) ?? (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
-                {rules?.length === 0 && <Row title="" hint={text("automod.none")} />}
+                {rules.map(row)}
+                {!rules.length && <Row title="" hint={text("automod.none")} />}
             </Panel>
-            {edited && (
-                <AutomodDialog
-                    community={id}
-                    rule={edited === "new" ? null : edited}
-                    onSaved={reload}
-                    onClose={() => edit(null)}
-                />
+            {presets.length > 0 && (
+                <Panel title={text("automod.presets")} hint={text("automod.presetsHint")}>
+                    <div className={css.presets}>
+                        {presets.map(({ id, Icon, name, settings }) => (
+                            <button key={id} type="button" onClick={() => edit({ settings: { ...settings, name } })}>
+                                <Icon size={36} />
+                                <b>{name}</b>
+                                <span>{text(`automodPreset.${id}Hint`)}</span>
+                            </button>
+                        ))}
+                    </div>
+                </Panel>
             )}
+            {edited && <AutomodDialog community={id} rule={edited} onSaved={reload} onClose={() => edit(null)} />}
             {asked && (
                 <Confirm
-                    title={text("forms.deleteOf", { name: asked.settings.name ?? "" })}
+                    title={text("automod.deleteOf", { name: asked.settings.name ?? "" })}
                     action={text("forms.delete")}
                     isDanger
                     run={({ reason }) => deleteAutomodRule(client.api, id, asked.id, reason).then(reload)}
@@ -81,4 +97,15 @@ export function Automod({ id }: SectionProps) {
             )}
         </>
     );
+}
+
+function summaryOf({ words, patterns, mentions_max, repeats_max, links, action = "block" }: AutomodSettings): string {
+    const conditions = [
+        words?.length && text("automod.wordCount", { count: words.length }),
+        patterns?.length && text("automod.patternCount", { count: patterns.length }),
+        typeof mentions_max === "number" && text("automod.mentionCount", { count: mentions_max }),
+        typeof repeats_max === "number" && text("automod.repeatCount", { count: repeats_max }),
+        links && text("automod.links"),
+    ];
+    return [...conditions, text(`automod.${action}`)].filter(Boolean).join(" · ");
 }

@@ -1,13 +1,13 @@
-import { endRaidMode, readRaidMode, startRaidMode } from "@hubbub/sdk";
+import { startRaidMode } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { DAY, HOUR, MINUTE } from "@/lib/duration.ts";
 import { shortMomentOf } from "@/lib/format.ts";
 import { omitNull } from "@/lib/omit-null.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
-import { useLoaded } from "@/lib/use-loaded.ts";
 import { DurationField, ReasonField } from "@/parts/moderation/fields.tsx";
-import { attempt } from "@/ui/attempt.ts";
+import { RaidActions } from "@/parts/moderation/raid-actions.tsx";
+import { useRaidMode } from "@/parts/moderation/use-raid-mode.ts";
 import { Button } from "@/ui/button.tsx";
 import { FormNote } from "@/ui/form-note.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
@@ -15,12 +15,10 @@ import { Failed, Loading } from "@/ui/states.tsx";
 import css from "../community.module.css";
 import type { SectionProps } from "../section-props.ts";
 
-/** Raid mode ends without a push. */
-const POLL_MS = 30_000;
 const LENGTHS = [10 * MINUTE, HOUR, 6 * HOUR, DAY];
 
 export function Raid({ id }: SectionProps) {
-    const { value, refusal, reload } = useLoaded(id, () => readRaidMode(client.api, id), POLL_MS);
+    const { value, refusal, reload } = useRaidMode(id);
     const form = useForm({
         run: async ({ for_s, newcomers_s, reason = "" }) => {
             const lengths = { for_s: Number(for_s), newcomers_s: Number(newcomers_s) };
@@ -31,15 +29,14 @@ export function Raid({ id }: SectionProps) {
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
     if (value.until) {
         return (
-            <Panel isDanger>
+            <Panel isDanger isForm>
                 <Row
                     title={text("raid.on", { until: shortMomentOf(value.until) })}
                     hint={value.joined_after && text("raid.onHint", { since: shortMomentOf(value.joined_after) })}
-                >
-                    <Button onClick={() => attempt(endRaidMode(client.api, id).then(reload))}>
-                        {text("raid.end")}
-                    </Button>
-                </Row>
+                />
+                <div className={css.bar}>
+                    <RaidActions community={id} raid={value} onEnded={reload} />
+                </div>
             </Panel>
         );
     }

@@ -1,18 +1,21 @@
 import { type CommunityId, liftSanction, listSanctions, type Sanction, type SanctionKind } from "@hubbub/sdk";
+import { NotebookPen } from "lucide-react";
 import { useState } from "react";
-import { client } from "@/lib/client.ts";
+import { client, nameAt } from "@/lib/client.ts";
 import { shortMomentOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
 import { usePaged } from "@/lib/use-paged.ts";
+import { Actor } from "@/parts/moderation/actor.tsx";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
+import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Avatar } from "@/ui/avatar.tsx";
-import { Button } from "@/ui/button.tsx";
+import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import css from "../community.module.css";
 import { PagedRows } from "../paged-rows.tsx";
 import type { SectionProps } from "../section-props.ts";
-import { Actor } from "./actor.tsx";
+import { useAfterDialog } from "../use-after-dialog.ts";
 
 export function Sanctions({ id, permissions }: SectionProps) {
     return (
@@ -25,15 +28,16 @@ export function Sanctions({ id, permissions }: SectionProps) {
 
 function SanctionList({ community, kind }: { community: CommunityId; kind: SanctionKind }) {
     const list = usePaged(kind, (cursor) => listSanctions(client.api, community, kind, cursor));
+    useAfterDialog(list.reload);
     const [asked, ask] = useState<Sanction | null>(null);
-    const liftLabel = ({ user }: Sanction) => text(`sanctions.${kind}Lift`, { name: user.display });
+    const liftLabel = ({ user }: Sanction) => text(`sanctions.${kind}Lift`, { name: nameAt(user, community) });
     const row = (sanction: Sanction) => {
         const { user, by, reason, until } = sanction;
         return (
             <Row
                 key={user.id}
-                icon={<Avatar id={user.id} image={user.avatar} name={user.display} size={36} />}
-                title={<bdi>{user.display}</bdi>}
+                icon={<Avatar id={user.id} image={user.avatar} name={nameAt(user, community)} size={36} />}
+                title={<bdi>{nameAt(user, community)}</bdi>}
                 hint={
                     <>
                         @{user.name} ·{" "}
@@ -45,6 +49,11 @@ function SanctionList({ community, kind }: { community: CommunityId; kind: Sanct
                     </>
                 }
             >
+                <IconButton
+                    label={text("records.of", { name: nameAt(user, community) })}
+                    icon={<NotebookPen size={16} />}
+                    onClick={() => openDialog({ kind: "member-history", community, user: user.id })}
+                />
                 <Button kind="quiet" aria-label={liftLabel(sanction)} onClick={() => ask(sanction)}>
                     {text("sanctions.lift")}
                 </Button>

@@ -1,10 +1,12 @@
 import { fireEvent, screen, waitFor } from "@testing-library/preact";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { click, node, page, show, textsOf, type, user } from "@/testing/views.ts";
+import { click, node, page, press, refusal, show, textsOf, type, user } from "@/testing/views.ts";
 import ReportDirectDialog from "../../../parts/moderation/report-direct-dialog.tsx";
 import SanctionDialog from "../../../parts/moderation/sanction-dialog.tsx";
+import type { SanctionAction } from "../../../parts/moderation/sanctions.tsx";
 import { bitOf } from "../../../parts/roles/permissions.ts";
 import CommunitySettings from "../community-settings.tsx";
+import { linesOf } from "./audit-changes.ts";
 
 const C = "/v1/communities/c";
 const TS = "2030-01-02T03:04:05.000Z";
@@ -15,15 +17,57 @@ async function showSection(section: string) {
     await show(<CommunitySettings id="c" section={section} />);
 }
 
-test("a ban is permanent by default, and sends its reason, purge and invite choice", async () => {
+async function showSanction(action: SanctionAction, reports: string[] = [], permissions = bitOf("administrator")) {
+    node.list.details = { permissions: String(permissions) };
+    const onClose = vi.fn();
+    const messages = [{ room: "r", seq: 4, text: "Free coins" }];
+    await show(<SanctionDialog community="c" user="bo" {...{ action, messages, reports, onClose }} />);
+    return () => waitFor(() => expect(onClose).toHaveBeenCalled());
+}
+
+test("one press bans for good, deletes a day of messages and the quoted one, and closes the reports", async () => {
     const bans = node.on(`PUT ${C}/bans/bo`, () => null);
-    await show(<SanctionDialog community="c" user="bo" action="ban" onClose={() => {}} />);
-    type(screen.getByLabelText("Reason"), " Spam ");
-    fireEvent.change(screen.getByLabelText(/Delete their messages/), { target: { value: "3600" } });
+    const deletions = node.on("POST /v1/rooms/r/deletions", () => null);
+    const closed = await showSanction("ban");
+    await click("button", "Ban and delete");
+    await closed();
+    expect(bans[0]?.body).toEqual({ purge_s: 86_400, close_reports: true, revoke_invite: false });
+    expect(deletions[0]?.body).toEqual({ seqs: [4] });
+});
+
+test("a ban can keep all messages, and sends its reason and invite choice", async () => {
+    const bans = node.on(`PUT ${C}/bans/bo`, () => null);
+    const deletions = node.on("POST /v1/rooms/r/deletions", () => null);
+    const closed = await showSanction("ban");
+    await click("button", "Spam");
+    await click("radio", "None");
     await click("switch", "Revoke the invite they used");
     await click("button", "Ban");
-    await waitFor(() => expect(bans).toHaveLength(1));
-    expect(bans[0]?.body).toEqual({ reason: "Spam", purge_s: 3_600, revoke_invite: true });
+    await closed();
+    expect(bans[0]?.body).toEqual({ reason: "Spam", close_reports: true, revoke_invite: true });
+    expect(deletions).toEqual([]);
+});
+
+test("a ban by someone who cannot manage messages leaves the reports alone", async () => {
+    const bans = node.on(`PUT ${C}/bans/bo`, () => null);
+    const closed = await showSanction("ban", [], bitOf("ban"));
+    await click("button", "Ban and delete");
+    await closed();
+    expect(bans[0]?.body).toEqual({ purge_s: 86_400, revoke_invite: false });
+});
+
+test("a warning is given once, even if closing its reports takes a second attempt", async () => {
+    const warnings = node.on(`POST ${C}/members/bo/warnings`, () => ({}));
+    node.on(`POST ${C}/reports/1/resolve`, () => refusal(403, "forbidden", "not now"));
+    const closed = await showSanction("warn", ["1", "2"]);
+    type(screen.getByLabelText("Reason"), " Be kind ");
+    await click("button", "Warn");
+    await screen.findByText("Not now.");
+    const resolved = node.on(`POST ${C}/reports/1/resolve`, () => null);
+    await click("button", "Warn");
+    await closed();
+    expect(warnings.map(({ body }) => body)).toEqual([{ text: "Be kind" }]);
+    expect(resolved[0]?.body).toEqual({ outcome: "upheld", reason: "Be kind", also: ["2"] });
 });
 
 test("a ban is lifted with a reason", async () => {
@@ -68,7 +112,7 @@ test("a new report appears as plain text without a reload, and leaves the queue 
     node.push({ ev: "community", community: "c", reports: true });
     await screen.findByText("<b>**x**");
     expect(screen.getByRole("link", { name: "#general" }).getAttribute("href")).toBe("/rooms/r/4");
-    await click("button", "Dismiss");
+    await click("button", "Dismiss…");
     fireEvent.submit(screen.getByLabelText("Reason").closest("form") as HTMLFormElement);
     await screen.findByText("No open reports.");
     expect(resolved[0]?.body).toEqual({ outcome: "dismissed" });
@@ -92,7 +136,7 @@ test("raid mode can be started and ended", async () => {
     let until: string | null = null;
     node.on(`GET ${C}/raid-mode`, () => ({ until, joined_after: until }));
     const started = node.on(`PUT ${C}/raid-mode`, () => {
-        until = TS;
+        until = new Date(Date.now() + 3_600_000).toISOString();
     });
     node.on(`DELETE ${C}/raid-mode`, () => {
         until = null;
@@ -118,10 +162,35 @@ test("the audit log names added and removed permissions, and shows unknown actio
     await showSection("audit");
     await screen.findByText("sail.hoisted");
     expect(textsOf("listitem").slice(-3)).toEqual([
-        "Overwrites: Ada (+ View rooms; − Send messages)",
+        "Overwrites: Ada (allowed: View rooms; denied: Send messages)",
         "Name: Hands → Crew",
-        "Permissions: + Ban members; − Send messages",
+        "Permissions: added Ban members; removed Send messages",
     ]);
+});
+
+test.each([
+    ["tags", [], ["d3"], "Tags: added d3"],
+    ["tags", ["d3", "r"], ["r", "maps"], "Tags: added maps; removed d3"],
+    ["topic", "", "Tides", "Topic: Tides"],
+    ["nickname", "Skipper", null, "Nickname: was Skipper"],
+    ["purge_s", null, 86_400, "Their messages from the last 24 hours were deleted."],
+    ["sail_area", 1, 2, "Sail area: 1 → 2"],
+])("the audit log words a change of %s from %j to %j", (field, old, now, line) => {
+    expect(linesOf({ [field]: { old, new: now } }, () => undefined)).toEqual([line]);
+});
+
+test("a preset is saved with an exempt room, chosen by keyboard among those that are not archived", async () => {
+    node.rooms.push({ id: "o", name: "games-old", archived: true }, { id: "g", name: "games" });
+    node.on(`GET ${C}/automod`, () => page([]));
+    const saved = node.on(`POST ${C}/automod`, () => ({}));
+    await showSection("automod");
+    await click("button", /^Block spam/);
+    type(screen.getByLabelText("Exempt rooms"), "GAM");
+    expect(textsOf("listbox")).toEqual(["#games"]);
+    press("Enter");
+    await click("button", "Save");
+    await waitFor(() => expect(saved).toHaveLength(1));
+    expect(saved[0]?.body).toMatchObject({ name: "Block spam", repeats_max: 3, exempt_rooms: ["g"] });
 });
 
 test("a new rule is saved switched on", async () => {
@@ -144,17 +213,19 @@ const reportOf = (id: string, user: string) => ({
     created_at: TS,
 });
 
-test("a ban upholds the reports about that person, on every page", async () => {
-    node.list.details = { permissions: String(bitOf("administrator")) };
-    node.on(`GET ${C}/reports`, ({ query }) =>
-        query.cursor ? page([reportOf("3", "bo")]) : page([reportOf("1", "bo"), reportOf("2", "cy")], "2"),
+test("reports are grouped by person, and deleting a message closes those about its author only", async () => {
+    const message = { room: "r", seq: 4, text: "Free coins" };
+    node.on(`GET ${C}/reports`, () =>
+        page([{ ...reportOf("1", "bo"), ...message }, reportOf("2", "cy"), { ...reportOf("3", "bo"), ...message }]),
     );
-    node.on(`PUT ${C}/bans/bo`, () => null);
-    const resolved = ["1", "2", "3"].map((id) => node.on(`POST ${C}/reports/${id}/resolve`, () => null));
-    await show(<SanctionDialog community="c" user="bo" action="ban" onClose={() => {}} />);
-    await screen.findByRole("switch", { name: "Uphold the 2 open reports" });
-    await click("button", "Ban");
-    await waitFor(() => expect(resolved.map(({ length }) => length)).toEqual([1, 0, 1]));
+    const deletions = node.on("POST /v1/rooms/r/deletions", () => null);
+    const resolved = node.on(`POST ${C}/reports/1/resolve`, () => null);
+    await showSection("reports");
+    await click("button", "Delete message…");
+    expect(screen.getAllByText("Free coins")).toHaveLength(1);
+    await click("button", "Delete message");
+    await waitFor(() => expect(resolved[0]?.body).toEqual({ outcome: "upheld", also: ["3"] }));
+    expect(deletions[0]?.body).toEqual({ seqs: [4] });
 });
 
 test("a report about a banned person says so, and offers no ban", async () => {
