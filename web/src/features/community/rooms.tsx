@@ -1,17 +1,14 @@
 import { asRefusal, type RoomEntry, updateRoom } from "@hubbub/sdk";
-import { Plus } from "lucide-react";
-import { useState } from "react";
+import { FolderPlus, Plus } from "lucide-react";
 import { client, useRooms } from "@/lib/client.ts";
 import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { RoomIcon } from "@/parts/room/room-icon.tsx";
 import { Button } from "@/ui/button.tsx";
-import { Confirm } from "@/ui/confirm.tsx";
-import { Field } from "@/ui/field.tsx";
 import { Panel, Row } from "@/ui/panel.tsx";
 import { toast } from "@/ui/toasts.tsx";
-import { renameCategory } from "./rename-category.ts";
+import css from "./community.module.css";
 import { RoomOrder } from "./room-order-list.tsx";
 import type { SectionProps } from "./section-props.ts";
 
@@ -19,7 +16,7 @@ export function Rooms({ id }: SectionProps) {
     const all = [...useRooms().values()].filter((room) => room.community === id && room.kind !== "thread");
     const rooms = all.filter((room) => !room.archived);
     const archived = all.filter((room) => room.archived);
-    const [renamed, rename] = useState<string | null>(null);
+    const rename = (category: string) => openDialog({ kind: "rename-category", community: id, category });
     const bringBack = async (room: RoomEntry) => {
         try {
             await updateRoom(client.api, room.id, { archived: false });
@@ -31,10 +28,16 @@ export function Rooms({ id }: SectionProps) {
         <>
             <Panel
                 action={
-                    <Button kind="primary" onClick={() => openDialog({ kind: "new-room", community: id })}>
-                        <Plus size={16} />
-                        {text("community.newRoom")}
-                    </Button>
+                    <div className={css.bar}>
+                        <Button onClick={() => openDialog({ kind: "new-category", community: id })}>
+                            <FolderPlus size={16} />
+                            {text("categories.new")}
+                        </Button>
+                        <Button kind="primary" onClick={() => openDialog({ kind: "new-room", community: id })}>
+                            <Plus size={16} />
+                            {text("community.newRoom")}
+                        </Button>
+                    </div>
                 }
             >
                 {rooms.length ? (
@@ -53,23 +56,6 @@ export function Rooms({ id }: SectionProps) {
                         </Row>
                     ))}
                 </Panel>
-            )}
-            {renamed !== null && (
-                <Confirm
-                    title={text("community.renameCategory", { category: renamed })}
-                    action={text("community.rename")}
-                    run={({ category = "" }) => renameCategory(id, renamed, category.trim())}
-                    onClose={() => rename(null)}
-                >
-                    <Field
-                        name="category"
-                        label={text("community.categoryName")}
-                        defaultValue={renamed}
-                        maxLength={100}
-                        autoComplete="off"
-                        required
-                    />
-                </Confirm>
             )}
         </>
     );

@@ -5,6 +5,7 @@ import { click, node, page, press, refusal, show, textsOf, type } from "@/testin
 import { bitOf } from "../../parts/roles/permissions.ts";
 import { openDialog, openedDialog } from "../../parts/room/open-dialog.ts";
 import CategoryPermissionsDialog from "./category-permissions-dialog.tsx";
+import NewCategoryDialog from "./new-category-dialog.tsx";
 import { renameCategory } from "./rename-category.ts";
 import { RoomOrder } from "./room-order-list.tsx";
 import RoomSettingsDialog from "./room-settings-dialog.tsx";
@@ -75,6 +76,28 @@ describe("RoomOrder", () => {
         await click("button", "Rename Work");
         expect(onRename.mock.calls).toEqual([["Work"]]);
     });
+});
+
+test("a private category whose first room is refused is not created twice, nor is its role", async () => {
+    node.list.details = { permissions: String(bitOf("administrator")) };
+    const roles = node.on("POST /v1/communities/c/roles", () => ({ id: "crew", name: "Crew" }));
+    const categories = node.on("POST /v1/communities/c/categories", () => ({}));
+    const rooms = node.on("POST /v1/communities/c/rooms", ({ body }) =>
+        body.name === "general" ? refusal(409, "conflict", "that name is taken") : { id: "b" },
+    );
+    await show(<NewCategoryDialog community="c" onClose={() => {}} />);
+    type(screen.getByLabelText("Category name"), "Staff");
+    await click("switch", "Private category");
+    type(screen.getByLabelText("New role that can see it"), "Crew");
+    type(screen.getByLabelText("First room"), "general");
+    await click("button", "Create category");
+    await screen.findByText("That name is taken.");
+    type(screen.getByLabelText("First room"), "bridge");
+    await click("button", "Create category");
+    await waitFor(() => expect(location.pathname).toBe("/rooms/b"));
+    expect(roles).toHaveLength(1);
+    expect(categories.map(({ body }) => body)).toEqual([{ name: "Staff", visible_to: ["crew"] }]);
+    expect(rooms[1]?.body).toEqual({ name: "bridge", category: "Staff" });
 });
 
 describe("a move into a category", () => {
