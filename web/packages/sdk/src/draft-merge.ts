@@ -30,11 +30,13 @@ export interface RemoteDraft {
 export type Merge = "keep" | "take" | "conflict";
 
 export function mergeDraft(local: string, base: DraftBase, remote: RemoteDraft, now: number): Merge {
-    const { unconfirmed = [], writtenAt = now, clearedAt = now } = base;
+    const { unconfirmed = [], writtenAt, clearedAt = now } = base;
     if (remote.text === local || unconfirmed.includes(remote.text)) return "keep";
     if (remote.text && remote.text === base.text) return "keep";
     // A closing page does not see the answer to its last write. Repeating it would bring back a draft sent since.
-    const hasArrived = unconfirmed[0] === local && now - writtenAt > RELOAD_MS;
+    // For a first write, an empty server may also mean that it is not there yet.
+    const hasArrived =
+        unconfirmed[0] === local && writtenAt !== undefined && (!!base.text || now - writtenAt > RELOAD_MS);
     if (!local) {
         const isSameDraft = !!base.text && remote.text.startsWith(base.text) && remote.at <= clearedAt;
         return isSameDraft ? "keep" : "take";

@@ -178,7 +178,7 @@ export class DraftSync {
         const merge = isStray ? "keep" : mergeDraft(this.store.text(room), base, remote, this.client.serverNow());
         if (merge === "take") this.store.set(room, remote.text);
         if (merge === "conflict") this.store.addConflict(room, remote.text);
-        if (remote.text !== base.text || base.unconfirmed) this.store.setBase(room, { text: remote.text });
+        if (remote.text !== base.text || !base.isRefused) this.store.setBase(room, { text: remote.text });
         progress.at = remote.at;
     }
 

@@ -28,6 +28,7 @@ export type { Change, RefusedChange } from "./change.ts";
 export { Client } from "./client.ts";
 export type { ClientEvents, ClientOptions, Drafts } from "./client-options.ts";
 export type { Phase, Socket } from "./connection-options.ts";
+export { DraftSync, type DraftSyncOptions } from "./draft-sync.ts";
 export { newKey } from "./key.ts";
 export { type Notice, Notices } from "./notices.ts";
 export { NotificationLevels } from "./notification-levels.ts";
