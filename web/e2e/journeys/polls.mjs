@@ -16,13 +16,14 @@ export default function polls({ node, open }) {
         };
         await more(paula, "Create a poll");
         await paula.getByLabel("Question").fill("When do we leave?");
-        await paula.getByLabel("Answers", { exact: true }).fill("Noon\n\nDusk\n");
+        await paula.getByRole("textbox", { name: "Answer 1" }).pressSequentially("Noon\nDusk");
         await confirm(paula, "Send poll");
         await pieter.getByRole("radio", { name: /Noon/ }).check();
         await pieter.getByRole("radio", { name: /Dusk/ }).check();
         await paula.getByRole("radio", { name: /Dusk/ }).check();
         await pieter.getByRole("radio", { name: "Dusk 2" }).waitFor();
         await button(paula, "Close poll").click();
+        await confirm(paula, "Close poll");
         await pieter.getByText("2 people have voted · Closed").waitFor();
 
         await choose(pieter, "High tide", "Forward");
@@ -39,7 +40,7 @@ export default function polls({ node, open }) {
         await more(pieter, "Send later");
         await confirm(pieter, "Schedule");
         await holds(pieter.getByRole("textbox"), "");
-        await button(pieter, "Inbox").click();
+        await pieter.getByRole("link", { name: /^Inbox/ }).click();
         await pieter.getByText("Saved", { exact: true }).click();
         await pieter
             .getByRole("main")

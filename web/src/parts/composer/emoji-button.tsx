@@ -5,12 +5,16 @@ import { text } from "@/lib/text/text.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Floating } from "@/ui/floating.tsx";
 import { Loading } from "@/ui/states.tsx";
-import type { Writing } from "./use-writing.ts";
+import type { Field } from "./use-writing.ts";
 
 const EmojiPicker = lazy(() => import("@/parts/emoji/emoji-picker.tsx"));
 
-export const EmojiButton = memo(function EmojiButton({ field }: Pick<Writing, "field">) {
-    const [at, open] = useState<DOMRect | null>(null);
+interface EmojiButtonProps {
+    field: { readonly current: Pick<Field, "focus" | "insert"> | null };
+}
+
+export const EmojiButton = memo(function EmojiButton({ field }: EmojiButtonProps) {
+    const [opened, open] = useState<{ at: DOMRect; within: Element } | null>(null);
     const close = () => {
         open(null);
         field.current?.focus();
@@ -21,12 +25,16 @@ export const EmojiButton = memo(function EmojiButton({ field }: Pick<Writing, "f
                 label={text("composer.emoji")}
                 icon={<Smile size={19} />}
                 aria-haspopup="dialog"
-                aria-expanded={at !== null}
-                onClick={({ currentTarget }) => open(at ? null : currentTarget.getBoundingClientRect())}
+                aria-expanded={opened !== null}
+                onClick={({ currentTarget }) => {
+                    // Everything outside a modal dialog is inert.
+                    const within = currentTarget.closest("dialog") ?? document.body;
+                    open(opened ? null : { at: currentTarget.getBoundingClientRect(), within });
+                }}
             />
-            {at &&
+            {opened &&
                 createPortal(
-                    <Floating at={at} role="dialog" label={text("composer.emoji")} onClose={close}>
+                    <Floating at={opened.at} role="dialog" label={text("composer.emoji")} onClose={close}>
                         <Suspense fallback={<Loading />}>
                             <EmojiPicker
                                 onPick={(emoji) => {
@@ -37,8 +45,7 @@ export const EmojiButton = memo(function EmojiButton({ field }: Pick<Writing, "f
                             />
                         </Suspense>
                     </Floating>,
-                    // Everything outside a modal dialog is inert.
-                    field.current?.element.closest("dialog") ?? document.body,
+                    opened.within,
                 )}
         </>
     );

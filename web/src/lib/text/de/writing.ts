@@ -1,4 +1,4 @@
-/** German texts for the composer, files, emoji and polls. */
+/** German texts for the composer, files, voice messages, emoji and polls. */
 
 import type { writing as english } from "../en/writing.ts";
 
@@ -48,6 +48,10 @@ export const writing: Record<keyof typeof english, string> = {
     "customEmoji.delete": ":{name}: löschen",
     "customEmoji.picture": "Bild",
     "customEmoji.pictureHint": "Ohne Bild erscheint das Emoji als sein Name.",
+
+    "drafts.conflict": "Dein Entwurf von einem anderen Gerät",
+    "drafts.append": "An Nachricht anhängen",
+    "drafts.discard": "Verwerfen",
 
     "emoji.search": "Emoji suchen",
     "emoji.recent": "Häufig verwendet",
@@ -128,14 +132,56 @@ export const writing: Record<keyof typeof english, string> = {
     "polls.send": "Umfrage senden",
     "polls.question": "Frage",
     "polls.answers": "Antworten",
-    "polls.answersHint": "Eine pro Zeile, 2 bis 10. Die Stimmen sind nicht geheim.",
+    "polls.answersHint": "Bis zu {count} Antworten. Alle im Raum sehen, wer welche gewählt hat.",
+    "polls.answer": "Antwort {number}",
+    "polls.addAnswer": "Antwort hinzufügen",
+    "polls.moveUp": "Antwort {number} nach oben",
+    "polls.removeAnswer": "Antwort {number} entfernen",
+    "polls.tooFew": "Gib mindestens zwei Antworten ein.",
+    "polls.repeated": "Diese Antwort gibt es schon. Ändere oder entferne sie.",
+    "polls.tooLong": "Kürze diese Antwort auf {count} Zeichen.",
     "polls.length": "Dauer",
     "polls.multiple": "Mehrere Antworten erlauben",
     "polls.voters": "{count|one:# Person hat abgestimmt|other:# Personen haben abgestimmt}",
+    "polls.chooseOne": "Wähle eine Antwort",
+    "polls.chooseSeveral": "Wähle eine oder mehrere Antworten",
+    "polls.result": "Endergebnis",
+    "polls.won": "Die meisten Stimmen",
+    "polls.votes": "{count|one:# Stimme|other:# Stimmen}",
+    "polls.showVoters": "Stimmen anzeigen",
+    "polls.votersTitle": "Stimmen",
+    "polls.moreVoters": "{count|one:und # weitere Person|other:und # weitere Personen}",
+    "polls.showMore": "Mehr anzeigen",
+    "polls.showFewer": "Weniger anzeigen",
+    "polls.closeTitle": "Diese Umfrage beenden?",
+    "polls.closeHint": "Danach kann niemand mehr abstimmen, und sie lässt sich nicht wieder öffnen.",
     "polls.closes": "Endet {time}",
     "polls.closed": "Beendet",
     "polls.withdraw": "Stimme zurückziehen",
     "polls.close": "Umfrage beenden",
+
+    "voice.message": "Sprachnachricht",
+    "voice.new": "Neue Sprachnachricht",
+    "voice.record": "Sprachnachricht aufnehmen",
+    "voice.asking": "Warte auf das Mikrofon …",
+    "voice.recording": "Aufnahme läuft",
+    "voice.stopped": "Aufnahme beendet",
+    "voice.stop": "Beenden und anhören",
+    "voice.discard": "Aufnahme verwerfen",
+    "voice.send": "Sprachnachricht senden",
+    "voice.play": "Sprachnachricht abspielen",
+    "voice.pause": "Sprachnachricht anhalten",
+    "voice.position": "Position",
+    "voice.place": "{time} von {length}",
+    "voice.speed": "Tempo: {speed}×",
+    "voice.denied":
+        "Das Mikrofon ist gesperrt. Erlaube es in den Browser-Einstellungen für diese Seite und versuche es erneut.",
+    "voice.noMicrophone": "Es wurde kein Mikrofon gefunden. Schließe eines an und versuche es erneut.",
+    "voice.busy":
+        "Das Mikrofon ließ sich nicht starten. Schließe andere Programme, die es nutzen, und versuche es erneut.",
+    "voice.unsupported": "Dieser Browser kann nicht aufnehmen. Nimm einen neueren oder hänge eine Audiodatei an.",
+    "voice.insecure":
+        "Browser erlauben Aufnahmen nur über HTTPS. Bitte den Betreiber, es einzurichten, oder hänge eine Audiodatei an.",
 
     "scheduled.title": "Später senden",
     "scheduled.action": "Planen",
