@@ -26,7 +26,7 @@ export function Uploads({ room }: { room: RoomId }) {
     );
 }
 
-/** The button that chooses files. Those pasted or dropped in the dialog or the pane around it are added too. */
+/** The button that chooses files. Those pasted or dropped in the form or the pane around it are added too. */
 export function AddFiles({ room }: { room: RoomId }) {
     const input = useRef<HTMLInputElement>(null);
     const [dropArea, setDropArea] = useState<DOMRect | null>(null);
@@ -34,7 +34,9 @@ export function AddFiles({ room }: { room: RoomId }) {
 
     // Without the right, the server's refusal says why nothing is added.
     useEffect(() => {
-        const pane = input.current?.closest("dialog") ?? input.current?.closest("[data-composer]")?.parentElement;
+        const pane =
+            input.current?.closest<HTMLElement>("dialog, form") ??
+            input.current?.closest("[data-composer]")?.parentElement;
         if (!pane) return;
         const stop = new AbortController();
         const options = { signal: stop.signal, capture: true };
