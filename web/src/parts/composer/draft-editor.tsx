@@ -5,6 +5,7 @@ import { useId, useLayoutEffect, useRef } from "react";
 import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
 import fieldCss from "@/ui/field.module.css";
 import frame from "./composer.module.css";
+import { DraftConflict } from "./draft-conflict.tsx";
 import css from "./draft-editor.module.css";
 import { EditorField } from "./editor-field.tsx";
 import { EmojiButton } from "./emoji-button.tsx";
@@ -43,6 +44,7 @@ export function DraftEditor({ room, name, label, error }: DraftEditorProps) {
         <div className={`${fieldCss.field} ${css.editor}`}>
             <b aria-hidden="true">{label}</b>
             <input ref={value} type="hidden" name={name} value={writing.text} required />
+            <DraftConflict room={room} field={writing.field} />
             <div className={frame.card} data-field="">
                 <Formatting writing={writing} source={toMessage(writing.text, room)} isUnfolded />
                 <div className={frame.row}>

@@ -1,6 +1,7 @@
 import type { RoomId } from "@hubbub/sdk";
 import { useCallback, useEffect } from "react";
 import { client } from "@/lib/client.ts";
+import { draftSync } from "./draft-sync.ts";
 import { useWriting, type Writing } from "./use-writing.ts";
 
 /** The message being written to a room. It survives room changes and reloads. */
@@ -16,12 +17,13 @@ export function useMessageDraft(room: RoomId): Writing {
     const writing = useWriting(draft.get(), save);
     const { current, put } = writing;
     useEffect(() => {
-        // The draft also changes from outside: restored from storage, edited in another tab, or an unsent message recalled.
+        // The draft also changes from outside: restored from storage, edited elsewhere, or an unsent message recalled.
         const follow = () => {
             if (draft.get() !== current()) put(draft.get());
         };
         follow();
         return draft.subscribe(follow);
     }, [draft, current, put]);
+    useEffect(() => () => draftSync.flush(room), [room]);
     return writing;
 }
