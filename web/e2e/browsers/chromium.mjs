@@ -14,6 +14,8 @@ export async function launch() {
             "--disable-gpu",
             "--disable-quic",
             "--disable-background-networking",
+            // A microphone that beeps. A page still needs the permission.
+            "--use-fake-device-for-media-stream",
             // A page of this host has what pages have without HTTPS, which those of 127.0.0.1 do not show.
             "--host-resolver-rules=MAP chat.test 127.0.0.1",
         ],

@@ -16,6 +16,8 @@ export default async function plainHttp({ visit }) {
         const ana = await open("ana", { path: `/rooms/${rooms.general}` });
         assert.equal(await ana.evaluate(() => isSecureContext), false);
         await sees(ana, "Good morning!");
+        await ana.getByRole("button", { name: "Record a voice message" }).click();
+        await ana.getByRole("alert").getByText("only over HTTPS").waitFor();
         await chooseFrom(ana, "Rivermouth: menu", "Invite people…");
         const dialog = ana.getByRole("dialog");
         await dialog.getByRole("button", { name: "Copy" }).click();

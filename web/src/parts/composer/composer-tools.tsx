@@ -2,18 +2,21 @@
 
 import { type Attachment, applyTextCommand, type RoomId } from "@hubbub/sdk";
 import { SendHorizontal, Type } from "lucide-react";
-import { type ReactNode, useLayoutEffect, useMemo, useState } from "react";
+import { type ReactNode, useEffect, useLayoutEffect, useMemo, useState } from "react";
 import { createPortal } from "react-dom";
 import { client, useConnection, useValue } from "@/lib/client.ts";
 import { replies, setReply, takeReply } from "@/lib/reply.ts";
 import { takeTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { AddFiles, Uploads } from "@/parts/files/add-files.tsx";
-import { draftFiles, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
+import { draftFiles, sendVoice, sendWithFiles, uploads } from "@/parts/files/uploads.ts";
+import { RecordButton, UnsentVoice } from "@/parts/voice/record-button.tsx";
+import type { Recording } from "@/parts/voice/recorder.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { CommandAnswer } from "./command-answer.tsx";
 import { runOrSend } from "./commands.ts";
 import frame from "./composer.module.css";
+import { DraftConflict } from "./draft-conflict.tsx";
 import { editLast } from "./edit-last.ts";
 import { EmojiButton } from "./emoji-button.tsx";
 import type { FieldProps } from "./field-props.ts";
@@ -65,6 +68,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     const [RichField, leaveRich] = useRich(writing, room);
     useLayoutEffect(() => onRichChange(RichField !== null), [RichField, onRichChange]);
     useTempField(room, writing);
+    const [voiceProblem, onVoiceClose] = useVoiceEnd(writing);
 
     const send = () => {
         const written = writing.current();
@@ -81,6 +85,11 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
         setAlsoToRoom(false);
         writing.field.current?.focus();
     };
+    const sendRecording = (recording: Recording) => {
+        const replyTo = takeReply(room);
+        sendVoice(room, recording, (files) => sendText(room, "", replyTo, alsoToRoom || undefined, files));
+        setAlsoToRoom(false);
+    };
     const onKeyDown = (event: KeyboardEvent) => {
         const isPlain = !event.shiftKey && !event.ctrlKey && !event.metaKey && !event.altKey;
         if (event.key === "Escape" && reply) setReply(room, null);
@@ -95,9 +104,16 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
         <>
             <AlsoToRoom thread={room} checked={alsoToRoom} onChange={setAlsoToRoom} />
             <CommandAnswer room={room} />
+            <DraftConflict room={room} field={writing.field} />
             <Uploads room={room} />
             {reply && <ReplyBar room={room} seq={reply} onCancel={() => setReply(room, null)} />}
-            {fill(above, <Formatting writing={writing} source={source} isUnfolded={isUnfolded} />)}
+            {fill(
+                above,
+                <>
+                    <Formatting writing={writing} source={source} isUnfolded={isUnfolded} />
+                    <UnsentVoice room={room} maySend={!wait} onSend={sendRecording} onClose={onVoiceClose} />
+                </>,
+            )}
             {fill(
                 before,
                 <>
@@ -114,14 +130,31 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
                     <AddFiles room={room} />
                     <MoreMenu room={room} written={writing.current} />
                     <EmojiButton field={writing.field} />
+                    <RecordButton room={room} />
                     <SendButton disabled={(!source.trim() && !hasFiles) || left < 0 || wait > 0} onClick={send} />
                 </>,
+            )}
+            {voiceProblem && (
+                <p className={css.note} role="alert" data-alert="">
+                    {voiceProblem}
+                </p>
             )}
             <p className={css.note} role="status" data-alert={left < 0 || undefined}>
                 {noteText(wait, left)}
             </p>
         </>
     );
+}
+
+/** Gives the focus back to the field when the recorder closes, and keeps its problem until the person types. */
+function useVoiceEnd(writing: Writing) {
+    const [end, setEnd] = useState<{ problem: string | undefined } | null>(null);
+    useEffect(() => {
+        // On a touch screen that would open the keyboard.
+        if (end && matchMedia("(hover: hover)").matches) writing.field.current?.focus();
+    }, [end]);
+    useEffect(() => setEnd(null), [writing.text]);
+    return [end?.problem, (problem?: string) => setEnd({ problem })] as const;
 }
 
 /** Takes over text typed for a thread before its pane opened. A layout effect, so that no key falls in between. */

@@ -1,12 +1,13 @@
 /** One file of a message, within the box that `attachments.tsx` has made for it. */
 
-import type { Attachment, RoomId } from "@hubbub/sdk";
+import type { Attachment, RoomId, Voice } from "@hubbub/sdk";
 import { Download, File, FileText, Film, LoaderCircle, Music, ShieldAlert } from "lucide-react";
 import { type SyntheticEvent, useMemo, useRef, useState } from "react";
 import { thumbHashToDataURL } from "thumbhash";
 import { client } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { VoicePlayer } from "@/parts/voice/voice-player.tsx";
 import css from "./file-view.module.css";
 import { kindOf } from "./kind.ts";
 import { shownPictures } from "./shown-picture.ts";
@@ -19,6 +20,7 @@ const isReady = ({ state = "ready" }: Attachment): boolean => state === "ready";
 
 export default function FileView({ room, file }: { room: RoomId; file: Attachment }) {
     const kind = kindOf(file);
+    if (file.voice && isReady(file)) return <VoiceMessage file={file} voice={file.voice} />;
     if (kind === "picture" && isReady(file)) return <Picture room={room} file={file} />;
     return (
         <div className={css.card}>
@@ -29,7 +31,17 @@ export default function FileView({ room, file }: { room: RoomId; file: Attachmen
     );
 }
 
-function Heading({ file }: { file: Attachment }) {
+function VoiceMessage({ file, voice }: { file: Attachment; voice: Voice }) {
+    const { src, hasFailed, onError } = useFileUrl(file.id, "original");
+    if (hasFailed) return <Heading file={file} problem={text("files.unplayable")} />;
+    return (
+        <div className={css.voice}>
+            <VoicePlayer src={src} voice={voice} onError={onError} />
+        </div>
+    );
+}
+
+function Heading({ file, problem }: { file: Attachment; problem?: string }) {
     const { id, name, size, state = "ready", description } = file;
     const Waiting = state === "quarantined" ? ShieldAlert : LoaderCircle;
     const Icon = isReady(file) ? (ICONS[kindOf(file) ?? ""] ?? File) : Waiting;
@@ -39,7 +51,7 @@ function Heading({ file }: { file: Attachment }) {
             <Icon size={24} />
             <p>
                 <bdi>{name}</bdi>
-                <small>{note}</small>
+                <small>{problem ?? note}</small>
             </p>
             {isReady(file) && (
                 <a href={urlOf(id, "download")} download aria-label={text("files.download", { name })}>

@@ -5,7 +5,15 @@
  * text then returns to the room's draft.
  */
 
-import { type Attachment, attachmentOf, deleteFile, describeFile, type RoomId, type StoredFile } from "@hubbub/sdk";
+import {
+    type Attachment,
+    attachmentOf,
+    deleteFile,
+    describeFile,
+    type RoomId,
+    type StoredFile,
+    type Voice,
+} from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import { asSentence } from "@/lib/error-message.ts";
 import { createStore } from "@/lib/store.ts";
@@ -20,6 +28,7 @@ export interface Upload {
     readonly key: number;
     readonly room: RoomId;
     readonly file: File;
+    readonly voice?: Voice;
     /** A local URL of the file, if it is a picture. */
     readonly preview: string | undefined;
     readonly state: "queued" | "sending" | "offline" | "done" | "failed";
@@ -60,9 +69,19 @@ export function addFiles(room: RoomId, files: Iterable<File>): void {
             break;
         }
         const preview = /^image\/(png|jpeg|gif|webp)$/.test(file.type) ? URL.createObjectURL(file) : undefined;
-        const fresh = { state: "queued", sent: 0, description: "", cancel: new AbortController() } as const;
-        uploads.set([...uploads.get(), { key: ++lastKey, room, file, preview, ...fresh }]);
+        enqueue({ room, file, preview });
     }
+    advance();
+}
+
+function enqueue(upload: Pick<Upload, "room" | "file" | "preview" | "voice" | "message">): void {
+    const fresh = { state: "queued", sent: 0, description: "", cancel: new AbortController() } as const;
+    uploads.set([...uploads.get(), { key: ++lastKey, ...upload, ...fresh }]);
+}
+
+/** Sends a recording as a message of its own, once it is uploaded. The room's draft and its files stay. */
+export function sendVoice(room: RoomId, recording: { file: File; voice: Voice }, send: WaitingMessage["send"]): void {
+    enqueue({ room, ...recording, preview: undefined, message: { room, text: "", send } });
     advance();
 }
 
@@ -108,9 +127,10 @@ function returnToDraft({ room, text: written }: WaitingMessage): void {
     client.drafts.set(room, [written, client.drafts.of(room).get()].filter(Boolean).join("\n"));
 }
 
-async function described({ stored, description }: Upload): Promise<Attachment> {
+async function described({ stored, description, voice }: Upload): Promise<Attachment> {
     if (!stored) throw new Error("the file is not uploaded");
-    return attachmentOf(description.trim() ? await describeFile(client.api, stored.id, description.trim()) : stored);
+    const file = description.trim() ? await describeFile(client.api, stored.id, description.trim()) : stored;
+    return { ...attachmentOf(file), ...(voice && { voice }) };
 }
 
 const beingSent = new Set<WaitingMessage>();
@@ -143,11 +163,12 @@ async function send(message: WaitingMessage, files: readonly Upload[]): Promise<
     beingSent.delete(message);
 }
 
-async function run({ key, room, file, id, cancel }: Upload): Promise<void> {
+async function run({ key, room, file, voice, id, cancel }: Upload): Promise<void> {
     change(key, { state: "sending" });
     try {
         const stored = await uploadFile(file, {
             room,
+            voice,
             id,
             signal: cancel.signal,
             onSlot: (given) => change(key, { id: given }),
