@@ -101,6 +101,8 @@ export default function movingMessages({ node, open }) {
         for (const text of ["Cheap sails", "Sorry", "Cheap masts"]) await say("milo", text);
         const phone = await open("mona", { path: `/rooms/${room}`, phone: true });
         await longPress(article(phone, "Cheap sails"));
+        await phone.getByRole("menuitem", { name: "Ban…" }).waitFor();
+        assert.ok(await phone.getByRole("menu").evaluate((menu) => menu.scrollHeight <= menu.clientHeight));
         await phone.getByRole("menuitem", { name: "Select" }).tap();
         await box(phone, "Cheap masts").tap();
         await button(bar(phone), "Delete…").tap();

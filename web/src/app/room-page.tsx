@@ -13,7 +13,7 @@ import { rememberRoom } from "@/lib/recent-rooms.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { seqOf } from "@/lib/seq-of.ts";
-import { roomIsReadable } from "@/lib/soon.ts";
+import { roomIsReadable, soon } from "@/lib/soon.ts";
 import { dropTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/core.ts";
 import { Composer } from "@/parts/composer/composer.tsx";
@@ -25,6 +25,7 @@ import css from "./room-page.module.css";
 
 const SidePane = lazy(() => import("./side-pane.tsx"));
 const ForumPage = lazy(() => import("./room-page-forum.tsx"));
+const RequestBar = soon(() => import("@/features/rooms/menus.ts").then((menus) => ({ default: menus.RequestBar })));
 const NoRoom = lazy(() => import("@/features/rooms/no-room.tsx"));
 const FirstSteps = lazy(() => import("@/features/rooms/first-steps.tsx"));
 
@@ -100,6 +101,11 @@ export function RoomPage({ room, path }: RoomPageProps) {
                 </div>
                 {!failure && !isForum && (
                     <div id="composer" data-region="composer">
+                        {entry?.request && (
+                            <Boundary instead={null}>
+                                <RequestBar room={entry} />
+                            </Boundary>
+                        )}
                         <Boundary>
                             <Composer
                                 room={room}

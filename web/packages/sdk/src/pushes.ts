@@ -53,6 +53,7 @@ export class Pushes {
                 this.people.learn([account]);
                 break;
             }
+            case "draft":
             case "notification_level":
                 this.state.preferences.set(null);
                 break;

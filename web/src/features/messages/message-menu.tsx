@@ -79,8 +79,8 @@ export function MessageMenu({ message, list, at, onClose }: MessageMenuProps) {
                         key={item.label}
                         type="button"
                         role="menuitem"
-                        data-focus={item.isDanger ? undefined : true}
-                        className={item.isDanger ? menu.danger : ""}
+                        data-focus={item.danger ? undefined : true}
+                        className={item.danger ? menu.danger : ""}
                         onClick={choose(item.run)}
                     >
                         {item.icon}

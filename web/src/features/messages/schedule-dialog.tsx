@@ -6,7 +6,7 @@ import { shortMomentOf } from "@/lib/format.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import type { Values } from "@/lib/use-form.ts";
-import { lookUpNames, withMentions } from "@/parts/composer/look-up.ts";
+import { lookUpNames, toMessage } from "@/parts/composer/look-up.ts";
 import { Confirm } from "@/ui/confirm.tsx";
 import { TextArea } from "@/ui/field.tsx";
 import { TimeField, timestampOf } from "@/ui/time-field.tsx";
@@ -26,7 +26,7 @@ export default function ScheduleDialog({ room, text: initial, scheduled, onClose
     const schedule = async ({ text: written = "", send_at }: Values) => {
         await lookUpNames(written, room);
         const time = timestampOf(send_at);
-        await scheduleMessage(client.api, { key, room, text: withMentions(written, room), send_at: time });
+        await scheduleMessage(client.api, { key, room, text: toMessage(written, room), send_at: time });
         if (!scheduled && client.drafts.of(room).get() === initial) client.drafts.set(room, "");
         toast(text("scheduled.for", { time: shortMomentOf(time) }), {
             label: text("notify.show"),

@@ -28,6 +28,7 @@ import { startEditing } from "@/lib/editing.ts";
 import { jumpers } from "@/lib/jump.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { authorSanctions } from "@/parts/moderation/sanctions.tsx";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { markUnread } from "@/parts/room/sync-marks.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -42,7 +43,7 @@ interface Item {
     icon: ReactNode;
     /** The key that does the same on a row with the focus. */
     shortcut?: string;
-    isDanger?: boolean;
+    danger?: boolean;
     run: () => void;
 }
 
@@ -175,10 +176,11 @@ export function useMenuItems(message: Message, list: RoomId): (Item | null)[] {
             allowed.delete && {
                 label: text("messages.delete"),
                 icon: <Trash2 size={size} />,
-                isDanger: true,
+                danger: true,
                 run: open("delete"),
             },
         ],
+        authorSanctions(message, community),
     ];
     const filled = groups
         .map((group) => group.filter((item): item is Item => Boolean(item)))
