@@ -1,4 +1,4 @@
-import { type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { useCustomEmoji } from "./custom.ts";
 import css from "./custom-emoji.module.css";
 

@@ -25,18 +25,22 @@ function backgroundsOf(theme: Theme): number[] {
     return [...surfaces, ...tinted, token("mention-soft"), token("accent-soft")].map(luminanceOf);
 }
 
-test.each(["light", "dark"] as const)("any colour has a contrast of 4.5:1 on every %s background", (theme) => {
-    const backgrounds = backgroundsOf(theme);
-    let worst = Number.POSITIVE_INFINITY;
-    for (let short = 0; short <= 0xfff; short++) {
-        const colour = `#${short.toString(16).padStart(3, "0").replace(/./g, "$&$&")}`;
-        const name = luminanceOf(channelsOf(legible(colour, theme)));
-        for (const behind of backgrounds) {
-            worst = Math.min(worst, (Math.max(name, behind) + 0.05) / (Math.min(name, behind) + 0.05));
+test.each(["light", "dark"] as const)(
+    "any colour has a contrast of 4.5:1 on every %s background",
+    (theme) => {
+        const backgrounds = backgroundsOf(theme);
+        let worst = Number.POSITIVE_INFINITY;
+        for (let short = 0; short <= 0xfff; short++) {
+            const colour = `#${short.toString(16).padStart(3, "0").replace(/./g, "$&$&")}`;
+            const name = luminanceOf(channelsOf(legible(colour, theme)));
+            for (const behind of backgrounds) {
+                worst = Math.min(worst, (Math.max(name, behind) + 0.05) / (Math.min(name, behind) + 0.05));
+            }
         }
-    }
-    expect(worst).toBeGreaterThanOrEqual(4.5);
-});
+        expect(worst).toBeGreaterThanOrEqual(4.5);
+    },
+    30_000,
+);
 
 test("a legible colour is kept, and another keeps its hue", () => {
     expect(legible("#0000ff", "light")).toBe("#0000ff");

@@ -90,7 +90,7 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
                                 <General draft={draft} change={change} isNew={!role} isOwner={isOwner} />
                             </>
                         ) : (
-                            <Permissions draft={draft} change={change} group={section} may={may} />
+                            <Permissions draft={draft} change={change} group={section} role={role} may={may} />
                         )}
                     </div>
                 </>
@@ -167,12 +167,15 @@ function General({ draft, change, isNew, isOwner }: DraftProps & { isNew: boolea
     );
 }
 
-function Permissions({ draft, change, group, may }: DraftProps & { group: Group; may: May }) {
-    const isRuledOut = draft.self_assignable && group !== "basic";
+function Permissions({ draft, change, group, role, may }: DraftProps & { group: Group; role: Role | null; may: May }) {
+    // The server wants two steps, since whoever chose the role still has it.
+    const isRuledOut = (draft.self_assignable || role?.self_assignable) && group !== "basic";
     const isImplied = hasPermission(permissionsOf(draft), "administrator") && group !== "managing";
     return (
         <div className={css.columns} data-form="">
-            {isRuledOut && <p className={css.note}>{text("roles.ruledOut")}</p>}
+            {isRuledOut && (
+                <p className={css.note}>{text(draft.self_assignable ? "roles.ruledOut" : "roles.saveFirst")}</p>
+            )}
             {isImplied && <p className={css.note}>{text("roles.implied")}</p>}
             {GROUPS[group].map((permission) => (
                 <PermissionSwitch

@@ -301,6 +301,8 @@ export const people: Record<keyof typeof english, string> = {
     "roles.addTo": "Leute zu {name} hinzufügen",
     "roles.give": "Rolle vergeben",
     "roles.takeFrom": "{name} die Rolle entziehen",
+    "roles.saveFirst":
+        "Wer diese Rolle gewählt hat, behält sie. Speichere und prüfe ihre Mitglieder, bevor du diese Berechtigungen vergibst.",
 
     "rule.not_granted": "Keine Rolle und keine Ausnahme gewährt es.",
     "rule.not_member": "Kein Mitglied.",

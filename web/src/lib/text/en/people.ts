@@ -293,6 +293,8 @@ export const people = {
     "roles.addTo": "Add people to {name}",
     "roles.give": "Give role",
     "roles.takeFrom": "Take the role from {name}",
+    "roles.saveFirst":
+        "Members who chose this role keep it. Save, and check who they are, before you add these permissions.",
 
     "rule.not_granted": "No role or overwrite grants it.",
     "rule.not_member": "Not a member.",
