@@ -73,7 +73,9 @@ export default async function moving({ node, open, as }) {
     const account = { name: "lutra", display: "Lutra", password: PASSWORD };
     await call(node.url, null, "POST", "/v1/auth/register", account);
     await as("lutra", "PUT", `${api}/members/@me`);
-    const lutra = await open("lutra", { path: settings });
+    const lutra = await open("lutra", { path: `/rooms/${room}` });
+    await article(lutra, "As in").getByText("imported", { exact: true }).waitFor();
+    await button(article(lutra, "As in"), "Otter of old").click();
     await button(lutra, "This is me").click();
     await confirm(lutra, "Ask the owner");
     await ana.reload();
@@ -92,6 +94,13 @@ export default async function moving({ node, open, as }) {
     await lutra.reload();
     await article(lutra, "As in").getByText("Otter of old").waitFor();
     assert.doesNotMatch(await published(), /Lutra/);
+
+    // The owner needs nobody's consent.
+    await ana.goto(`${node.url}/rooms/${room}`);
+    await button(article(ana, "As in"), "Otter of old").click();
+    await button(ana, "This is me").click();
+    await confirm(ana, "This is me");
+    await button(article(ana, "As in"), "Ana Ferreira").waitFor();
 
     await lutra.goto(`${node.url}/settings/data`);
     const [download] = await Promise.all([lutra.waitForEvent("download"), button(lutra, "Download").click()]);

@@ -1,5 +1,5 @@
-import { type CommunityId, requestClaim, type UserId } from "@hubbub/sdk";
-import { client, useUser } from "@/lib/client.ts";
+import { assignClaim, type CommunityId, requestClaim, type UserId } from "@hubbub/sdk";
+import { client, useCommunities, useMe, useUser } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
@@ -11,9 +11,20 @@ interface ClaimDialogProps {
     onClose: () => void;
 }
 
-/** Asks the owner for an imported person's history. */
+/** Asks the owner for an imported person's history. The owner takes it without asking. */
 export default function ClaimDialog({ community, user, onClose }: ClaimDialogProps) {
     const name = useUser(user)?.display ?? text("common.someone");
+    const me = useMe()?.id ?? "";
+    const isOwner = useCommunities().get(community)?.owner === me;
+    if (isOwner) {
+        // Loaded messages still name the imported person as their author.
+        const take = () => assignClaim(client.api, community, user, me).then(() => location.reload());
+        return (
+            <Confirm title={text("claims.take", { name })} action={text("claims.mine")} run={take} onClose={onClose}>
+                <p>{text("claims.takeAsk")}</p>
+            </Confirm>
+        );
+    }
     return (
         <Confirm
             title={text("claims.ask", { name })}
