@@ -36,7 +36,7 @@ export interface StreamState {
     /** The item whose composer is open. It stays even if the reply marks its room as read. */
     readonly replying: Item | null;
     readonly steps: readonly Step[];
-    /** A new object whenever a command has moved the position, which the view then follows. */
+    /** A new object whenever the position has moved and the view must follow. */
     readonly move: { readonly keepsScroll: boolean };
 }
 
@@ -69,6 +69,7 @@ export class Stream {
         if (!added.length && items.every(stays)) return;
         const next = (current && items.slice(items.indexOf(current)).find(stays)) ?? added[0] ?? null;
         this.change({ items: [...items.filter(stays), ...added], current: next });
+        if (next !== current) this.change({ move: { keepsScroll: true } });
     }
 
     /** Follows the reader's pointer, focus or scrolling. */

@@ -16,6 +16,8 @@ import { useStream } from "./use-stream.ts";
 const DRAWN_AHEAD = 30;
 /** An item that is scrolled out of view except for this much passes the position on. Less than any item's height. */
 const LEFT_PX = 64;
+/** The arrow keys must be able to pass through this tab, and a button of the bar may be pressed again. */
+const KEEPS_FOCUS = "header :checked:focus-visible, footer :enabled:focus-visible, [popover] *, [data-reply] *";
 
 export function UnreadStream({ Messages }: { Messages: ComponentType<MessagesProps> }) {
     const { stream, state, mentions, isLoading } = useStream();
@@ -139,11 +141,7 @@ function usePosition(
         if (!list || !(item instanceof HTMLElement)) return;
         if (!move.keepsScroll || item.offsetTop < list.scrollTop) item.scrollIntoView({ block: "start" });
         placedAt.current = list.scrollTop;
-        // The arrow keys must be able to pass through this tab, and a button of the bar may be pressed again.
-        const keepsFocus = document.activeElement?.matches(
-            "header :checked:focus-visible, footer :enabled:focus-visible",
-        );
-        if (!keepsFocus) item.focus({ preventScroll: true });
+        if (!document.activeElement?.matches(KEEPS_FOCUS)) item.focus({ preventScroll: true });
     }, [move, isLoading]);
     return () => {
         const list = scroller.current;
