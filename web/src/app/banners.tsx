@@ -1,10 +1,12 @@
 /** Page-wide notices, each one sentence with an action. */
 
 import { useEffect, useState } from "react";
+import { useChosen } from "@/features/rooms/chosen-community.ts";
 import { client, useConnection } from "@/lib/client.ts";
 import { isKept } from "@/lib/storage.ts";
 import { text } from "@/lib/text/text.ts";
 import { useIsStoreAway } from "@/lib/use-is-store-away.ts";
+import { ModerationBanners } from "@/parts/moderation/banners.tsx";
 import css from "./banners.module.css";
 
 /** Most connections recover before a banner is worth showing. */
@@ -24,6 +26,7 @@ export default function Banners() {
     const [isForgetful, setForgetful] = useState(() => !isKept());
     return (
         <div role="status" className={css.banners}>
+            <ModerationBanners community={useChosen()} />
             {isLost ? (
                 <Banner
                     words={text(isStoreAway ? "banners.storeAway" : isBlocked ? "banners.blocked" : "banners.lost")}

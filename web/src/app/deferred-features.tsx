@@ -5,6 +5,7 @@ import { useLocation } from "wouter";
 import { RoomContextMenu } from "@/features/rooms/room-context-menu.tsx";
 import { useGreeting } from "@/features/rooms/use-greeting.ts";
 import { useValue } from "@/lib/client.ts";
+import { followDrafts } from "@/parts/composer/draft-sync.ts";
 import { shownPictures } from "@/parts/files/shown-picture.ts";
 import { followBlocks } from "@/parts/moderation/blocks.ts";
 import { followRestrictions } from "@/parts/moderation/restrictions.ts";
@@ -32,6 +33,7 @@ export default function DeferredFeatures() {
     useEffect(followLevels, []);
     useEffect(followMarks, []);
     useEffect(followNotificationSettings, []);
+    useEffect(followDrafts, []);
     useGreeting();
     useUnmarking();
     useAuthorColours(useLocation()[0].split("/")[2] ?? "");

@@ -1,7 +1,8 @@
 import { isUnread, type RoomEntry } from "@hubbub/sdk";
-import { memo } from "react";
+import { Pen } from "lucide-react";
+import { memo, useSyncExternalStore } from "react";
 import { Link } from "wouter";
-import { useUser } from "@/lib/client.ts";
+import { client, useUser } from "@/lib/client.ts";
 import { useThreadMentions } from "@/lib/listed-rooms.ts";
 import type { Level } from "@/lib/notification-levels.ts";
 import { routes } from "@/lib/routes.ts";
@@ -28,6 +29,8 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, isMarked, level, 
     const parent = room.kind === "thread" ? room.parent : null;
     const inThreads = useThreadMentions(room.id);
     const mentions = (isNews ? room.mentions : 0) + (parent ? 0 : inThreads);
+    const draft = client.drafts.of(room.id);
+    const hasDraft = useSyncExternalStore(draft.subscribe, () => !isOpen && !!draft.get());
     return (
         <li className={css.item}>
             <Link
@@ -45,6 +48,7 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, isMarked, level, 
                     <Name name={room.name} />
                     {hasNamesake && <Handle id={room.people[0] ?? ""} />}
                 </TruncatedName>
+                {hasDraft && <Pen size={14} role="img" aria-label={text("rooms.draft")} />}
                 {isMuted && <span className="visually-hidden">, {text("rooms.muted")}</span>}
                 {mentions > 0 ? (
                     <span className={css.badge}>

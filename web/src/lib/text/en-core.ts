@@ -49,6 +49,7 @@ export const coreEnglish = {
     "rooms.jump": "Jump to…",
     "rooms.newRoomIn": "New room in {category}",
     "rooms.favourites": "Favourites",
+    "rooms.draft": "draft",
     "rooms.muted": "muted",
     "rooms.back": "Back to the list",
 

@@ -50,6 +50,10 @@ export const SHORTCUTS: readonly ShortcutGroup[] = [
             ["help.reply", ["R"]],
             ["help.thread", ["T"]],
             ["help.editThis", ["E"]],
+            ["selection.helpToggle", ["X"]],
+            ["selection.helpExtend", ["⇧ ↓", "⇧ ↑"]],
+            ["selection.helpMove", ["M"]],
+            ["messages.delete", ["Del"]],
         ],
     },
     {

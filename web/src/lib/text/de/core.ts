@@ -57,6 +57,7 @@ export const core: Record<keyof typeof coreEnglish, string> = {
     "rooms.jump": "Springen zu …",
     "rooms.newRoomIn": "Neuer Raum in {category}",
     "rooms.favourites": "Favoriten",
+    "rooms.draft": "Entwurf",
     "rooms.muted": "stumm",
     "rooms.back": "Zurück zur Liste",
 
