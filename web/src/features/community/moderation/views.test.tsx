@@ -11,14 +11,19 @@ import { linesOf } from "./audit-changes.ts";
 const C = "/v1/communities/c";
 const TS = "2030-01-02T03:04:05.000Z";
 
+function grant(permissions: bigint): void {
+    node.list.details = { permissions: String(permissions) };
+    node.rooms[0] = { ...node.rooms[0], ...node.list.details };
+}
+
 async function showSection(section: string) {
     node.people.push(user("Bo"));
-    node.list.details = { permissions: String(bitOf("administrator")) };
+    grant(bitOf("administrator"));
     await show(<CommunitySettings id="c" section={section} />);
 }
 
 async function showSanction(action: SanctionAction, reports: string[] = [], permissions = bitOf("administrator")) {
-    node.list.details = { permissions: String(permissions) };
+    grant(permissions);
     const onClose = vi.fn();
     const messages = [{ room: "r", seq: 4, text: "Free coins" }];
     await show(<SanctionDialog community="c" user="bo" {...{ action, messages, reports, onClose }} />);
