@@ -163,6 +163,9 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
         if (end === "delete") openedTool.set({ kind: end, room, seq });
         else if (!end) focusComposer(room);
     };
+    const words = !deleted && !isEditing && (
+        <Words text={message.text} end={edited_at && <Edited message={message} />} />
+    );
     return (
         <>
             {pinned && !isFirst && <Pinned />}
@@ -183,7 +186,7 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
                     <ForwardedFrom room={room} from={message.forwarded} />
                 </Boundary>
             )}
-            {!deleted && !isEditing && <Words text={message.text} end={edited_at && <Edited message={message} />} />}
+            {!message.poll && words}
             {message.text.includes("://") && (
                 <Boundary instead={null}>
                     <LinkPreviews message={message} />
@@ -192,8 +195,10 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
             {message.files.length > 0 && <Attachments room={room} files={message.files} />}
             {!deleted && !!message.files_removed && <p className={css.deleted}>{text("messages.fileRemoved")}</p>}
             {!deleted && message.poll && (
-                <Boundary>
-                    <Poll message={message} poll={message.poll} />
+                <Boundary instead={words}>
+                    <Poll message={message} poll={message.poll}>
+                        {words}
+                    </Poll>
                 </Boundary>
             )}
             {reactions.length > 0 && <Reactions message={message} />}
