@@ -114,6 +114,7 @@ const overRoom = {
     "a community's menu": (page) => page.getByRole("button", { name: "Rivermouth: menu" }).click(),
     "an invite": openDialog("Rivermouth: menu", "Invite people…"),
     "a new room": openDialog("Rivermouth: menu", "New room…"),
+    "a new category": openDialog("Add a room or category", "New category…"),
     leaving: openDialog("Rivermouth: menu", "Leave Rivermouth…"),
     "a new community": openDialog("Add a community", "New community…"),
     joining: openDialog("Add a community", "Join with an invite…"),

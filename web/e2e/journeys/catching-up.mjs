@@ -8,6 +8,8 @@ import { act, article, roomLink, sees } from "../room.mjs";
 import { blankPage, holdBack } from "../stage.mjs";
 
 const ROOMS = 30;
+/** More than the page's estimate of the server's clock lags. A message younger than that lag stays unread. */
+const CLOCK_LAG_MS = 2_000;
 
 const isAt = (page, name) => page.locator("main [aria-current]").getByRole("heading", { name, exact: true }).waitFor();
 const isDone = (page) => page.getByRole("heading", { name: "You are all caught up" }).waitFor();
@@ -52,6 +54,9 @@ async function quickKeys({ page, room, cabins, say, hasUnread }) {
     await roomLink(page, "general").click();
     await page.waitForURL(`**/${room}`);
     for (const text of ["Tuesday morning.", "Tuesday evening."]) for (const cabin of cabins) await say(cabin, text);
+    // A heartbeat corrects the estimate that the page made while it was busy starting.
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    await page.waitForTimeout(CLOCK_LAG_MS);
     await hasUnread(ROOMS);
     await roomLink(page, "Inbox, 30 unread").click();
     await isAt(page, "cabin-0");
@@ -115,6 +120,7 @@ async function replyAndUndo({ page, room, cabins, as, say, hasUnread, mention })
     await hasUnread(0);
     await page.keyboard.press("z");
     await isAt(page, "cabin-9");
+    await sees(page, "Can you steer");
     await hasUnread(2);
 }
 

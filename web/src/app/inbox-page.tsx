@@ -1,7 +1,7 @@
 /** The inbox, whose stream draws messages with the rows and tools of a room. */
 
 import type { RoomEntry } from "@hubbub/sdk";
-import { Fragment, type KeyboardEvent, lazy, useEffect } from "react";
+import { Fragment, type KeyboardEvent, lazy, useEffect, useState } from "react";
 import { Link } from "wouter";
 import { Inbox } from "@/features/inbox/inbox.tsx";
 import type { MessagesProps } from "@/features/inbox/item-messages.tsx";
@@ -23,7 +23,10 @@ const Tools = lazy(() => import("@/features/messages/tools.tsx"));
 
 export default function InboxPage({ tab }: { tab: string | undefined }) {
     useEffect(() => forgetMessages, []);
-    return <Inbox tab={tab} Messages={Messages} />;
+    // After a restore of the server, seqs refer to different messages.
+    const [restoredAt, setRestoredAt] = useState("");
+    useEffect(() => client.on("restored", setRestoredAt), []);
+    return <Inbox key={restoredAt} tab={tab} Messages={Messages} />;
 }
 
 function Messages({ room, earlier, gap, entries }: MessagesProps) {

@@ -17,6 +17,7 @@ import type { Marker } from "./stream.ts";
 const LOOK_BACK = 10;
 
 interface Command {
+    /** By the estimate of the server's clock, which lags and so errs towards leaving a message unread. */
     readonly time: number;
     readonly knownHead: Seq;
 }

@@ -9,8 +9,10 @@ import css from "@/parts/lists/lists.module.css";
 import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
+import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
+import own from "./inbox.module.css";
 
 const EXCERPT_MAX = 300;
 
@@ -37,16 +39,13 @@ export function MessageCard({ room, message, place = "", parent, note, isUnread 
                 {message && !message.deleted ? (
                     <SourceRoom value={parent ?? room}>
                         <Link href={routes.message(room, message.seq)} className={css.title ?? ""}>
-                            <PersonName id={message.by} />
-                            {name && (
-                                <>
-                                    {" "}
-                                    ·{" "}
-                                    <bdi>
-                                        <EmojiText text={name} />
-                                    </bdi>
-                                </>
-                            )}
+                            <span className={own.byline}>
+                                <PersonAvatar id={message.by} size={24} />
+                                <PersonName id={message.by} />{" "}
+                                <bdi className={own.place}>
+                                    <EmojiText text={name} />
+                                </bdi>
+                            </span>
                             {isUnread && <span className="visually-hidden">, {text("rooms.unread")}</span>}
                         </Link>
                         <p className={css.excerpt} dir="auto">

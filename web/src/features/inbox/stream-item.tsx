@@ -2,7 +2,8 @@ import { type InboxItem, isConversation, type RoomEntry } from "@hubbub/sdk";
 import { ArrowDown, Check, Reply } from "lucide-react";
 import { type ComponentType, memo, useId, useLayoutEffect, useRef, useState } from "react";
 import { Link } from "wouter";
-import { SourceRoom, useCommunities, useValue } from "@/lib/client.ts";
+import { SourceRoom, useCommunities, useTimeline, useValue } from "@/lib/client.ts";
+import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { replies } from "@/lib/reply.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { dropTempField, tempField } from "@/lib/temp-field.ts";
@@ -72,7 +73,7 @@ export const StreamItem = memo(function StreamItem({
                 <div className={css.card} style={{ translate: offset ? `${offset}px` : undefined }}>
                     <header className={css.header}>
                         <RoomIcon room={room} />
-                        <Title id={title} room={room} reason={reasonOf(item, own)} />
+                        <Title id={title} room={room} own={own} />
                         {takesReplies(item) && (
                             <IconButton
                                 label={text("inbox.replyIn", { room: nameOfRoom(room) })}
@@ -107,13 +108,14 @@ export const StreamItem = memo(function StreamItem({
     );
 });
 
-function reasonOf(item: Item, own: readonly InboxItem[]): string {
-    const count = Math.max(item.mentions, own.filter(({ reason }) => reason !== "reply").length);
+function reasonOf(badge: number, own: readonly InboxItem[]): string {
+    const count = Math.max(badge, own.filter(({ reason }) => reason !== "reply").length);
     if (count) return text("rooms.mentions", { count });
     return own.length ? text("inbox.repliesToYou", { count: own.length }) : "";
 }
 
-function Title({ id, room, reason }: { id: string; room: RoomEntry; reason: string }) {
+function Title({ id, room, own }: { id: string; room: RoomEntry; own: readonly InboxItem[] }) {
+    const reason = reasonOf(useListedRooms().get(room.id)?.mentions ?? 0, own);
     const communities = useCommunities();
     const parent = useRoomName(room.parent?.room ?? "");
     const place = [parent, communities.size > 1 && communities.get(room.community ?? "")?.name]
@@ -153,9 +155,17 @@ function ReplyField({ room }: { room: RoomEntry }) {
     const isClosed = useReadOnlyReason(room.id) !== null;
     const awaited = useValue(tempField);
     useLayoutEffect(() => {
-        box.current?.scrollIntoView({ block: "nearest" });
+        box.current?.parentElement?.scrollIntoView({ block: "nearest" });
         return () => dropTempField(room.id);
     }, [room.id]);
+    const end = useRef<HTMLDivElement>(null);
+    const { messages, outgoing, me } = useTimeline(room.id);
+    const lastOwn = outgoing.at(-1) ?? messages.findLast(({ by }) => by === me)?.seq;
+    const [ownAtFirst] = useState(lastOwn);
+    // The field sticks to the screen, so a reply or its refusal may appear out of view.
+    useLayoutEffect(() => {
+        if (lastOwn !== ownAtFirst) end.current?.scrollIntoView({ block: "nearest" });
+    }, [lastOwn, ownAtFirst]);
     // The reason takes the focus, so that a reply typed without looking does not run as commands.
     useLayoutEffect(() => {
         if (!isClosed) return;
@@ -164,9 +174,12 @@ function ReplyField({ room }: { room: RoomEntry }) {
     }, [room.id, isClosed, awaited]);
     const label = room.parent ? text("composer.thread") : text("composer.placeholder", { room: nameOfRoom(room) });
     return (
-        <div ref={box} className={css.reply} tabIndex={-1} data-reply="">
-            <Composer room={room.id} label={label} Tools={ComposerTools} />
-        </div>
+        <>
+            <div ref={box} className={css.reply} tabIndex={-1} data-reply="">
+                <Composer room={room.id} label={label} Tools={ComposerTools} />
+            </div>
+            <div ref={end} className={css.foot} />
+        </>
     );
 }
 

@@ -8,7 +8,7 @@ describe("the stream", () => {
     function streamOf(rooms: string) {
         const marker = { read: vi.fn(), unread: vi.fn() };
         const stream = new Stream(marker);
-        const update = (ids: string) => stream.update([...ids].map((room) => ({ room, after: 3, mentions: 0 })));
+        const update = (ids: string) => stream.update([...ids].map((room) => ({ room, after: 3 })));
         update(rooms);
         /** The rooms in order, with the current one in upper case. */
         const shown = () => {

@@ -16,7 +16,6 @@ export interface Unread {
     readonly room: RoomId;
     /** The last seq that was read when the room joined the stream. */
     readonly after: Seq;
-    readonly mentions: number;
 }
 
 export interface Item extends Unread {

@@ -20,7 +20,7 @@ const LEFT_PX = 64;
 const KEEPS_FOCUS = "header :checked:focus-visible, footer :enabled:focus-visible, [popover] *, [data-reply] *";
 
 export function UnreadStream({ Messages }: { Messages: ComponentType<MessagesProps> }) {
-    const { stream, state, mentions, isLoading } = useStream();
+    const { stream, state, mentionsFor, isLoading } = useStream();
     const { items, current, replying, steps } = state;
     const scroller = useRef<HTMLDivElement>(null);
     const onScroll = usePosition(scroller, stream, state, isLoading);
@@ -37,7 +37,7 @@ export function UnreadStream({ Messages }: { Messages: ComponentType<MessagesPro
                         item={item}
                         isCurrent={item === current}
                         isReplying={item === replying}
-                        mentions={mentions}
+                        mentions={mentionsFor(item)}
                         Messages={Messages}
                     />
                 ))}
@@ -115,13 +115,7 @@ function End({ left, onRestart }: { left: number; onRestart: () => void }) {
         <section className={css.end} tabIndex={-1} aria-label={title} data-done={!left || undefined}>
             {!left && <CheckCheck size={64} />}
             <h2>{title}</h2>
-            {left ? (
-                <Button kind="quiet" onClick={onRestart}>
-                    {text("inbox.restart")}
-                </Button>
-            ) : (
-                <p>{text("inbox.doneNote")}</p>
-            )}
+            {left ? <Button onClick={onRestart}>{text("inbox.restart")}</Button> : <p>{text("inbox.doneNote")}</p>}
         </section>
     );
 }

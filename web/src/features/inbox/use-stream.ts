@@ -16,7 +16,7 @@ import { useReload } from "@/lib/on-change.ts";
 import { roomMarks } from "@/lib/room-marks.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { beingMarked, marker } from "./marker.ts";
-import { Stream } from "./stream.ts";
+import { type Item, Stream } from "./stream.ts";
 import { byUrgency, lastRead, unreadRooms } from "./unread-rooms.ts";
 
 interface Personal {
@@ -26,6 +26,12 @@ interface Personal {
 
 export const bringsMentions = (push: Push): boolean =>
     push.ev === "notify" || (push.ev === "sync" && Object.values(push.badges ?? {}).some(([, , count]) => count));
+
+/** The rooms in which a push may have taken something unread away. */
+function recounted(push: Push): RoomId[] {
+    if (push.ev === "read") return [push.room];
+    return push.ev === "sync" ? Object.keys(push.badges ?? {}) : [];
+}
 
 /** Reads the first page of each list, and adds their unread threads to the client's rooms. */
 async function readPersonal(): Promise<Personal> {
@@ -47,20 +53,25 @@ async function readPersonal(): Promise<Personal> {
 export function useStream() {
     const { value: personal, refusal, reload, change } = useLoaded("personal", readPersonal);
     const { mentions = [], threads = [] } = personal ?? {};
+    /** The mentions as they were when an item was marked, for an undo: the server counts them as read by then. */
+    const [kept] = useState(() => new WeakMap<Item, readonly InboxItem[]>());
     const [stream] = useState(
         () =>
             new Stream({
                 ...marker,
                 read(item, seen) {
                     marker.read(item, seen);
-                    // Otherwise they would show again if the room returns with newer messages.
-                    change((before) => without(before, item.room, seen));
+                    change((before) => {
+                        if (!kept.has(item)) kept.set(item, before.mentions);
+                        // Otherwise they would show again if the room returns with newer messages.
+                        return without(before, item.room, seen);
+                    });
                 },
             }),
     );
     const addressed = new Set(mentions.map(({ message }) => message.room));
     const isListed = (id: RoomId) => addressed.has(id) || threads.some(({ room }) => room.id === id);
-    useReload((push) => bringsMentions(push) || (push.ev === "read" && isListed(push.room)), reload);
+    useReload((push) => bringsMentions(push) || recounted(push).some(isListed), reload);
 
     const state = useValue(stream.state);
     const [listed, levels, marks, marking] = [
@@ -82,12 +93,11 @@ export function useStream() {
             byUrgency(rooms, marks, addressed).map((room) => ({
                 room: room.id,
                 after: Math.min(lastRead(room, marks), markers.get(room.id) ?? Infinity),
-                mentions: room.mentions,
             })),
         );
         setLoading(false);
     }, [personal, refusal, listed, levels, marks, marking, state.steps, state.replying]);
-    return { stream, state, mentions, isLoading };
+    return { stream, state, mentionsFor: (item: Item) => kept.get(item) ?? mentions, isLoading };
 }
 
 const without = ({ mentions, threads }: Personal, id: RoomId, seen = Infinity): Personal => ({

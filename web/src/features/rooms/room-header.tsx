@@ -11,8 +11,8 @@ import { Boundary } from "@/ui/boundary.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import css from "./room-header.module.css";
 
-/** Conversations can also be opened from a community's list. */
-const LISTS = /^\/(communities\/[^/]+|direct)$/;
+/** The lists from which a room may have been opened. */
+const LISTS = /^\/(communities\/[^/]+|direct|inbox.*)$/;
 
 const RoomActions = soon(() => import("./menus.ts").then((menus) => ({ default: menus.RoomActions })));
 const About = soon(() => import("./menus.ts").then((menus) => ({ default: menus.About })));
