@@ -1,9 +1,44 @@
-import type { Invite } from "@hubbub/sdk";
+import { type Invite, Right } from "@hubbub/sdk";
 import { fireEvent, screen, waitFor } from "@testing-library/preact";
 import { describe, expect, test, vi } from "vitest";
+import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
 import { click, node, page, press, refusal, show, textsOf, type, user } from "@/testing/views.ts";
 import InviteDialog from "./invite-dialog.tsx";
 import QuickSwitcher from "./quick-switcher.tsx";
+import { RoomContextMenu } from "./room-context-menu.tsx";
+import { RoomList } from "./room-list.tsx";
+
+describe("RoomList", () => {
+    async function showList(permissions: bigint) {
+        node.rooms.push({ id: "h", name: "harbour", category: "Shore" });
+        node.list.details = { permissions: String(permissions) };
+        await show(
+            <RoomList top={null}>
+                <RoomContextMenu />
+            </RoomList>,
+        );
+    }
+
+    test("a manager adds a room to a category from its menu", async () => {
+        await showList(1n << BigInt(Right.manageRoom));
+        fireEvent.contextMenu(await screen.findByRole("button", { name: "Shore" }));
+        await click("menuitem", "New room…");
+        expect(openedDialog.get()).toEqual({ kind: "new-room", community: "c", category: "Shore" });
+        openDialog(null);
+    });
+
+    test("a member can only mark a category as read", async () => {
+        await showList(0n);
+        fireEvent.contextMenu(await screen.findByRole("button", { name: "Shore" }));
+        expect(textsOf("menuitem")).toEqual(["Mark as read"]);
+    });
+
+    test("the notification levels in a room's menu have a heading", async () => {
+        await showList(0n);
+        fireEvent.contextMenu(await screen.findByRole("link", { name: "harbour" }));
+        expect(screen.getByRole("group", { name: "Notifications" }).textContent).toContain("Every message");
+    });
+});
 
 describe("InviteDialog", () => {
     const INVITES = "/v1/communities/c/invites";
